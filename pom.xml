@@ -433,7 +433,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option,picocli.CommandLine.Mixin -XepExcludedPaths:.*/target/generated-.* -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidBlockTag:OFF -Xep:EnumOrdinal:OFF</arg>
+              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option,picocli.CommandLine.Mixin -XepExcludedPaths:.*/target/generated-.* -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidBlockTag:OFF -Xep:EnumOrdinal:OFF -Xep:InlineMeSuggester:OFF</arg>
               <!-- Each module forks a short-lived javac, which takes 40 % less CPU without the C2 compiler. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>

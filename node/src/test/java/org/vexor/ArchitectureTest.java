@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -309,23 +308,19 @@ final class ArchitectureTest {
   }
 
   @Test
-  void everyLibraryPackageHasAnApiStatus() {
-    List<String> unmarked =
-        vexorClasses.stream()
-            .filter(
-                not(
-                    resideInAnyPackage(
-                        "org.vexor.serve..",
-                        "org.vexor.gateway..",
-                        "org.vexor.node..",
-                        "org.vexor.testkit..",
-                        "org.vexor.examples..")))
-            .map(JavaClass::getPackage)
-            .distinct()
-            .filter(javaPackage -> !javaPackage.isAnnotatedWith(API.class))
-            .map(JavaPackage::getName)
-            .toList();
-    assertEquals(List.of(), unmarked, "library packages without @API in package-info.java");
+  void everyPublicLibraryTypeHasAnApiStatus() {
+    assertEquals(
+        Set.of(),
+        ApiStatusRule.typesWithoutStatus(vexorClasses),
+        "move a shared type to an internal package; annotate it with @API only if users need it");
+  }
+
+  @Test
+  void supportedSignaturesHaveNoInternalTypes() {
+    assertEquals(
+        Set.of(),
+        ApiStatusRule.internalTypesInSupportedSignatures(vexorClasses),
+        "mark the member INTERNAL, or support the type");
   }
 
   @Test

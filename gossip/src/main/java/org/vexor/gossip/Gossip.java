@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.vexor.gossip.bootstrap.Bootstrap;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
@@ -24,6 +25,7 @@ import org.vexor.solana.crypto.Keypair;
 ///   gossip.node().contacts().forEach(System.out::println);
 /// }
 /// ```
+@API(status = API.Status.STABLE)
 public final class Gossip {
   private static final int ENTRYPOINT_TIMEOUT_MS = 5_000;
 

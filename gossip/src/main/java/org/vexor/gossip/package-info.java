@@ -18,8 +18,6 @@
 /// Clocks, randomness and the [org.vexor.packet.PacketPort] are injected, so a whole cluster can
 /// run in a deterministic test. See docs/wire.md §10 for the protocol.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.gossip;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

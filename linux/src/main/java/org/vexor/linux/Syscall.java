@@ -1,6 +1,7 @@
 package org.vexor.linux;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The system calls that Vexor uses, with their numbers on x86_64 (asm/unistd_64.h) and aarch64
 /// (asm-generic/unistd.h).
@@ -11,6 +12,7 @@ import java.util.Locale;
 /// call.
 ///
 /// Thread-safe. Allocates only on a thread's first call.
+@API(status = API.Status.MAINTAINED)
 public enum Syscall {
   READ(0, 63),
   WRITE(1, 64),

@@ -4,8 +4,6 @@
 /// Per-packet calls return `-errno` and do not allocate. Setup calls throw [KernelException] with
 /// the call, the errno and a fix. Constants keep their kernel names. Depends only on the JDK.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -80,7 +80,7 @@ final class ClientAgent implements Agent {
             FanOut.DEFAULT);
     history =
         new TransactionHistory(
-            TransactionHistory.DEFAULT_STORIES,
+            TransactionHistory.DEFAULT_CAPACITY,
             clockNs,
             () -> view.blocks().latest().slot(),
             schedule::leader,

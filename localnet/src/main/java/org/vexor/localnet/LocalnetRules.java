@@ -1,6 +1,7 @@
 package org.vexor.localnet;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The protocol features and faults of a localnet.
 ///
@@ -13,6 +14,7 @@ import java.util.List;
 ///   serve repair
 /// @param faults the faults to inject; requires [Consensus#ALPENGLOW]
 /// @param leaderFaults the aborted blocks and parent changes; requires [Consensus#ALPENGLOW]
+@API(status = API.Status.MAINTAINED)
 public record LocalnetRules(
     Consensus consensus,
     boolean keepsAccounts,

@@ -2,6 +2,7 @@ package org.vexor.localnet;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The results of a run.
 ///
@@ -21,6 +22,7 @@ import java.util.Optional;
 /// @param client the outcomes of transactions sent over QUIC
 /// @param finality the finality latency of the good slots; empty with Tower, or if none was
 ///   finalized
+@API(status = API.Status.MAINTAINED)
 public record LocalnetSummary(
     int nodes,
     long slots,

@@ -1,6 +1,7 @@
 package org.vexor.localnet;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// The shred counters of a run. A shred sent to four nodes counts four times.
 ///
@@ -13,6 +14,7 @@ import java.util.Map;
 /// @param duplicates already received
 /// @param surplus valid, but for a slot that was already complete
 /// @param refused rejected by receivers, by reason
+@API(status = API.Status.MAINTAINED)
 public record ShredAccount(
     long sent,
     long lostByInjection,

@@ -17,7 +17,7 @@ final class TpuPorts implements AutoCloseable {
   /// address.
   private static final ServerLimits LIMITS =
       ServerLimits.DEFAULT
-          .withConnectionsOfOne(ServerLimits.DEFAULT.perIdentity(), 256)
+          .withConnectionsPerPeer(ServerLimits.DEFAULT.perIdentity(), 256)
           .withNewConnections(1_200, ServerLimits.DEFAULT.newPerSecond());
 
   private final PortLoops loops;

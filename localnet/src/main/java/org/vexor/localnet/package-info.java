@@ -19,8 +19,6 @@
 /// if it equals the leader's. With embedded nodes, an in-memory network and a simulated clock, a
 /// run is deterministic.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

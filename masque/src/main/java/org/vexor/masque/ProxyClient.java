@@ -8,6 +8,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.UdpTunnel;
@@ -39,6 +40,7 @@ import org.vexor.quic.tls.TlsOptions;
 ///
 /// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
 /// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
+@API(status = API.Status.STABLE)
 public final class ProxyClient implements AutoCloseable {
   /// The packet engine's buffer sizes: payloads of up to 2,048 bytes, which fits any QUIC packet on
   /// Ethernet; 4,096 receive buffers; and a send queue of 1,024 datagrams. These absorb a burst of
@@ -107,6 +109,7 @@ public final class ProxyClient implements AutoCloseable {
   /// @param sockets provides the mark and the marked TCP sockets; the caller must close it after
   ///   closing the client
   /// @param resolver resolves the proxy's host name; it must work while the tunnel is down
+  @API(status = API.Status.INTERNAL)
   public static ProxyClient start(
       ClientOptions options, MarkedSockets sockets, ProxyResolver resolver) {
     return new ProxyClient(options, Optional.of(sockets), resolver);

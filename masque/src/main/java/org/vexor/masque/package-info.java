@@ -12,8 +12,6 @@
 /// Implements RFC 9297 (HTTP datagrams and capsules), 9298 (CONNECT-UDP), 9220 and 8441 (Extended
 /// CONNECT) and 9209 (Proxy-Status).
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.masque;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

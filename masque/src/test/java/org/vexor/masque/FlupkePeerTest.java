@@ -115,7 +115,7 @@ final class FlupkePeerTest {
                 new ProxySettings(
                     List.of(template),
                     Set.of(Transport.UDP),
-                    AccessList.everybody(),
+                    AccessList.allowAll(),
                     new AddressPolicy(
                         List.of(Rule.parse("127.0.0.0/8")),
                         List.of(),

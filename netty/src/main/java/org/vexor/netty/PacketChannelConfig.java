@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
@@ -32,6 +33,7 @@ import org.vexor.packet.PortSetting;
 ///
 /// `RCVBUF_ALLOCATOR` only limits the messages per read loop. Receive buffers are the engine's
 /// frames, so the engine determines their size.
+@API(status = API.Status.STABLE)
 public final class PacketChannelConfig extends DefaultChannelConfig
     implements DatagramChannelConfig {
   /// If true, the channel fires an [UndeliveredDatagram] event for each ICMP port unreachable

@@ -26,6 +26,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.Endpoint;
@@ -40,6 +41,7 @@ import org.vexor.packet.PortOptions;
 /// `DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION`, first writes. Ports are not dual-stack: `::` does not
 /// receive IPv4. Moving the channel to another event loop reopens its port, and datagrams that
 /// arrive meanwhile are lost. Netty's usual threading rules apply.
+@API(status = API.Status.STABLE)
 public final class PacketDatagramChannel extends MulticastChannel {
   /// The attribute that supplies [#report] while the channel is registered. It lets child channels,
   /// such as QUIC connections, get the report from their `parent()`.
@@ -48,8 +50,12 @@ public final class PacketDatagramChannel extends MulticastChannel {
 
   /// Set this to true before binding to report the bound address, even a wildcard, as the recipient
   /// of every datagram. A QUIC client needs that to match datagrams to its network path.
-  public static final AttributeKey<Boolean> NAMES_ITSELF =
+  public static final AttributeKey<Boolean> REPORT_BOUND_ADDRESS =
       AttributeKey.valueOf(PacketDatagramChannel.class, "NAMES_ITSELF");
+
+  /// @deprecated use [#REPORT_BOUND_ADDRESS]
+  @Deprecated(since = "0.3.0")
+  public static final AttributeKey<Boolean> NAMES_ITSELF = REPORT_BOUND_ADDRESS;
 
   /// Supports disconnect, and allows 64 datagrams, an engine's batch size, per read loop.
   private static final ChannelMetadata METADATA = new ChannelMetadata(true, 64);
@@ -85,8 +91,14 @@ public final class PacketDatagramChannel extends MulticastChannel {
   }
 
   /// The number of datagrams dropped because they were not from the connected peer. Thread-safe.
-  public long droppedFromOthers() {
+  public long droppedFromOtherPeers() {
     return reader.droppedFromOthers();
+  }
+
+  /// @deprecated use [#droppedFromOtherPeers]
+  @Deprecated(since = "0.3.0")
+  public long droppedFromOthers() {
+    return droppedFromOtherPeers();
   }
 
   /// The number of datagrams dropped because the read queue was full (auto-read off). Thread-safe.
@@ -118,7 +130,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
       port = Optional.of(opened);
       config.apply(opened);
       InetSocketAddress address = opened.localEndpoint().toSocketAddress();
-      reader.local(address, Boolean.TRUE.equals(attr(NAMES_ITSELF).get()));
+      reader.local(address, Boolean.TRUE.equals(attr(REPORT_BOUND_ADDRESS).get()));
       local = Optional.of(address);
     } catch (PortException e) {
       port.ifPresent(PacketPort::close);

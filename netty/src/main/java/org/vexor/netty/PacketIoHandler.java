@@ -9,6 +9,7 @@ import io.netty.util.concurrent.ThreadAwareExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
@@ -18,6 +19,7 @@ import org.vexor.packet.select.Selection;
 ///
 /// The engine is opened by the thread that constructs the event loop group, so a failure to open it
 /// is thrown to that thread. The event loop takes over the engine when it first runs.
+@API(status = API.Status.STABLE)
 public final class PacketIoHandler implements IoHandler {
   private static final System.Logger LOG = System.getLogger(PacketIoHandler.class.getName());
 

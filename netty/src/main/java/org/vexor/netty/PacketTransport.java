@@ -1,6 +1,7 @@
 package org.vexor.netty;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
@@ -8,6 +9,7 @@ import org.vexor.packet.select.PacketEngines;
 
 /// Checks whether this transport is available, like Netty's `Epoll` class. It is available if any
 /// packet engine opens; [PacketDatagramChannel#report] shows which backend is in use.
+@API(status = API.Status.MAINTAINED)
 public final class PacketTransport {
   private PacketTransport() {}
 

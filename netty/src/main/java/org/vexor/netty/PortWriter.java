@@ -1,6 +1,7 @@
 package org.vexor.netty;
 
 import io.netty.channel.ChannelOutboundBuffer;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
@@ -10,6 +11,7 @@ import org.vexor.packet.PacketPort;
 ///
 /// Call [#begin], then [#reserve] and either [#commit] or [#cancel] for each datagram, then [#end].
 /// The datagrams are sent in the current loop iteration, after messages that were flushed earlier.
+@API(status = API.Status.MAINTAINED)
 public final class PortWriter {
   /// Returned by [#reserve] when the send queue is full.
   public static final long FULL = 0;

@@ -85,7 +85,6 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
   public final ByteOrder order() {
     return ByteOrder.BIG_ENDIAN;
   }

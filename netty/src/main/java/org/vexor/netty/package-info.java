@@ -23,8 +23,6 @@
 ///
 /// **Allocation.** Datagrams normally cause no allocation; [FramePacket] describes the exception.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.netty;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

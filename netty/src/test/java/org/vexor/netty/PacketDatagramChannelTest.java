@@ -77,7 +77,7 @@ final class PacketDatagramChannelTest {
         .submit(() -> receiver.port().orElseThrow().disconnect())
         .syncUninterruptibly();
     other.writeAndFlush(TestLoops.packet(1, TestLoops.addressOf(receiver))).syncUninterruptibly();
-    TestLoops.await(() -> receiver.droppedFromOthers() == 1);
+    TestLoops.await(() -> receiver.droppedFromOtherPeers() == 1);
     peer.writeAndFlush(TestLoops.packet(2, TestLoops.addressOf(receiver))).syncUninterruptibly();
     assertEquals(2, inbox.takeInt());
     receiver.disconnect().syncUninterruptibly();

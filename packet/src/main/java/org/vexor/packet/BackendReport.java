@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Describes the backend (I/O mechanism) that a [PacketEngine] uses, and why preferred backends
 /// were not selected.
@@ -19,6 +20,7 @@ import java.util.Optional;
 ///   one in use
 /// @param kernelCounters statistics under the kernel's names, such as `rx_ring_full`; may be empty
 /// @param notes information for the operator
+@API(status = API.Status.STABLE)
 public record BackendReport(
     Backend backend,
     String mode,
@@ -51,14 +53,20 @@ public record BackendReport(
 
   /// A condition of the active backend that reduces performance or may surprise an operator.
   ///
-  /// @param what a description of the condition, including any measured values
+  /// @param description a description of the condition, including any measured values
   /// @param remedy a suggested fix, or empty
   /// @param idle whether the backend is mostly idle because of the condition, as when most
   ///   datagrams bypass AF_XDP and arrive through kernel sockets
-  public record Note(String what, String remedy, boolean idle) {
+  public record Note(String description, String remedy, boolean idle) {
     /// Creates a note whose `idle` flag is false: the backend still carries the traffic.
-    public Note(String what, String remedy) {
-      this(what, remedy, false);
+    public Note(String description, String remedy) {
+      this(description, remedy, false);
+    }
+
+    /// @deprecated use [#description]
+    @Deprecated(since = "0.3.0")
+    public String what() {
+      return description;
     }
   }
 
@@ -67,14 +75,14 @@ public record BackendReport(
   /// @param networkInterface the interface name
   /// @param driver the driver name, or empty if unknown
   /// @param queues the IDs of the receive queues in use
-  /// @param modeAsked the requested XDP mode, such as `auto` or `native`
+  /// @param requestedMode the requested XDP mode, such as `auto` or `native`
   /// @param modeObtained the XDP mode and the AF_XDP copy mode that the kernel reports, such as
   ///   `native, copy`
   public record Device(
       String networkInterface,
       String driver,
       List<Integer> queues,
-      String modeAsked,
+      String requestedMode,
       String modeObtained) {
     public Device {
       queues = List.copyOf(queues);
@@ -94,6 +102,12 @@ public record BackendReport(
         }
       }
       return text.toString();
+    }
+
+    /// @deprecated use [#requestedMode]
+    @Deprecated(since = "0.3.0")
+    public String modeAsked() {
+      return requestedMode;
     }
   }
 
@@ -132,7 +146,7 @@ public record BackendReport(
       }
     }
     for (Note note : notes) {
-      text.append("\n  note: ").append(note.what());
+      text.append("\n  note: ").append(note.description());
       if (!note.remedy().isEmpty()) {
         text.append("\n    fix: ").append(note.remedy());
       }

@@ -2,11 +2,13 @@ package org.vexor.packet;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.apiguardian.api.API;
 
 /// A flyweight view of a received datagram, valid until the [DatagramHandler] returns.
 ///
 /// To avoid allocation, an IP address is returned as two halves: the upper and the lower 64 bits of
 /// an IPv6 address. An IPv4 address has the IPv4-mapped form `::ffff:a.b.c.d`, as in [Endpoint].
+@API(status = API.Status.STABLE)
 public interface Datagram {
   /// Returned by [#retain] if the engine has no spare frame (receive buffer). The handler must then
   /// copy or drop the datagram.

@@ -1,6 +1,7 @@
 package org.vexor.packet;
 
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 
 /// Handles the datagrams that a [PacketPort] receives. It is called on the thread of the port's
 /// [PacketEngine].
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 /// A handler may send on any port of the engine and may close ports. It must not call
 /// [PacketEngine#doWork] or [PacketEngine#await].
 @FunctionalInterface
+@API(status = API.Status.STABLE)
 public interface DatagramHandler {
   /// Handles a datagram.
   ///

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 
 /// An IP address and a UDP port as primitives, which hot paths can pass without allocating.
 ///
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 /// @param high bytes 0 to 7 of the address
 /// @param low bytes 8 to 15 of the address
 /// @param port 0 to 65535
+@API(status = API.Status.STABLE)
 public record Endpoint(long high, long low, int port) {
   /// The `ffff` of `::ffff:a.b.c.d`, at its position in the [#low] half.
   private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;

@@ -1,12 +1,14 @@
 package org.vexor.packet;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// Sends and receives the UDP datagrams of its ports on a single thread, through one backend:
 /// AF_XDP queues, an io_uring, sockets, a tunnel or a simulation.
 ///
 /// Not thread-safe unless noted. Call [#doWork] in a loop, and call [#await] or an idle strategy
 /// whenever `doWork` returns 0.
+@API(status = API.Status.STABLE)
 public interface PacketEngine extends AutoCloseable {
   /// Opens a UDP port. The datagrams that it receives are passed to `handler` from within
   /// [#doWork].
@@ -33,11 +35,13 @@ public interface PacketEngine extends AutoCloseable {
   /// call [#leave] before closing it. Allocates.
   ///
   /// @return false if this engine cannot poll devices
+  @API(status = API.Status.INTERNAL)
   default boolean attend(Companion companion) {
     return false;
   }
 
   /// Unregisters a device that was passed to [#attend]. Allocates.
+  @API(status = API.Status.INTERNAL)
   default void leave(Companion companion) {}
 
   /// Enables generic receive offload (UDP_GRO) for one of this engine's ports: the kernel then

@@ -1,6 +1,7 @@
 package org.vexor.packet;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// A bound UDP port. Unless noted, use it only on the thread of its [PacketEngine].
 ///
@@ -14,6 +15,7 @@ import java.lang.foreign.MemorySegment;
 ///   port.commit(length, peer.high(), peer.low(), peer.port());
 /// }
 /// ```
+@API(status = API.Status.STABLE)
 public interface PacketPort extends AutoCloseable {
   /// Returned by [#reserve] if the send queue is full. Call [#flush], or retry after the next
   /// [PacketEngine#doWork].

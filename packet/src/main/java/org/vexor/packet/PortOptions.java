@@ -1,6 +1,7 @@
 package org.vexor.packet;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The options for opening a port.
 ///
@@ -14,6 +15,7 @@ import java.util.List;
 /// @param senders the allowed source networks; an empty list allows all sources. Datagrams from
 ///   other sources are dropped and counted as [DropReason#RECEIVE_NOT_ALLOWED]. With AF_XDP, the
 ///   XDP program drops them in the kernel
+@API(status = API.Status.MAINTAINED)
 public record PortOptions(
     Endpoint bind,
     int receiveBufferBytes,
@@ -77,7 +79,7 @@ public record PortOptions(
   /// @param low the lower 64 bits of the address
   public boolean admits(long high, long low) {
     for (int i = 0; i < senders.size(); i++) {
-      if (senders.get(i).holds(high, low)) {
+      if (senders.get(i).contains(high, low)) {
         return true;
       }
     }

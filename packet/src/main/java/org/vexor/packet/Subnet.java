@@ -1,6 +1,7 @@
 package org.vexor.packet;
 
 import java.net.InetAddress;
+import org.apiguardian.api.API;
 
 /// A CIDR prefix, such as `10.0.0.0/8` or `2001:db8::/32`, or a single address such as `192.0.2.7`.
 ///
@@ -8,6 +9,7 @@ import java.net.InetAddress;
 /// @param low the lower 64 bits of the network address
 /// @param bits the prefix length within the 128-bit address. IPv4 addresses are IPv4-mapped, so an
 ///   IPv4 /8 has 96 + 8 bits
+@API(status = API.Status.MAINTAINED)
 public record Subnet(long high, long low, int bits) {
   private static final int ADDRESS_BITS = 128;
   private static final int IPV4_MAPPED_PREFIX_BITS = 96;
@@ -53,8 +55,14 @@ public record Subnet(long high, long low, int bits) {
   }
 
   /// Returns whether the subnet contains the address with these upper and lower 64 bits.
-  public boolean holds(long otherHigh, long otherLow) {
+  public boolean contains(long otherHigh, long otherLow) {
     return (otherHigh & mask(bits)) == high && (otherLow & mask(bits - Long.SIZE)) == low;
+  }
+
+  /// @deprecated use [#contains]
+  @Deprecated(since = "0.3.0")
+  public boolean holds(long otherHigh, long otherLow) {
+    return contains(otherHigh, otherLow);
   }
 
   /// Returns whether this is an IPv4 subnet.

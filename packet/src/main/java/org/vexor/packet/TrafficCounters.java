@@ -5,9 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// Counters of received, sent and dropped datagrams. Only the thread that owns the port or engine
 /// writes them. Any thread may read them; each counter is atomic and never decreases.
+@API(status = API.Status.MAINTAINED)
 public final class TrafficCounters {
   private static final VarHandle COUNTS_HANDLE = MethodHandles.arrayElementVarHandle(long[].class);
   private static final DropReason[] REASONS = DropReason.values();
@@ -132,12 +134,18 @@ public final class TrafficCounters {
   }
 
   /// Returns the number of datagrams dropped for any reason.
-  public long droppedInAll() {
+  public long totalDropped() {
     long sum = 0;
     for (DropReason reason : REASONS) {
       sum += dropped(reason);
     }
     return sum;
+  }
+
+  /// @deprecated use [#totalDropped]
+  @Deprecated(since = "0.3.0")
+  public long droppedInAll() {
+    return totalDropped();
   }
 
   /// Returns the number of outgoing datagrams that were dropped as [DropReason#SEND_TOO_LARGE],

@@ -1,6 +1,7 @@
 package org.vexor.packet;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
@@ -15,6 +16,7 @@ import org.vexor.packet.select.Selection;
 ///
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
 /// [#stop] and [#report].
+@API(status = API.Status.STABLE)
 public final class UdpPort implements AutoCloseable {
   /// The maximum time that [#run] blocks at once, so that the engine's periodic work runs even
   /// without traffic. A datagram or [#stop] ends the wait earlier.

@@ -35,8 +35,6 @@
 /// known fix. A datagram that cannot be sent is counted as dropped and causes no exception. An
 /// exception from a handler propagates from `doWork` and leaves the engine consistent.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.packet;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

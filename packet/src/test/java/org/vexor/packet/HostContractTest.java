@@ -9,9 +9,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.packet.channel.ChannelEngine;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.ForeignProgram;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
@@ -25,16 +25,16 @@ final class HostContractTest {
 
   /// The backends under test.
   enum Engine {
-    XDP_NATIVE(Wanted.AF_XDP, DeviceMode.NATIVE),
-    XDP_GENERIC(Wanted.AF_XDP, DeviceMode.GENERIC),
-    IO_URING(Wanted.IO_URING, DeviceMode.AUTO),
-    BATCH(Wanted.UDP, DeviceMode.AUTO),
-    CHANNEL(Wanted.UDP, DeviceMode.AUTO);
+    XDP_NATIVE(BackendPreference.AF_XDP, DeviceMode.NATIVE),
+    XDP_GENERIC(BackendPreference.AF_XDP, DeviceMode.GENERIC),
+    IO_URING(BackendPreference.IO_URING, DeviceMode.AUTO),
+    BATCH(BackendPreference.UDP, DeviceMode.AUTO),
+    CHANNEL(BackendPreference.UDP, DeviceMode.AUTO);
 
-    private final Wanted backend;
+    private final BackendPreference backend;
     private final DeviceMode mode;
 
-    Engine(Wanted backend, DeviceMode mode) {
+    Engine(BackendPreference backend, DeviceMode mode) {
       this.backend = backend;
       this.mode = mode;
     }
@@ -44,7 +44,7 @@ final class HostContractTest {
           ? new ChannelEngine(EngineOptions.DEFAULT)
           : PacketEngines.open(
               Selection.automatic(Endpoint.parse("0.0.0.0:0"))
-                  .withWanted(backend)
+                  .withPreference(backend)
                   .withXdpMode(mode)
                   .withInterface("v0"));
     }
@@ -158,7 +158,7 @@ final class HostContractTest {
       PacketPort port = lab.openEcho("0.0.0.0");
       PacketPort client = lab.client("0.0.0.0", "10.77.0.1");
       lab.roundTrip(client, "10.77.0.1", 20);
-      if (engine.backend == Wanted.AF_XDP) {
+      if (engine.backend == BackendPreference.AF_XDP) {
         // An interface can have only one XDP program, so detach the engine's program first.
         ForeignProgram.detachAny(hosts.left());
       }

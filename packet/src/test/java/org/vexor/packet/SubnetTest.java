@@ -14,7 +14,7 @@ final class SubnetTest {
   private static boolean contains(String subnet, String address) {
     Endpoint endpoint =
         Endpoint.parse((address.contains(":") ? "[" + address + "]" : address) + ":0");
-    return Subnet.parse(subnet).holds(endpoint.high(), endpoint.low());
+    return Subnet.parse(subnet).contains(endpoint.high(), endpoint.low());
   }
 
   @Test
@@ -43,6 +43,6 @@ final class SubnetTest {
     // ::ffff:a.b.c.d, which adds 96 bits to the prefix length.
     var subnet = new Subnet(0, Endpoint.ipv4Low(address), 96 + bits);
     assertEquals(subnet, Subnet.parse(subnet.toString()));
-    assertTrue(subnet.holds(0, Endpoint.ipv4Low(address)));
+    assertTrue(subnet.contains(0, Endpoint.ipv4Low(address)));
   }
 }

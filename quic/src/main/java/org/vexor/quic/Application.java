@@ -4,8 +4,10 @@ import io.netty.handler.codec.quic.QuicChannel;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// The application protocol that runs on the connections of an endpoint.
+@API(status = API.Status.MAINTAINED)
 public sealed interface Application {
   /// An application that receives connection events through a [ConnectionHandler] and does not use
   /// Netty's API. `handlers` creates one handler per connection.

@@ -42,7 +42,7 @@ final class BlackHoleDetector {
   private final Runnable onBlackHole;
   private long lastSentBytes;
 
-  /// Whether more than [EndpointOptions#SMALLEST_MTU] bytes were sent in any one poll interval
+  /// Whether more than [EndpointOptions#MIN_MTU_BYTES] bytes were sent in any one poll interval
   /// since the last probe. A probe's own bytes count, so probing continues once it has started.
   private boolean probeDue;
 
@@ -90,7 +90,7 @@ final class BlackHoleDetector {
       // it was fully acknowledged.
       probeStream = NO_STREAM;
     }
-    probeDue |= pathStats.sentBytes() - lastSentBytes > EndpointOptions.SMALLEST_MTU;
+    probeDue |= pathStats.sentBytes() - lastSentBytes > EndpointOptions.MIN_MTU_BYTES;
     lastSentBytes = pathStats.sentBytes();
     if (probeStream != NO_STREAM && probeTimedOut(pathStats)) {
       onBlackHole.run();
@@ -98,7 +98,7 @@ final class BlackHoleDetector {
     }
     if (probeStream == NO_STREAM
         && probeDue
-        && pathStats.pmtu() > EndpointOptions.SMALLEST_MTU
+        && pathStats.pmtu() > EndpointOptions.MIN_MTU_BYTES
         && System.nanoTime() - probeSentNs >= PROBE_INTERVAL_NS) {
       sendProbe(address, Math.toIntExact(pathStats.pmtu()) - OVERHEAD_BYTES);
     }

@@ -1,10 +1,13 @@
 package org.vexor.quic;
 
+import org.apiguardian.api.API;
+
 /// Why a connection was closed.
 ///
 /// @param kind which side and layer closed it
 /// @param code the error code that was sent or received, or 0
 /// @param text the reason phrase or a description of a local failure; may be empty
+@API(status = API.Status.MAINTAINED)
 public record CloseReason(Kind kind, long code, String text) {
   /// Which side and layer closed a connection.
   public enum Kind {

@@ -3,6 +3,7 @@ package org.vexor.quic;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.quic.tls.Ed25519Key;
 
 /// The parameters of a connection attempt.
@@ -13,6 +14,7 @@ import org.vexor.quic.tls.Ed25519Key;
 /// @param pin the server's expected public key, if the client authenticates servers by key
 /// @param timeout the handshake timeout
 /// @param application the protocol to run on the connection
+@API(status = API.Status.MAINTAINED)
 public record ConnectRequest(
     InetSocketAddress remote,
     String serverName,

@@ -1,8 +1,10 @@
 package org.vexor.quic;
 
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 
 /// Receives the events of one connection. Methods are called on its event loop and must not block.
+@API(status = API.Status.MAINTAINED)
 public interface ConnectionHandler {
   /// Called when the handshake is complete and the peer is authenticated.
   default void opened(QuicConnection connection) {}

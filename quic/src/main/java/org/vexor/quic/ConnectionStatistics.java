@@ -2,6 +2,7 @@ package org.vexor.quic;
 
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicConnectionStats;
+import org.apiguardian.api.API;
 
 /// Transport statistics of a connection. The packet and byte counts cover both streams and
 /// datagrams.
@@ -11,6 +12,7 @@ import io.netty.handler.codec.quic.QuicConnectionStats;
 /// @param pathMtuBytes the current maximum UDP payload size
 /// @param deliveryRateBytes the latest estimate of the delivery rate, in bytes per second
 /// @param datagrams the counters of unreliable datagrams (RFC 9221)
+@API(status = API.Status.MAINTAINED)
 public record ConnectionStatistics(
     long packetsSent,
     long packetsReceived,

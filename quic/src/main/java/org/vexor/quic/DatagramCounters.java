@@ -1,5 +1,7 @@
 package org.vexor.quic;
 
+import org.apiguardian.api.API;
+
 /// The datagram counters of a connection. While no datagram is being processed, `offered = sent +
 /// queued + dropped`.
 ///
@@ -15,6 +17,7 @@ package org.vexor.quic;
 /// @param unsupported datagrams dropped because the peer has not enabled datagrams
 /// @param closed datagrams dropped because the connection was closed
 /// @param received incoming datagrams delivered to the application
+@API(status = API.Status.MAINTAINED)
 public record DatagramCounters(
     long offered,
     long sent,

@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.vexor.netty.PacketDatagramChannel;
 
 /// The event loops and datagram channels that carry an endpoint's packets. The caller owns the
@@ -19,6 +20,7 @@ import org.vexor.netty.PacketDatagramChannel;
 /// @param segments the allocator for generic segmentation offload (GSO), which sends equal-sized
 ///   packets to one peer as one message. Use `NONE` with Vexor's packet engines, which apply GSO
 ///   themselves
+@API(status = API.Status.MAINTAINED)
 public record DatagramTransport(
     String name,
     EventLoopGroup loops,

@@ -3,8 +3,10 @@ package org.vexor.quic;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.apiguardian.api.API;
 
 /// The connection counters of an endpoint. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class EndpointCounters {
   private final LongAdder started = new LongAdder();
   private final LongAdder established = new LongAdder();

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// The transport parameters (RFC 9000 §18.2) and other QUIC settings of an endpoint's connections.
 ///
@@ -28,8 +29,9 @@ import java.util.function.Consumer;
 ///   window grows by only tens of packets per second. Tunnels can disable it, because the tunnelled
 ///   traffic has its own congestion control
 /// @param migration whether the peer may migrate to another address
-/// @param qlogFolder the directory for qlog files, one per connection, or empty for no qlog
+/// @param qlogDirectory the directory for qlog files, one per connection, or empty for no qlog
 /// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes
+@API(status = API.Status.MAINTAINED)
 public record EndpointOptions(
     Duration idleTimeout,
     int maxUdpPayloadBytes,
@@ -43,14 +45,18 @@ public record EndpointOptions(
     CongestionControl congestionControl,
     boolean hystart,
     boolean migration,
-    Optional<Path> qlogFolder,
+    Optional<Path> qlogDirectory,
     int initialWindowPackets) {
   /// A connection window so large that only the stream windows limit the peer. With a smaller
   /// connection window, a few unread streams can block all others (RFC 9000 §4.1).
   public static final long UNBOUNDED_BYTES = 1L << 60;
 
   /// The UDP payload size that every QUIC path must support (RFC 9000 §14).
-  public static final int SMALLEST_MTU = 1_200;
+  public static final int MIN_MTU_BYTES = 1_200;
+
+  /// @deprecated use [#MIN_MTU_BYTES]
+  @Deprecated(since = "0.3.0")
+  public static final int SMALLEST_MTU = MIN_MTU_BYTES;
 
   /// The largest possible UDP payload, which is the default `max_udp_payload_size` of RFC 9000
   /// §18.2.
@@ -101,11 +107,12 @@ public record EndpointOptions(
     if (idleTimeout.isNegative() || idleTimeout.isZero()) {
       throw new IllegalArgumentException("the idle timeout must be positive, got " + idleTimeout);
     }
-    if (maxUdpPayloadBytes < SMALLEST_MTU || maxUdpPayloadBytes > 0xffff) {
+    if (maxUdpPayloadBytes < MIN_MTU_BYTES || maxUdpPayloadBytes > 0xffff) {
       throw new IllegalArgumentException(
           "UDP payload " + maxUdpPayloadBytes + " is not between 1200 and 65535 bytes");
     }
-    if (maxReceivedUdpPayloadBytes < SMALLEST_MTU || maxReceivedUdpPayloadBytes > MAX_UDP_PAYLOAD) {
+    if (maxReceivedUdpPayloadBytes < MIN_MTU_BYTES
+        || maxReceivedUdpPayloadBytes > MAX_UDP_PAYLOAD) {
       throw new IllegalArgumentException(
           "received UDP payload "
               + maxReceivedUdpPayloadBytes
@@ -139,7 +146,7 @@ public record EndpointOptions(
       CongestionControl congestionControl,
       boolean hystart,
       boolean migration,
-      Optional<Path> qlogFolder) {
+      Optional<Path> qlogDirectory) {
     this(
         idleTimeout,
         maxUdpPayloadBytes,
@@ -153,7 +160,7 @@ public record EndpointOptions(
         congestionControl,
         hystart,
         migration,
-        qlogFolder,
+        qlogDirectory,
         DEFAULT_WINDOW_PACKETS);
   }
 
@@ -253,7 +260,7 @@ public record EndpointOptions(
       congestionControl = original.congestionControl;
       hystart = original.hystart;
       migration = original.migration;
-      qlogFolder = original.qlogFolder;
+      qlogFolder = original.qlogDirectory;
       initialWindowPackets = original.initialWindowPackets;
     }
 
@@ -274,5 +281,11 @@ public record EndpointOptions(
           qlogFolder,
           initialWindowPackets);
     }
+  }
+
+  /// @deprecated use [#qlogDirectory]
+  @Deprecated(since = "0.3.0")
+  public Optional<Path> qlogFolder() {
+    return qlogDirectory;
   }
 }

@@ -5,6 +5,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.netty.internal.PacketLoops;
@@ -12,6 +13,7 @@ import org.vexor.packet.PacketEngine;
 
 /// A group of event loops that run on Vexor's packet engines, with a [DatagramTransport] for them.
 /// It lets an application use QUIC without using Netty's API.
+@API(status = API.Status.MAINTAINED)
 public final class PortLoops implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
@@ -63,6 +65,7 @@ public final class PortLoops implements AutoCloseable {
 
   /// Returns a semaphore that limits concurrent handshakes, for callers that connect to many peers
   /// at once.
+  @API(status = API.Status.INTERNAL)
   public Turns handshakes() {
     return handshakes;
   }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
+import org.apiguardian.api.API;
 import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TlsContext;
@@ -23,6 +24,7 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// A QUIC client. It binds one or more datagram channels, each with its own UDP port, and
 /// distributes its connections over them in turn.
+@API(status = API.Status.STABLE)
 public final class QuicClient extends QuicEndpoint {
   private static final AttributeKey<ConnectRequest> REQUEST =
       AttributeKey.valueOf(QuicClient.class, "request");
@@ -73,7 +75,7 @@ public final class QuicClient extends QuicEndpoint {
         channel.attr(DIRECT_IO_HANDLER).set(directIoHandler);
         // Report the bound address, even a wildcard, as the recipient of each packet, because that
         // is the local address by which quiche identifies the network path.
-        channel.attr(PacketDatagramChannel.NAMES_ITSELF).set(true);
+        channel.attr(PacketDatagramChannel.REPORT_BOUND_ADDRESS).set(true);
         channel
             .pipeline()
             .addLast(directIoHandler)
@@ -106,7 +108,7 @@ public final class QuicClient extends QuicEndpoint {
             .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, transport().segments())
             .handler(attempt);
     options
-        .qlogFolder()
+        .qlogDirectory()
         .ifPresent(directory -> bootstrap.option(QuicChannelOption.QLOG, Codecs.qlog(directory)));
     counters().addStarted();
     bootstrap

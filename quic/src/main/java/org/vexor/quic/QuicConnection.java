@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.vexor.quic.direct.DatagramSink;
 import org.vexor.quic.direct.DirectConnection;
 import org.vexor.quic.direct.MovedPeers;
@@ -29,6 +30,7 @@ import org.vexor.quic.silence.SilentPeer;
 import org.vexor.quic.tls.PeerIdentity;
 
 /// A QUIC connection. Thread-safe unless a method says otherwise; callbacks run on its event loop.
+@API(status = API.Status.STABLE)
 public final class QuicConnection {
   private final QuicChannel channel;
   private final boolean client;
@@ -99,8 +101,14 @@ public final class QuicConnection {
 
   /// Returns whether the congestion window and flow control allow sending `bytes` on a stream now.
   /// Event loop only.
-  public boolean hasRoom(QuicStreamChannel stream, int bytes) {
+  public boolean hasSendCapacity(QuicStreamChannel stream, int bytes) {
     return streams.hasCapacity(stream, bytes);
+  }
+
+  /// @deprecated use [#hasSendCapacity]
+  @Deprecated(since = "0.3.0")
+  public boolean hasRoom(QuicStreamChannel stream, int bytes) {
+    return hasSendCapacity(stream, bytes);
   }
 
   /// Records a keep-alive and returns true, unless less than `interval` has passed since the last
@@ -131,8 +139,14 @@ public final class QuicConnection {
   /// only.
   ///
   /// @return true if the stream was freed or the whole connection has ended
-  public boolean closeForgotten(QuicStreamChannel stream) {
+  public boolean closeIfFreed(QuicStreamChannel stream) {
     return streams.closeIfFreed(stream);
+  }
+
+  /// @deprecated use [#closeIfFreed]
+  @Deprecated(since = "0.3.0")
+  public boolean closeForgotten(QuicStreamChannel stream) {
+    return closeIfFreed(stream);
   }
 
   /// Creates a sender of messages, one per unidirectional stream, which is much cheaper than
@@ -150,12 +164,14 @@ public final class QuicConnection {
 
   /// Sets the listener that runs on the event loop after each batch of received packets, before
   /// responses are sent. It replaces the previous listener.
+  @API(status = API.Status.INTERNAL)
   public void onTurn(TurnListener listener) {
     channel.attr(TurnListener.KEY).set(listener);
   }
 
   /// Sets the receiver of datagrams, which then bypass the pipeline. Call it while building the
   /// pipeline, before the handshake is complete.
+  @API(status = API.Status.INTERNAL)
   public void onDatagrams(DatagramSink newSink) {
     sink = Optional.of(newSink);
   }
@@ -205,6 +221,7 @@ public final class QuicConnection {
   /// [#onTurn].
   ///
   /// @param probe sends an ack-eliciting packet; called on the event loop
+  @API(status = API.Status.INTERNAL)
   public void watchSilence(SilenceTimes times, Runnable probe) {
     SilentPeer silentPeer =
         directIoHandler

@@ -2,8 +2,10 @@ package org.vexor.quic;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// One or more UDP ports that carry QUIC: a [QuicServer] or a [QuicClient]. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicServer, QuicClient {
   private final DatagramTransport transport;
   private final EndpointCounters counters = new EndpointCounters();

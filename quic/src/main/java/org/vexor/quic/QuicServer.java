@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import org.apiguardian.api.API;
 import org.vexor.quic.admission.AdmissionControl;
 import org.vexor.quic.admission.AdmissionGate;
 import org.vexor.quic.admission.ConnectionLimits;
@@ -28,6 +29,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// It can bind several datagram channels to the same port with `SO_REUSEPORT`, one per event loop.
 /// Each connection ID then contains the index of its channel, so packets reach their connection
 /// even after the peer's address has changed.
+@API(status = API.Status.STABLE)
 public final class QuicServer extends QuicEndpoint {
   private final EndpointOptions options;
   private final TlsContext tls;
@@ -107,7 +109,7 @@ public final class QuicServer extends QuicEndpoint {
             .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, transport().segments())
             .handler(new Acceptor(gate, directIoHandler));
     options
-        .qlogFolder()
+        .qlogDirectory()
         .ifPresent(directory -> builder.option(QuicChannelOption.QLOG, Codecs.qlog(directory)));
     ChannelHandler codec = builder.build();
     channel.pipeline().addLast(directIoHandler).addLast(ChannelSet.CODEC_NAME, codec);
@@ -194,7 +196,7 @@ public final class QuicServer extends QuicEndpoint {
     }
 
     private void onHandshakeTimeout() {
-      ticket.giveBackTimedOut();
+      ticket.releaseTimedOut();
       connection.closeAs(
           false, 0, new CloseReason(CloseReason.Kind.HANDSHAKE_TIMEOUT, 0, "handshake timeout"));
     }
@@ -202,7 +204,7 @@ public final class QuicServer extends QuicEndpoint {
     @Override
     public void onClosed(CloseReason reason) {
       boolean _ = deadline.cancel(false);
-      ticket.giveBack();
+      ticket.release();
       counters().addEnded(reason.kind());
     }
   }

@@ -5,11 +5,13 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 
 /// A QUIC stream. Thread-safe; calls from one thread take effect in the order in which they were
 /// made.
 ///
 /// Writes copy their data, which is sent at the next [#flush] or [#finish()].
+@API(status = API.Status.STABLE)
 public final class QuicStream {
   private final QuicConnection connection;
   private final QuicStreamChannel channel;

@@ -96,7 +96,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
 
   private void send(QuicConnection connection) {
     MessageSender<byte[]> sender = connection.messages(1, this);
-    connection.onTurn(sender::settle);
+    connection.onTurn(sender::pollOutcomes);
     var _ = sender.offer(PAYLOAD, PAYLOAD, 0);
     sender.flush();
   }

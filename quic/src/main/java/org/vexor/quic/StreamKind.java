@@ -1,8 +1,10 @@
 package org.vexor.quic;
 
 import io.netty.handler.codec.quic.QuicStreamType;
+import org.apiguardian.api.API;
 
 /// The direction of a QUIC stream.
+@API(status = API.Status.MAINTAINED)
 public enum StreamKind {
   /// Both endpoints send.
   BIDIRECTIONAL(QuicStreamType.BIDIRECTIONAL),

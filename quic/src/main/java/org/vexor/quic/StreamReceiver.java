@@ -1,8 +1,10 @@
 package org.vexor.quic;
 
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 
 /// Receives the data and events of a stream, on its connection's event loop.
+@API(status = API.Status.MAINTAINED)
 public interface StreamReceiver {
   /// A receiver that discards all data, for streams on which the application only sends.
   StreamReceiver NOTHING = (_, _) -> {};

@@ -3,12 +3,14 @@ package org.vexor.quic;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 
 /// An asynchronous semaphore. It limits the number of concurrent tasks, and starts waiting tasks in
 /// FIFO order. Thread-safe.
 ///
 /// Its main use is to limit handshakes. If hundreds ran at once on one thread, they would all time
 /// out together, and so would their retries.
+@API(status = API.Status.INTERNAL)
 public final class Turns {
   private final int maxPermits;
   private final Executor executor;
@@ -25,8 +27,8 @@ public final class Turns {
   }
 
   /// Acquires a permit and runs `task`, or queues the task until a permit is free. The permit is
-  /// held until [#end] is called.
-  public void take(Runnable task) {
+  /// held until [#release] is called.
+  public void acquire(Runnable task) {
     synchronized (this) {
       if (permitsInUse == maxPermits) {
         waiting.add(task);
@@ -37,8 +39,14 @@ public final class Turns {
     executor.execute(task);
   }
 
+  /// @deprecated use [#acquire]
+  @Deprecated(since = "0.3.0")
+  public void take(Runnable task) {
+    acquire(task);
+  }
+
   /// Releases a permit. Call it once per task.
-  public void end() {
+  public void release() {
     Runnable next;
     synchronized (this) {
       next = waiting.poll();
@@ -48,5 +56,11 @@ public final class Turns {
       }
     }
     executor.execute(next);
+  }
+
+  /// @deprecated use [#release]
+  @Deprecated(since = "0.3.0")
+  public void end() {
+    release();
   }
 }

@@ -27,8 +27,6 @@
 /// `org.vexor.quic.cache` for connection caching and [org.vexor.quic.silence] for dead peer
 /// detection. Like Netty, this package supports neither packet pacing nor ECN.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.quic;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -100,7 +100,7 @@ final class MessagesTest {
       sender = Optional.of(newSender);
       connection.onTurn(
           () -> {
-            newSender.settle();
+            newSender.pollOutcomes();
             offer(newSender);
           });
       offer(newSender);

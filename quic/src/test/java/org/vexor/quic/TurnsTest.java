@@ -14,7 +14,7 @@ final class TurnsTest {
 
   private void submit(String... names) {
     for (String name : names) {
-      semaphore.take(() -> started.add(name));
+      semaphore.acquire(() -> started.add(name));
     }
   }
 
@@ -22,13 +22,13 @@ final class TurnsTest {
   void startsWaitingTasksInOrderAsPermitsAreReleased() {
     submit("a", "b", "c", "d");
     assertEquals(List.of("a", "b"), started);
-    semaphore.end();
+    semaphore.release();
     assertEquals(List.of("a", "b", "c"), started, "tasks start in submission order");
-    semaphore.end();
-    semaphore.end();
+    semaphore.release();
+    semaphore.release();
     submit("e", "f");
     assertEquals(List.of("a", "b", "c", "d", "e"), started, "d and e get the released permits");
-    semaphore.end();
+    semaphore.release();
     assertEquals("f", started.getLast());
   }
 }

@@ -42,7 +42,7 @@ final class ClusterService extends ReportingService {
       follower = Optional.of(epochs);
       node.supervisor().add(epochs.worker());
     }
-    if (config.joins()) {
+    if (config.joinsGossip()) {
       joinPlan =
           Optional.of(
               startup.plan(
@@ -61,15 +61,17 @@ final class ClusterService extends ReportingService {
     TvuReceiver receiver = node.receiver();
     var consensus =
         new ConsensusWatch(
-            follower, node.finality().figures()::newestSlot, receiver::finishedBlocks, node.log());
+            follower, node.finality().metrics()::newestSlot, receiver::finishedBlocks, node.log());
     rows.add(consensus);
     follower.ifPresent(epochs -> rows.add(new LeadersRow(epochs, receiver::newestSlot)));
     node.supervisor()
         .everySecond(
             () -> {
               consensus.tick();
-              node.membership.ifPresent(gossip -> gossip.tower(!consensus.isWholeEpoch()));
-              follower.ifPresent(epochs -> epochs.terms().slotMs().ifPresent(receiver::slotTime));
+              node.membership.ifPresent(
+                  gossip -> gossip.setTowerEnabled(!consensus.isAlpenglowEpoch()));
+              follower.ifPresent(
+                  epochs -> epochs.clusterParameters().slotMs().ifPresent(receiver::slotTime));
             });
   }
 

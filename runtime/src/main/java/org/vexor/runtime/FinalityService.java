@@ -21,7 +21,7 @@ final class FinalityService extends ReportingService {
         new FinalityTracker(
             node.ranks(),
             node.shredVersion(),
-            node.config.repairs() ? node.config.repair : ChainLimits.WITHOUT_REPAIR,
+            node.config.isRepairEnabled() ? node.config.repair : ChainLimits.WITHOUT_REPAIR,
             node.ledger.map(Ledger::resumeAfter).orElse(-1L),
             node.environment()::nanoTime,
             node.subscribe().chain);
@@ -47,7 +47,7 @@ final class FinalityService extends ReportingService {
         .onProgress(
             progress -> {
               node.receiver().follow(progress);
-              if (node.config.repairs()) {
+              if (node.config.isRepairEnabled()) {
                 node.ledger.ifPresent(ledger -> ledger.content().repairsFrom(progress.nextSlot()));
               }
               // Supplied shreds are forwarded like repaired ones, so none may be private.
@@ -59,14 +59,14 @@ final class FinalityService extends ReportingService {
               }
             });
     node.finality()
-        .followClaims(
+        .followUnverified(
             node.ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
             node.receiver()::newestSlot,
             entry -> onClaimedEntry(node, entry));
     node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
     boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
     var status =
-        new FinalityRow(node.finality().figures(), node.ranks(), node.receiver()::newestSlot);
+        new FinalityRow(node.finality().metrics(), node.ranks(), node.receiver()::newestSlot);
     rows.add(status);
     row = canVerify ? Optional.of(status) : Optional.empty();
   }
@@ -75,7 +75,7 @@ final class FinalityService extends ReportingService {
     node.ledger.ifPresent(ledger -> ledger.unverified(entry.lastSlot()));
     node.subscribe().unverifiedChain.forEach(consumer -> consumer.accept(entry));
     if (entry instanceof ChainEntry.Gap gap) {
-      node.finality().figures().gap(gap);
+      node.finality().metrics().gap(gap);
       node.log().warn("without verified finality: " + gap.describe());
       node.subscribe().chain.forEach(listener -> listener.unverifiedGap(gap));
     }
@@ -83,6 +83,6 @@ final class FinalityService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return row.flatMap(FinalityRow::obstacle);
+    return row.flatMap(FinalityRow::notReadyReason);
   }
 }

@@ -5,6 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import org.apiguardian.api.API;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.transaction.TransactionView;
@@ -21,6 +22,7 @@ import org.vexor.turbine.store.StoreContent;
 /// Delivery waits for the repair of a damaged block, and retries after a read error. The node fails
 /// if the ledger stays unreadable for a minute, or if a slot named with [#fromSlot] is from before
 /// a cluster reset: the ledger is replaced, or that slot stays over 512 slots ahead of the cluster.
+@API(status = API.Status.STABLE)
 public final class FinalizedTransactions implements Service {
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -49,10 +49,10 @@ final class MembershipService extends ReportingService {
     node.supervisor()
         .everySecond(
             () -> {
-              node.sockets.forEach((key, local) -> gossip.moved(key, local.get()));
+              node.sockets.forEach((key, local) -> gossip.updateAddress(key, local.get()));
               gossip.tick(host.nanoTime());
             });
-    node.watch().hearing().joined(new GossipVisibility(gossip));
+    node.watch().receiveHealth().joined(new GossipVisibility(gossip));
     rows.add(new GossipRow(gossip));
   }
 
@@ -68,7 +68,7 @@ final class MembershipService extends ReportingService {
             && Stream.concat(Stream.of(node.bindAddress(), plan.bind()), node.config.votor.stream())
                 .anyMatch(own -> own.withPort(reached.port()).equals(reached));
     return node.config.ports.advertised(
-        isHidden ? plan.seen().withPort(reached.port()) : reached,
+        isHidden ? plan.publicAddress().withPort(reached.port()) : reached,
         node.receiver().port().localEndpoint().port());
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.Subnet;
 import org.vexor.packet.select.Selection;
@@ -24,6 +25,7 @@ import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// The configuration of a [VexorNode]. Immutable; its services belong to one node.
+@API(status = API.Status.STABLE)
 public final class NodeConfig {
   final ClusterConfig cluster;
   final Optional<Integer> shredVersion;
@@ -94,8 +96,14 @@ public final class NodeConfig {
   }
 
   /// Whether the node joins gossip.
-  public boolean joins() {
+  public boolean joinsGossip() {
     return !cluster.entrypoints().isEmpty();
+  }
+
+  /// @deprecated use [#joinsGossip]
+  @Deprecated(since = "0.3.0")
+  public boolean joins() {
+    return joinsGossip();
   }
 
   /// Whether the node has an RPC URL.
@@ -110,12 +118,12 @@ public final class NodeConfig {
 
   /// Whether the node answers repair requests.
   public boolean servesRepair() {
-    return serveRepair && ledger.isPresent() && joins();
+    return serveRepair && ledger.isPresent() && joinsGossip();
   }
 
   /// Whether the node requests missing shreds from peers.
-  public boolean repairs() {
-    return repair.repairs() && joins();
+  public boolean isRepairEnabled() {
+    return repair.repairs() && joinsGossip();
   }
 
   /// Builds a configuration. An entrypoint or a shred version is required. Not thread-safe.
@@ -316,7 +324,6 @@ public final class NodeConfig {
     ///
     /// @deprecated renamed to [#retransmitBytesPerSecond]
     @Deprecated(since = "0.2.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Builder retransmit(long bytesPerSecond) {
       return retransmitBytesPerSecond(bytesPerSecond);
     }

@@ -9,13 +9,15 @@ final class NodeConfigValidator {
 
   static void validate(NodeConfig config) throws ConfigException {
     require(
-        config.joins() || config.shredVersion.isPresent(),
+        config.joinsGossip() || config.shredVersion.isPresent(),
         "no cluster specified: set --cluster NAME, --entrypoint HOST:PORT or --shred-version V");
     int version = config.shredVersion.orElse(1);
     require(
         version >= 0 && version <= 0xffff,
         "--shred-version " + version + " is not between 0 and 65535");
-    require(version != 0 || !config.joins(), "--shred-version 0 cannot be used to join a cluster");
+    require(
+        version != 0 || !config.joinsGossip(),
+        "--shred-version 0 cannot be used to join a cluster");
     int port = config.serveRepairPort.orElse(1);
     require(
         port >= 1 && port <= 0xffff,
@@ -32,14 +34,14 @@ final class NodeConfigValidator {
         config.repair.timeout().toSeconds() >= 1, "--repair-timeout: must be at least 1 second");
     require(
         config.retransmit.isEmpty()
-            || (config.joins() && (config.hasRpc() || config.leaders.isPresent())),
+            || (config.joinsGossip() && (config.hasRpc() || config.leaders.isPresent())),
         "--retransmit: needs --entrypoint for the peers, and --rpc or --leader-schedule for the leaders");
     require(
         config.forward.size() <= ForwardService.MAX_TARGETS,
         "--forward: %d addresses, but the maximum is %d"
             .formatted(config.forward.size(), ForwardService.MAX_TARGETS));
     require(
-        config.votor.isEmpty() || config.joins(),
+        config.votor.isEmpty() || config.joinsGossip(),
         "--votor-bind needs --entrypoint HOST:PORT: the address is advertised in gossip");
   }
 

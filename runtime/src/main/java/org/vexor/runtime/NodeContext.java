@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
@@ -35,6 +36,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// The shared parts of a node, as its services see them. Thread-safe once the node has started.
+@API(status = API.Status.MAINTAINED)
 public final class NodeContext {
   final NodeConfig config;
   final ClusterService cluster = new ClusterService();
@@ -83,6 +85,7 @@ public final class NodeContext {
   /// Runs a JIT warm-up in the background after the TVU's, unless warm-ups are disabled. The task
   /// must return once its `BooleanSupplier` returns true. Call this no later than in
   /// [Service#start].
+  @API(status = API.Status.INTERNAL)
   public void addWarmUp(Consumer<BooleanSupplier> task) {
     warmUps.add(task);
   }
@@ -131,10 +134,11 @@ public final class NodeContext {
 
   /// This host's address as the entrypoints saw it at start.
   public Optional<Endpoint> publicAddress() {
-    return cluster.joinPlan().map(JoinPlan::seen);
+    return cluster.joinPlan().map(JoinPlan::publicAddress);
   }
 
   /// Leader schedules, stakes and validator sets; empty without an RPC node.
+  @API(status = API.Status.INTERNAL)
   public Optional<EpochFollower> epochs() {
     return cluster.follower();
   }
@@ -150,6 +154,7 @@ public final class NodeContext {
   }
 
   /// The validator sets that certificates are verified against.
+  @API(status = API.Status.INTERNAL)
   public RankSource ranks() {
     return RankSource.of(config.rankMap, config.rankMapFirstSlot, epochs());
   }
@@ -160,6 +165,7 @@ public final class NodeContext {
     return cluster.open(environment(), false);
   }
 
+  @API(status = API.Status.INTERNAL)
   public Optional<Ledger> ledger() {
     return ledger;
   }
@@ -170,16 +176,19 @@ public final class NodeContext {
   }
 
   /// The repair client; empty if the node does not repair, and before [Service#start].
+  @API(status = API.Status.INTERNAL)
   public Optional<RepairClient> repairClient() {
     return repairClient;
   }
 
   /// Gossip; empty without entrypoints, and before [Service#start].
+  @API(status = API.Status.INTERNAL)
   public Optional<Membership> membership() {
     return membership;
   }
 
   /// The TVU's receiver. Available from [Service#start] on.
+  @API(status = API.Status.INTERNAL)
   public TvuReceiver receiver() {
     return requireStarted(receiver);
   }
@@ -194,6 +203,7 @@ public final class NodeContext {
   }
 
   /// The tracker of the finalized chain. Available from [Service#start] on.
+  @API(status = API.Status.INTERNAL)
   public FinalityTracker finality() {
     return requireStarted(finality);
   }
@@ -222,7 +232,6 @@ public final class NodeContext {
   ///
   /// @deprecated renamed to [#notReadyReason]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public Optional<String> obstacle() {
     return notReadyReason();
   }
@@ -233,7 +242,7 @@ public final class NodeContext {
       return Optional.of("the node is not running");
     }
     return supervisor
-        .obstacle()
+        .notReadyReason()
         .or(
             () ->
                 services.stream()

@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -19,6 +20,7 @@ import org.vexor.solana.rpc.RpcClients;
 
 /// Everything that a node takes from its host. Replace parts of it to route a node through a proxy,
 /// to inject faults, or to simulate it.
+@API(status = API.Status.MAINTAINED)
 public interface NodeEnvironment {
   /// The host's clocks and sockets.
   NodeEnvironment SYSTEM = new NodeEnvironment() {};

@@ -1,5 +1,6 @@
 package org.vexor.runtime;
 
+import org.apiguardian.api.API;
 import org.vexor.packet.BackendReport;
 import org.vexor.runtime.finality.ChainListener;
 import org.vexor.runtime.finality.FinalBlock;
@@ -9,6 +10,7 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Receives a node's events, on the node's own threads. Methods must not block; an exception fails
 /// the node.
+@API(status = API.Status.STABLE)
 public interface NodeListener extends BlockListener, ChainListener {
   @Override
   default void finished(BlockSummary block) {}

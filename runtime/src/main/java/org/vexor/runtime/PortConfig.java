@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
@@ -15,6 +16,7 @@ import org.vexor.packet.PortException;
 /// @param publicTvu the TVU address to advertise, for NAT with port mapping
 /// @param advertiseSharedTvu whether to advertise the TVU even if another node has one on the same
 ///   IP address
+@API(status = API.Status.MAINTAINED)
 public record PortConfig(
     Optional<Range> range,
     Optional<InetAddress> publicAddress,

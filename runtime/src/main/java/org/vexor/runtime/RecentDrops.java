@@ -55,9 +55,9 @@ final class RecentDrops {
         : new ComponentStatus(
             row.component(),
             ComponentStatus.State.DEGRADED,
-            row.why() + "; " + reason,
+            row.reason() + "; " + reason,
             row.performance(),
             action,
-            row.figures());
+            row.metrics());
   }
 }

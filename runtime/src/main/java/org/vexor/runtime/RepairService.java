@@ -84,8 +84,8 @@ final class RepairService extends ReportingService {
 
   private static ComponentStatus row(RepairClient client) {
     Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("asked", client.asked());
-    metrics.put("answered", client.answered());
+    metrics.put("asked", client.requestsSent());
+    metrics.put("answered", client.shredsReceived());
     metrics.put("peers", client.peers());
     metrics.put("responsive_peers", client.responsivePeers());
     metrics.put("timeouts", client.timeouts());
@@ -106,7 +106,8 @@ final class RepairService extends ReportingService {
             + stall
                 .map(reason -> "; " + reason)
                 .orElse(", %d active peers respond".formatted(client.responsivePeers())),
-        "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
+        "%,d requests, %,d shreds received"
+            .formatted(client.requestsSent(), client.shredsReceived()),
         action,
         metrics);
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.runtime.finality.ChainListener;
 import org.vexor.solana.certificate.BlockRef;
@@ -20,6 +21,7 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Where a service subscribes to a node's data, in [Service#prepare]. Consumers run on the node's
 /// threads and must not block.
+@API(status = API.Status.MAINTAINED)
 public final class Subscriptions {
   /// If nothing else needs the entries, one block in this many is decoded to check its format.
   private static final int FORMAT_SAMPLE_INTERVAL = 16;

@@ -86,7 +86,7 @@ final class TvuService extends ReportingService {
             node.log().named("tvu"),
             report -> config.listeners.forEach(listener -> listener.backend(report)));
     node.watch = watch;
-    var row = new TvuRow(receiver, watch::status, watch.hearing()::trouble);
+    var row = new TvuRow(receiver, watch::status, watch.receiveHealth()::trouble);
     watch.announce();
     if (node.leaders().isEmpty()) {
       node.log()
@@ -103,7 +103,7 @@ final class TvuService extends ReportingService {
     notReadyReason =
         () ->
             watch
-                .hearing()
+                .receiveHealth()
                 .trouble()
                 .map(ReceiveHealth.Trouble::why)
                 .or(

@@ -1,10 +1,13 @@
 package org.vexor.runtime;
 
+import org.apiguardian.api.API;
+
 /// How many threads the TVU uses beyond those of its threading mode.
 ///
 /// @param receive the number of receive threads; on AF_XDP at most one per NIC queue
 /// @param verify the number of verification threads; with several receive threads, 0 is treated as
 ///   1
+@API(status = API.Status.MAINTAINED)
 public record TvuThreads(int receive, int verify) {
   /// No additional threads.
   public static final TvuThreads DEFAULT = new TvuThreads(1, 0);

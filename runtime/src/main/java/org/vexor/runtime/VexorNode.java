@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apiguardian.api.API;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
@@ -17,6 +18,7 @@ import org.vexor.runtime.status.ConfigException;
 ///   node.termination().join(); // throws if a service fails
 /// }
 /// ```
+@API(status = API.Status.STABLE)
 public final class VexorNode implements AutoCloseable {
   private final NodeContext context;
   private final boolean hasThreads;
@@ -68,10 +70,10 @@ public final class VexorNode implements AutoCloseable {
     if (config.servesRepair()) {
       services.add(new ServeRepairService());
     }
-    if (config.joins()) {
+    if (config.joinsGossip()) {
       services.add(new MembershipService());
     }
-    if (config.repairs()) {
+    if (config.isRepairEnabled()) {
       services.add(new RepairService());
     }
     config.retransmit.map(RetransmitService::new).ifPresent(services::add);
@@ -124,7 +126,6 @@ public final class VexorNode implements AutoCloseable {
   ///
   /// @deprecated renamed to [#notReadyReason]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public Optional<String> obstacle() {
     return notReadyReason();
   }
@@ -149,7 +150,7 @@ public final class VexorNode implements AutoCloseable {
     context.isRunning = false;
     context.supervisor().close();
     if (wasRunning) {
-      context.watch().printAccounts();
+      context.watch().logSummary();
     }
     for (Service service : context.services.reversed()) {
       try {

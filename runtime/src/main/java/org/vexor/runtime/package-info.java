@@ -9,8 +9,6 @@
 /// It prints nothing, handles no signal and sets no system property. Subpackages are internal,
 /// except for the types that appear in this package's signatures.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.runtime;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

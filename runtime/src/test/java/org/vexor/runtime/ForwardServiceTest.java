@@ -43,7 +43,7 @@ final class ForwardServiceTest {
         assertArrayEquals(bytes, receive(other));
       }
       assertEquals(
-          0, VexorNodeTest.row(node, "forward").figures().getOrDefault("unsent", -1).intValue());
+          0, VexorNodeTest.row(node, "forward").metrics().getOrDefault("unsent", -1).intValue());
     }
   }
 
@@ -66,12 +66,12 @@ final class ForwardServiceTest {
                     .build())) {
       assertEquals(
           "receiver.test:8001: the name does not resolve",
-          VexorNodeTest.row(node, "forward").why());
+          VexorNodeTest.row(node, "forward").reason());
       // The kernel refuses port 0, whatever the host's routes.
       address.set(Optional.of(Endpoint.loopback(0)));
       sendUntil(node, "dropping");
       assertEquals(State.DEGRADED, VexorNodeTest.row(node, "forward").state());
-      assertEquals(0L, VexorNodeTest.row(node, "forward").figures().get("packets"));
+      assertEquals(0L, VexorNodeTest.row(node, "forward").metrics().get("packets"));
       address.set(Optional.of(Endpoint.loopback(receiver.getLocalPort())));
       sendUntil(node, "to receiver.test:8001 (127.0.0.1:");
       assertEquals(1203, receive(receiver).length);
@@ -79,8 +79,8 @@ final class ForwardServiceTest {
   }
 
   private static void sendUntil(VexorNode node, String status) throws InterruptedException {
-    for (int ms = 0; !VexorNodeTest.row(node, "forward").why().contains(status); ms += 100) {
-      assertTrue(ms < TIMEOUT_MS, () -> VexorNodeTest.row(node, "forward").why());
+    for (int ms = 0; !VexorNodeTest.row(node, "forward").reason().contains(status); ms += 100) {
+      assertTrue(ms < TIMEOUT_MS, () -> VexorNodeTest.row(node, "forward").reason());
       node.context().subscribe().forward.accept(new byte[1203], 0, 1203);
       Thread.sleep(100);
     }

@@ -22,7 +22,7 @@ final class TvuOverloadTest {
     assertEquals(READY, overload.apply(READY));
     delayNs++;
     assertEquals(State.DEGRADED, overload.apply(READY).state());
-    assertEquals("port 9004; shreds wait over a second", overload.apply(READY).why());
+    assertEquals("port 9004; shreds wait over a second", overload.apply(READY).reason());
   }
 
   @Test
@@ -31,6 +31,6 @@ final class TvuOverloadTest {
     for (int second = 0; second < 5; second++) {
       overload.sample();
     }
-    assertEquals("port 9004; dropping 10 % of packets", overload.apply(READY).why());
+    assertEquals("port 9004; dropping 10 % of packets", overload.apply(READY).reason());
   }
 }

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
@@ -95,7 +95,7 @@ final class VexorNodeTest {
   static NodeConfig.Builder config() {
     return NodeConfig.builder()
         .shredVersion(7)
-        .tvu(Selection.automatic(Endpoint.loopback(0)).withWanted(Wanted.UDP))
+        .tvu(Selection.automatic(Endpoint.loopback(0)).withPreference(BackendPreference.UDP))
         .warmUp(Optional.empty());
   }
 
@@ -178,12 +178,12 @@ final class VexorNodeTest {
       assertEquals(Set.copyOf(THREADS), agents);
       blocked.await();
       skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
-      while (row(node, "threads").why().contains(";")) {
+      while (row(node, "threads").reason().contains(";")) {
         Thread.sleep(5);
       } // Only the blocked thread is still reported as stalled.
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
-      assertTrue(row.why().contains("thread " + thread + " has been stalled"), row.why());
+      assertTrue(row.reason().contains("thread " + thread + " has been stalled"), row.reason());
       assertEquals(
           !thread.equals("epochs"), node.notReadyReason().orElseThrow().contains("stalled"));
 
@@ -206,7 +206,7 @@ final class VexorNodeTest {
       for (int i = 0; i < 3; i++) {
         node.doWork();
       }
-      assertEquals(3L, row(node, "threads").figures().get("exceptions"));
+      assertEquals(3L, row(node, "threads").metrics().get("exceptions"));
       assertEquals(ComponentStatus.State.DEGRADED, row(node, "threads").state());
       assertEquals(1, errors.size());
       assertFalse(node.termination().isDone());

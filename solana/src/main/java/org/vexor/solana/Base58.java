@@ -2,11 +2,13 @@ package org.vexor.solana;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 
 /// Base58 with the Bitcoin alphabet, in which each leading zero byte is a leading `1`. Thread-safe.
 ///
 /// It converts five digits (58^5 < 2^30) at a time, so a 32-byte key takes about 72 divisions. The
 /// cost is quadratic, so both directions are limited to [#MAX_BYTES].
+@API(status = API.Status.MAINTAINED)
 public final class Base58 {
   /// The maximum input of [#encode] and output of [#decode]. Solana never uses base58 for anything
   /// longer than a packet.

@@ -1,5 +1,7 @@
 package org.vexor.solana;
 
+import org.apiguardian.api.API;
+
 /// A cluster's epoch schedule, which maps slots to epochs. Slots and epochs are never negative.
 ///
 /// With warm-up, epoch 0 has [#WARM_UP_FIRST_SLOTS] slots, and the length doubles each epoch until
@@ -7,6 +9,7 @@ package org.vexor.solana;
 ///
 /// @param slotsPerEpoch the epoch length after warm-up; at least [#WARM_UP_FIRST_SLOTS]
 /// @param warmUp whether the first epochs are shorter
+@API(status = API.Status.MAINTAINED)
 public record Epochs(long slotsPerEpoch, boolean warmUp) {
   /// The length of epoch 0 with warm-up.
   public static final int WARM_UP_FIRST_SLOTS = 32;

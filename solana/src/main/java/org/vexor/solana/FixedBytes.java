@@ -3,9 +3,11 @@ package org.vexor.solana;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 
 /// The base class of [Pubkey], [Hash] and [Signature]: an immutable byte string of fixed length.
 /// Equality is by type and content.
+@API(status = API.Status.MAINTAINED)
 public abstract sealed class FixedBytes permits Pubkey, Hash, Signature {
   private final byte[] bytes;
 

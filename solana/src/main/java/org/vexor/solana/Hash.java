@@ -1,8 +1,10 @@
 package org.vexor.solana;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// A SHA-256 digest: a block hash, genesis hash or Merkle root.
+@API(status = API.Status.STABLE)
 public final class Hash extends FixedBytes implements Comparable<Hash> {
   /// The length in bytes.
   public static final int LENGTH = 32;

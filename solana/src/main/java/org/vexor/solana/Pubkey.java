@@ -1,8 +1,10 @@
 package org.vexor.solana;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// An Ed25519 public key, or any other 32-byte account address.
+@API(status = API.Status.STABLE)
 public final class Pubkey extends FixedBytes implements Comparable<Pubkey> {
   /// The length in bytes.
   public static final int LENGTH = 32;

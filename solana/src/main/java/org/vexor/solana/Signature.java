@@ -1,8 +1,10 @@
 package org.vexor.solana;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// An unverified Ed25519 signature: R (32 bytes), then S (32 bytes, little-endian).
+@API(status = API.Status.STABLE)
 public final class Signature extends FixedBytes implements Comparable<Signature> {
   /// The length in bytes.
   public static final int LENGTH = 64;

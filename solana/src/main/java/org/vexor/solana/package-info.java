@@ -3,8 +3,6 @@
 /// Values are immutable and ordered by unsigned bytes, as in Rust. Slots are plain `long` values,
 /// which [Epochs] maps to epochs. Depends only on the JDK.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.solana;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -40,6 +41,7 @@ import org.vexor.tpu.send.Submission;
 /// signature statuses. An instance runs on the daemon threads of a [Landing] and of the JDK's
 /// `HttpClient`. Thread-safe. Use [Landing] directly to supply your own leader addresses, blocks or
 /// retry rules.
+@API(status = API.Status.STABLE)
 public final class ClusterSender implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ClusterSender.class.getName());
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(15);
@@ -110,7 +112,7 @@ public final class ClusterSender implements AutoCloseable {
         landing.close();
         throw new IOException(
             landing
-                .rpcTrouble()
+                .rpcFailure()
                 .orElse("cannot get the upcoming leaders from " + url + ": " + landing.plan()));
       }
       if (Thread.currentThread().isInterrupted()) {
@@ -140,6 +142,7 @@ public final class ClusterSender implements AutoCloseable {
   /// Serializes a signed transaction and sends it.
   ///
   /// @return the history, as described for `send(byte[])`
+  @API(status = API.Status.MAINTAINED)
   public CompletableFuture<TransactionStory> send(Transaction transaction) {
     return send(transaction.toByteArray());
   }
@@ -152,6 +155,7 @@ public final class ClusterSender implements AutoCloseable {
   ///   which must not be blocked. It completes exceptionally if this sender has failed, or if later
   ///   transactions have evicted this one from the history.
   /// @throws IllegalArgumentException if the transaction is malformed
+  @API(status = API.Status.MAINTAINED)
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     Signature signature = signatureOf(transaction);
     return submit(signature, transaction).thenCompose(_ -> story(signature));
@@ -213,6 +217,7 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   /// The underlying service, with the current leaders and the transaction history.
+  @API(status = API.Status.INTERNAL)
   public Landing landing() {
     return landing;
   }

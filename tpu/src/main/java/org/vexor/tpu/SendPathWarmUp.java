@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -35,6 +36,7 @@ import org.vexor.tpu.server.TpuServer;
 /// The warm-up sends dummy transactions with a throwaway identity to a temporary server on
 /// loopback. It uses real sockets and not an in-memory network, because the code that makes the
 /// system calls is the slowest part while it is interpreted.
+@API(status = API.Status.INTERNAL)
 public final class SendPathWarmUp {
   /// The number of dummy transactions in each round. Every round has its own sender and server.
   ///
@@ -111,7 +113,7 @@ public final class SendPathWarmUp {
               paths,
               isResendEnabled
                   ? SenderOptions.DEFAULT
-                  : SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
+                  : SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO),
               leaderSource(leaders, round),
               history,
               paths.timer(),

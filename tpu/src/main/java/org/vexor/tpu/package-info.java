@@ -4,8 +4,6 @@
 /// Leader addresses, blocks and time are injected through interfaces, so this module depends on
 /// neither the gossip nor the turbine module. It uses Netty only through [org.vexor.quic].
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.tpu;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -31,7 +31,7 @@ import org.vexor.tpu.server.TpuServer;
 final class AgaveTest {
   private static final SenderOptions NO_RETRIES =
       SenderOptions.DEFAULT
-          .withResendEvery(Duration.ZERO)
+          .withRetryInterval(Duration.ZERO)
           .withUnreachableTimeout(Duration.ofSeconds(20));
   private static final int TRANSACTIONS_PER_SECOND = 2_000;
 

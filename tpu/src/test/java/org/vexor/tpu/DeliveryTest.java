@@ -44,12 +44,12 @@ import org.vexor.tpu.server.TpuServer;
 /// Tests delivery from a QUIC sender to a server: bursts, stream order and event loop setups.
 final class DeliveryTest {
   private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
+      SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
   private static final ServerLimits HIGH_LIMITS =
       ServerLimits.DEFAULT
           .withRates(1_000_000, 1_000_000)
           .withNewConnections(1_000, 1_000)
-          .withConnectionsOfOne(1_000, 1_000);
+          .withConnectionsPerPeer(1_000, 1_000);
 
   private final TpuLab lab = new TpuLab();
 

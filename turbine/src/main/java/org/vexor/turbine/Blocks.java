@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
@@ -35,6 +36,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// ```
 ///
 /// For more control, use [BlockAssembler] or [TvuReceiver] directly.
+@API(status = API.Status.STABLE)
 public final class Blocks {
   private Blocks() {}
 

@@ -20,8 +20,6 @@
 ///
 /// See docs/wire.md §5 to 8 for the formats.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.turbine;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

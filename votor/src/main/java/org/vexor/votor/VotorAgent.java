@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
@@ -21,6 +22,7 @@ import org.vexor.votor.voter.Voter;
 
 /// The state machine of Votor, Alpenglow's voting protocol. It has no network or clock: the caller
 /// supplies datagrams and the time. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class VotorAgent {
   private final VotorSetup setup;
   private final Consumer<byte[]> broadcast;

@@ -1,5 +1,6 @@
 package org.vexor.votor;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
@@ -8,6 +9,7 @@ import org.vexor.solana.certificate.Vote;
 
 /// Receives consensus events. The methods are called on the thread of the [VotorAgent], so they
 /// must not block.
+@API(status = API.Status.MAINTAINED)
 public interface VotorListener {
   /// Ignores all events.
   VotorListener NONE = new VotorListener() {};

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.apiguardian.api.API;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
@@ -17,6 +18,7 @@ import org.vexor.votor.transport.VotorServer;
 
 /// A Votor node: a [VotorAgent] on its own thread, connected to its peers over QUIC. Thread-safe;
 /// after startup, only [#close] blocks.
+@API(status = API.Status.STABLE)
 public final class VotorNode implements AutoCloseable {
   /// The maximum number of past messages sent to a newly connected peer. It is below the peer's
   /// rate limit of 50 datagrams per second.
@@ -121,11 +123,13 @@ public final class VotorNode implements AutoCloseable {
   }
 
   /// Returns the server, which holds the inbound connections and their counters.
+  @API(status = API.Status.INTERNAL)
   public VotorServer server() {
     return server;
   }
 
   /// Returns the client, which holds the outbound connections.
+  @API(status = API.Status.INTERNAL)
   public VotorDialler dialler() {
     return dialler;
   }

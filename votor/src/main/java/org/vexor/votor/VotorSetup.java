@@ -3,6 +3,7 @@ package org.vexor.votor;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsSecretKey;
@@ -19,6 +20,7 @@ import org.vexor.votor.voter.VoteHistory;
 /// @param slotTimeNs returns the duration of a slot, in nanoseconds
 /// @param root the finalized block to start from; a non-voting node may pass [#NOTHING_KNOWN]
 /// @param voter the key and vote history to vote with, or empty for a non-voting node
+@API(status = API.Status.MAINTAINED)
 public record VotorSetup(
     Pubkey identity,
     int shredVersion,

@@ -22,8 +22,6 @@
 ///
 /// An agent is confined to one thread and never blocks on the network.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.votor;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

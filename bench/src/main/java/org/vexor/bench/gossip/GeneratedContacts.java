@@ -95,7 +95,7 @@ final class GeneratedContacts {
   CrdsTable table() {
     CrdsTable table = emptyTable(values.size());
     for (CrdsValue value : values) {
-      if (!table.insert(value, Route.PUSH, NOW_MS, NOW_MS).isTaken()) {
+      if (!table.insert(value, Route.PUSH, NOW_MS, NOW_MS).isStored()) {
         throw new IllegalStateException("the table refuses " + value);
       }
     }

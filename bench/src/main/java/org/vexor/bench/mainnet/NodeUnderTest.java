@@ -155,7 +155,7 @@ final class NodeUnderTest implements AutoCloseable {
         continue;
       }
       Set<ByteBuffer> stored = new TreeSet<>();
-      content.standing(block.slot()).forEach(shred -> stored.add(ByteBuffer.wrap(shred)));
+      content.currentShreds(block.slot()).forEach(shred -> stored.add(ByteBuffer.wrap(shred)));
       expected += block.transactions();
       if (IntStream.range(0, block.dataShreds())
           .mapToObj(block::dataShred)

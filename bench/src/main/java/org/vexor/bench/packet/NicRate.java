@@ -13,10 +13,10 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -72,7 +72,7 @@ public final class NicRate implements Callable<Integer> {
     List<PacketEngine> engines =
         PacketEngines.openGroup(
             Selection.automatic(bind)
-                .withWanted(Wanted.AF_XDP)
+                .withPreference(BackendPreference.AF_XDP)
                 .withXdpMode(mode)
                 .withQueues(new QueueChoice.All()),
             threads);
@@ -105,7 +105,7 @@ public final class NicRate implements Callable<Integer> {
         "%.0f packets/s by %s, %d dropped so far%n",
         (packetCount(engines) - before) * 1e9 / (System.nanoTime() - startNs),
         engines.getFirst().report().backend().label(),
-        engines.stream().mapToLong(engine -> engine.counters().droppedInAll()).sum());
+        engines.stream().mapToLong(engine -> engine.counters().totalDropped()).sum());
   }
 
   private long packetCount(List<PacketEngine> engines) {

@@ -36,7 +36,7 @@ final class ConnectionLoad implements ConnectionHandler, MessageSender.Outcome<b
 
   private void pump() {
     MessageSender<byte[]> to = sender.orElseThrow();
-    to.settle();
+    to.pollOutcomes();
     byte[] next = mix.next();
     while (to.offer(next, next, 0) == MessageSender.Taken.YES) {
       next = mix.next();

@@ -54,7 +54,7 @@ final class CountingServer {
             1,
             identity,
             ServerLimits.DEFAULT
-                .withConnectionsOfOne(UNLIMITED, UNLIMITED)
+                .withConnectionsPerPeer(UNLIMITED, UNLIMITED)
                 .withNewConnections(UNLIMITED_RATE, UNLIMITED)
                 .withRates(UNLIMITED_RATE, UNLIMITED),
             new SoleStaker(identity.publicKey()),

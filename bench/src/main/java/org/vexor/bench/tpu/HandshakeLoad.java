@@ -43,8 +43,8 @@ final class HandshakeLoad implements ConnectionHandler, MessageSender.Outcome<Qu
     MessageSender<QuicConnection> sender = connection.messages(1, this);
     Runnable send =
         () -> {
-          if (sender.underWay() > 0) {
-            sender.settle();
+          if (sender.inFlight() > 0) {
+            sender.pollOutcomes();
           } else {
             // Agave grants streams only after the handshake.
             var _ = sender.offer(connection, TRANSACTION, 0);

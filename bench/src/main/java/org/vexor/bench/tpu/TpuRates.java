@@ -133,7 +133,7 @@ public final class TpuRates {
     return QuicSender.start(
         paths,
         SenderOptions.DEFAULT
-            .withResendEvery(Duration.ZERO)
+            .withRetryInterval(Duration.ZERO)
             .withPending(2 * PENDING)
             .withWaiting(2 * PENDING)
             .withAnyCertificate(_ -> true),

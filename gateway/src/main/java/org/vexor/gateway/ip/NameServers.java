@@ -51,7 +51,7 @@ public final class NameServers {
   static List<InetAddress> privateOfHost() {
     var policy = new AddressPolicy(List.of(), List.of(), Set.of());
     return ofHost().stream()
-        .filter(each -> policy.judge(each, 0) instanceof Verdict.Denied)
+        .filter(each -> policy.check(each, 0) instanceof Verdict.Denied)
         .toList();
   }
 

@@ -42,12 +42,12 @@ public final class ProxyInterface implements IpPort {
     requireUnused(pool.networks());
     // With the pool's prefix length, so that the kernel routes the whole pool here.
     addresses =
-        IntStream.range(0, pool.own().size())
+        IntStream.range(0, pool.proxyAddresses().size())
             .mapToObj(
                 i ->
                     new IpPrefix(
-                        pool.own().get(i).high(),
-                        pool.own().get(i).low(),
+                        pool.proxyAddresses().get(i).high(),
+                        pool.proxyAddresses().get(i).low(),
                         pool.networks().get(i).prefixBits()))
             .toList();
     TunDevice device = TunDevice.create(IpGateway.PREFIX + "%d");

@@ -92,7 +92,7 @@ final class TunnelRoutes implements AutoCloseable {
   String apply(IpConfiguration configuration) {
     int mtu = Math.min(configuration.mtu(), options.mtu());
     // Below 1,280 the kernel deletes the IPv6 routes, so a smaller MTU is set on the IPv4 routes.
-    linkMtu = Math.max(mtu, Ipv6Room.LEAST_BYTES);
+    linkMtu = Math.max(mtu, Ipv6Room.MIN_MTU_BYTES);
     bringUp();
     List<Network> usable =
         configuration.addresses().stream().filter(each -> addAddress(prefix(each))).toList();

@@ -42,7 +42,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
 
   /// Recent route changes, latest first.
   public List<RouteBook.Turn> decisions() {
-    return routeLog.turns();
+    return routeLog.recentChanges();
   }
 
   public MasqueNode node() {

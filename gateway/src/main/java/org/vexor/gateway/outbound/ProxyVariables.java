@@ -71,7 +71,7 @@ final class ProxyVariables {
   private static boolean isInNetwork(String host, String network) {
     try {
       Endpoint address = Endpoint.of(InetAddress.ofLiteral(host), 0);
-      return Subnet.parse(network).holds(address.high(), address.low());
+      return Subnet.parse(network).contains(address.high(), address.low());
     } catch (IllegalArgumentException _) {
       return false; // a host name, or not a CIDR block
     }

@@ -47,7 +47,7 @@ public final class CredentialLoader {
       return AccessList.parse(staked.get().lines(), hasClientCa);
     }
     if (config.auth().isEmpty()) {
-      return hasClientCa ? AccessList.parse(List.of(), true) : AccessList.everybody();
+      return hasClientCa ? AccessList.parse(List.of(), true) : AccessList.allowAll();
     }
     Path file = config.auth().get();
     try {

@@ -140,7 +140,7 @@ public final class ProxyCertificate {
 
   /// An identity that gives each handshake the current certificate.
   public TlsIdentity identity() {
-    return TlsIdentity.following(() -> current);
+    return TlsIdentity.delegatingTo(() -> current);
   }
 
   /// Forces a reload at the next [#poll]. Thread-safe.

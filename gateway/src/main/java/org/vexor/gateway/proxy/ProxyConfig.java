@@ -17,7 +17,7 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.Wanted.Transport;
-import org.vexor.packet.select.Wanted;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.runtime.status.ConfigException;
 
 /// A proxy's configuration, from the command line and `vexor.toml`.
@@ -55,7 +55,7 @@ public record ProxyConfig(
     List<String> templates,
     String name,
     int cores,
-    Wanted backend,
+    BackendPreference backend,
     Optional<String> networkInterface,
     int packetBytes,
     Optional<String> accessLog,
@@ -125,7 +125,7 @@ public record ProxyConfig(
           List.of(),
           "vexor",
           1,
-          Wanted.UDP,
+          BackendPreference.UDP,
           Optional.empty(),
           ProxyOptions.PACKET_BYTES,
           Optional.empty(),
@@ -193,7 +193,8 @@ public record ProxyConfig(
     if (logTargets && accessLog.isEmpty()) {
       warnings.add("--log-targets has no effect without --access-log");
     }
-    boolean mayUseXdp = cores == 1 && (backend == Wanted.AF_XDP || backend == Wanted.AUTO);
+    boolean mayUseXdp =
+        cores == 1 && (backend == BackendPreference.AF_XDP || backend == BackendPreference.AUTO);
     if (networkInterface.isPresent() && !mayUseXdp) {
       warnings.add("--interface has no effect without AF_XDP");
     }
@@ -238,12 +239,12 @@ public record ProxyConfig(
     return one.streamsPerConnection() == other.streamsPerConnection()
         && one.connections() == other.connections()
         && one.connectionsPerAddress() == other.connectionsPerAddress()
-        && one.lookUps() == other.lookUps()
-        && one.lookUpTime().equals(other.lookUpTime());
+        && one.dnsLookups() == other.dnsLookups()
+        && one.dnsTimeout().equals(other.dnsTimeout());
   }
 
-  private static Wanted backend(String word) {
-    return Choice.of("backend", word, Wanted.values(), Wanted::word);
+  private static BackendPreference backend(String word) {
+    return Choice.of("backend", word, BackendPreference.values(), BackendPreference::label);
   }
 
   private static Transport transport(String word) {
@@ -265,13 +266,13 @@ public record ProxyConfig(
           table.integer("connections_per_address").orElse(defaults.connectionsPerAddress()),
           table.number("datagrams_per_second").orElse(defaults.datagramsPerSecond()),
           table.number("bytes_per_second").orElse(defaults.bytesPerSecond()),
-          table.integer("unanswered").orElse(defaults.unanswered()),
+          table.integer("unanswered").orElse(defaults.maxUnansweredDatagrams()),
           table.integer("early_datagrams").orElse(defaults.earlyDatagrams()),
-          table.integer("look_ups").orElse(defaults.lookUps()),
-          table.seconds("look_up_seconds").orElse(defaults.lookUpTime()),
-          table.seconds("connect_seconds").orElse(defaults.connectTime()),
-          table.seconds("silence_seconds").orElse(defaults.silenceTime()),
-          table.seconds("idle_seconds").orElse(defaults.idleTime()));
+          table.integer("look_ups").orElse(defaults.dnsLookups()),
+          table.seconds("look_up_seconds").orElse(defaults.dnsTimeout()),
+          table.seconds("connect_seconds").orElse(defaults.connectTimeout()),
+          table.seconds("silence_seconds").orElse(defaults.livenessTimeout()),
+          table.seconds("idle_seconds").orElse(defaults.idleTimeout()));
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new ConfigException(table.file() + ": " + e.getMessage(), e);
     }

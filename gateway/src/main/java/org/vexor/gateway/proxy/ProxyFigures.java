@@ -57,11 +57,11 @@ public final class ProxyFigures {
             });
     metrics.put("udp_sockets_now", proxy.sockets().openSockets());
     for (RefusalReason reason : RefusalReason.values()) {
-      putIfPositive(metrics, "refused_" + reason.word(), counters.refused(reason));
+      putIfPositive(metrics, "refused_" + reason.label(), counters.refused(reason));
     }
     metrics.put("requests_abandoned", counters.abandonedRequests());
-    metrics.put("tunnels_ended_by_target", counters.endedByTarget());
-    metrics.put("tunnels_ended_idle", counters.endedAsIdle());
+    metrics.put("tunnels_ended_by_target", counters.targetFailures());
+    metrics.put("tunnels_ended_idle", counters.idleTimeouts());
     datagrams(metrics, proxy);
     proxy.ip().ifPresent(ip -> packets(metrics, ip.counters()));
     metrics.put("tcp_bytes_to_targets", counters.tcpBytesToTargets());
@@ -93,7 +93,7 @@ public final class ProxyFigures {
     metrics.put("datagrams_to_targets", targets.sent());
     metrics.put("datagrams_from_targets", targets.received());
     for (TunnelDrop reason : TunnelDrop.values()) {
-      putIfPositive(metrics, "dropped_" + reason.word(), proxy.counters().dropped(reason));
+      putIfPositive(metrics, "dropped_" + reason.label(), proxy.counters().dropped(reason));
     }
     for (FlowDrop reason : FlowDrop.values()) {
       long lost = proxy.sockets().flows().stream().mapToLong(each -> each.total(reason)).sum();
@@ -113,7 +113,7 @@ public final class ProxyFigures {
     metrics.put("packets_to_clients", counters.toClients());
     metrics.put("packet_bytes_to_clients", counters.toClientsBytes());
     for (IpDrop reason : IpDrop.values()) {
-      putIfPositive(metrics, "dropped_packet_" + reason.word(), counters.dropped(reason));
+      putIfPositive(metrics, "dropped_packet_" + reason.label(), counters.dropped(reason));
     }
   }
 

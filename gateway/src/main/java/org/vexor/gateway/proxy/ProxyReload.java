@@ -80,7 +80,7 @@ public final class ProxyReload {
       if (settings.access().usesKeys() && !requestsClientKeys) {
         needRestart.add("the first key credential in auth");
       }
-      Map<String, Integer> revoked = proxy.change(settings);
+      Map<String, Integer> revoked = proxy.reload(settings);
       return Optional.of(
           "settings reloaded; permitted tunnels continue"
               + revoked(revoked)

@@ -71,7 +71,7 @@ public final class ProxyService implements AutoCloseable {
     var settings = ProxySetup.settings(config, credentials);
     certificate = ProxyCertificate.open(config);
     var options = ProxySetup.options(config, credentials, certificate);
-    var resolver = new SystemResolver(config.limits().lookUpTime(), config.limits().lookUps());
+    var resolver = new SystemResolver(config.limits().dnsTimeout(), config.limits().dnsLookups());
     ip = ProxySetup.packets(config, certificate);
     try {
       proxy =

@@ -19,8 +19,8 @@ import org.vexor.masque.proxy.policy.OwnAddresses;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.quic.tls.ClientCertificate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
@@ -73,7 +73,7 @@ public final class ProxySetup {
     if (config.selfSigned().isEmpty()) {
       tls = tls.withIdentity(ProxyCertificate.open(config).current());
     }
-    ProxyOptions options = options(config, AccessList.everybody(), tls);
+    ProxyOptions options = options(config, AccessList.allowAll(), tls);
     try {
       if (!config.ip().pool().isEmpty()) {
         var _ = new IpPool(config.ip().pool(), config.ip().addressesPerClient());
@@ -119,9 +119,11 @@ public final class ProxySetup {
 
   private static Selection packets(ProxyConfig config) throws ConfigException {
     // AF_XDP would serve only one core, so several cores all use sockets.
-    Wanted wanted =
-        config.cores() > 1 && config.backend() == Wanted.AUTO ? Wanted.UDP : config.backend();
-    Selection selection = ProxyOptions.packets(listen(config), wanted);
+    BackendPreference backend =
+        config.cores() > 1 && config.backend() == BackendPreference.AUTO
+            ? BackendPreference.UDP
+            : config.backend();
+    Selection selection = ProxyOptions.packets(listen(config), backend);
     return config.networkInterface().map(selection::withInterface).orElse(selection);
   }
 

@@ -33,7 +33,7 @@ public final class SocksMode implements TunnelMode {
 
   @Override
   public Map<String, Number> figures() {
-    return listener.counters().figures();
+    return listener.counters().metrics();
   }
 
   @Override

@@ -146,7 +146,7 @@ public final class TransparentMode implements TunnelMode {
 
   @Override
   public Map<String, Number> figures() {
-    return listener.counters().figures();
+    return listener.counters().metrics();
   }
 
   @Override

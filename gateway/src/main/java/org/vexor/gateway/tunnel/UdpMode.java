@@ -49,7 +49,7 @@ public final class UdpMode implements TunnelMode {
     for (UdpFront listener : listeners) {
       listener
           .counters()
-          .figures()
+          .metrics()
           .forEach(
               (name, value) -> sums.merge(name, value, (a, b) -> a.longValue() + b.longValue()));
     }

@@ -28,7 +28,7 @@ final class CredentialLoaderTest {
   private static AccessDecision authenticate(AccessList access, Keypair node) {
     Ed25519Key key = Ed25519Key.of(node.publicKey().bytes());
     TlsIdentity identity = TlsIdentity.solana(node.privateKey(), key);
-    return access.judge(FieldLines.EMPTY, new PeerIdentity(identity.certificates()));
+    return access.authenticate(FieldLines.EMPTY, new PeerIdentity(identity.certificates()));
   }
 
   @Test

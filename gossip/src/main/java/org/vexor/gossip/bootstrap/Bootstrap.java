@@ -10,11 +10,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 
 /// Discovers this node's public address and the cluster's shred version by sending IP echo requests
 /// to the entrypoints.
+@API(status = API.Status.MAINTAINED)
 public final class Bootstrap {
   private Bootstrap() {}
 
@@ -38,7 +40,7 @@ public final class Bootstrap {
   public static Outcome learn(
       List<Endpoint> entrypoints, OptionalInt expectedVersion, int timeoutMs) {
     List<IpEchoClient.Outcome> outcomes =
-        askAll(entrypoints, timeoutMs).stream().map(Bootstrap::requireDirect).toList();
+        queryAll(entrypoints, timeoutMs).stream().map(Bootstrap::requireDirect).toList();
     Map<Endpoint, EchoAnswer> answers = new LinkedHashMap<>();
     for (IpEchoClient.Outcome outcome : outcomes) {
       if (outcome instanceof IpEchoClient.Outcome.Answered answered) {
@@ -85,18 +87,24 @@ public final class Bootstrap {
   }
 
   /// Queries all entrypoints in parallel, and returns the outcomes in the order of `entrypoints`.
-  public static List<IpEchoClient.Outcome> askAll(List<Endpoint> entrypoints, int timeoutMs) {
+  public static List<IpEchoClient.Outcome> queryAll(List<Endpoint> entrypoints, int timeoutMs) {
     var outcomes = new ArrayList<IpEchoClient.Outcome>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<IpEchoClient.Outcome>> future =
           entrypoints.stream()
-              .map(entrypoint -> threads.submit(() -> IpEchoClient.ask(entrypoint, timeoutMs)))
+              .map(entrypoint -> threads.submit(() -> IpEchoClient.query(entrypoint, timeoutMs)))
               .toList();
       for (int i = 0; i < future.size(); i++) {
         outcomes.add(awaitOutcome(future.get(i), entrypoints.get(i)));
       }
     }
     return outcomes;
+  }
+
+  /// @deprecated use [#queryAll]
+  @Deprecated(since = "0.3.0")
+  public static List<IpEchoClient.Outcome> askAll(List<Endpoint> entrypoints, int timeoutMs) {
+    return queryAll(entrypoints, timeoutMs);
   }
 
   private static IpEchoClient.Outcome awaitOutcome(

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.gossip.crds.CrdsReader;
 import org.vexor.gossip.crds.CrdsValue;
@@ -14,6 +15,7 @@ import org.vexor.solana.codec.WireWriter;
 
 /// Persists contact infos across restarts in the format of Agave's `contact-info.bin`: a u64 count
 /// followed by serialized CRDS values. Does not verify signatures.
+@API(status = API.Status.MAINTAINED)
 public final class ContactFile {
   /// The serialized size of the smallest CRDS value.
   private static final int MIN_VALUE_BYTES = 115;

@@ -5,6 +5,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
@@ -12,6 +13,7 @@ import org.vexor.packet.Endpoint;
 /// A blocking client for IP echo, the protocol by which an entrypoint reports a client's public
 /// address and the cluster's shred version. The server listens on TCP at the entrypoint's gossip
 /// port number.
+@API(status = API.Status.MAINTAINED)
 public final class IpEchoClient {
   private IpEchoClient() {}
 
@@ -36,13 +38,19 @@ public final class IpEchoClient {
   }
 
   /// Sends a request and blocks. `timeoutMs` applies to connecting, and again to the response.
-  public static Outcome ask(Endpoint entrypoint, int timeoutMs) {
-    return ask(entrypoint, List.of(), timeoutMs);
+  public static Outcome query(Endpoint entrypoint, int timeoutMs) {
+    return query(entrypoint, List.of(), timeoutMs);
   }
 
-  /// Like [#ask(Endpoint, int)], and has the entrypoint send one datagram to each of up to four UDP
-  /// ports of this host.
-  public static Outcome ask(Endpoint entrypoint, List<Integer> udpPorts, int timeoutMs) {
+  /// @deprecated use [#query]
+  @Deprecated(since = "0.3.0")
+  public static Outcome ask(Endpoint entrypoint, int timeoutMs) {
+    return query(entrypoint, timeoutMs);
+  }
+
+  /// Like [#query(Endpoint, int)], and has the entrypoint send one datagram to each of up to four
+  /// UDP ports of this host.
+  public static Outcome query(Endpoint entrypoint, List<Integer> udpPorts, int timeoutMs) {
     var target =
         new Target(entrypoint.address().getHostAddress(), entrypoint.port(), Target.Kind.IP_ECHO);
     try (var connection = Connector.SYSTEM.connect(target, Duration.ofMillis(timeoutMs))) {
@@ -61,5 +69,11 @@ public final class IpEchoClient {
     } catch (IOException e) {
       return new Outcome.Failed(entrypoint, String.valueOf(e.getMessage()));
     }
+  }
+
+  /// @deprecated use [#query]
+  @Deprecated(since = "0.3.0")
+  public static Outcome ask(Endpoint entrypoint, List<Integer> udpPorts, int timeoutMs) {
+    return query(entrypoint, udpPorts, timeoutMs);
   }
 }

@@ -6,8 +6,6 @@
 /// Malformed input is reported as a result, never thrown. This is the only gossip package that uses
 /// TCP or files. Its calls block, and are thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.gossip.bootstrap;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 package org.vexor.gossip.crds;
 
+import org.apiguardian.api.API;
+
 /// The software version that a node advertises.
 ///
 /// @param major u16
@@ -8,6 +10,7 @@ package org.vexor.gossip.crds;
 /// @param commit the first four bytes of the commit hash
 /// @param featureSet the first four bytes of the hash of all feature gates
 /// @param client the client id; see [#clientName]
+@API(status = API.Status.MAINTAINED)
 public record ClientVersion(
     int major, int minor, int patch, int commit, int featureSet, int client) {
   /// The version that Vexor advertises. Vexor has no assigned client id, so it uses 0x5658 (ASCII

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
@@ -18,6 +19,7 @@ import org.vexor.solana.transaction.Octets;
 /// @param addresses the distinct IP addresses that `sockets` refer to
 /// @param sockets sorted by port number
 /// @param extensions in wire order; the protocol defines none yet
+@API(status = API.Status.MAINTAINED)
 public record ContactInfo(
     Pubkey owner,
     long wallclockMs,

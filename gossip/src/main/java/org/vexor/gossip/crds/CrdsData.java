@@ -2,12 +2,14 @@ package org.vexor.gossip.crds;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
 /// The payload of a value in gossip's replicated table, the CRDS (cluster replicated data store).
 /// Slots and wallclocks (Unix milliseconds) are below [#LIMIT].
+@API(status = API.Status.MAINTAINED)
 public sealed interface CrdsData
     permits ContactInfo,
         CrdsData.Vote,

@@ -1,8 +1,10 @@
 package org.vexor.gossip.crds;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The CRDS value types and their wire tags.
+@API(status = API.Status.MAINTAINED)
 public enum CrdsKind {
   LEGACY_CONTACT_INFO(0, State.REMOVED),
   VOTE(1, State.LIVE),
@@ -43,8 +45,14 @@ public enum CrdsKind {
   /// Returns whether only Tower BFT, the consensus protocol before Alpenglow, uses this type. Such
   /// values are neither stored nor relayed in epochs that run entirely on Alpenglow (agave
   /// gossip/src/crds_filter.rs).
-  public boolean isOfTower() {
+  public boolean isTowerOnly() {
     return this == VOTE || this == EPOCH_SLOTS || this == DUPLICATE_SHRED;
+  }
+
+  /// @deprecated use [#isTowerOnly]
+  @Deprecated(since = "0.3.0")
+  public boolean isOfTower() {
+    return isTowerOnly();
   }
 
   /// Returns whether pull responses omit values of this type whose owner is unstaked, once the
@@ -74,8 +82,14 @@ public enum CrdsKind {
   /// Returns whether the table rejects values of this type whose owner is unstaked. This is false
   /// for votes and epoch slots, which are stored so that they are not pulled again (agave
   /// gossip/src/crds_filter.rs).
-  public boolean needsStakeToEnter() {
+  public boolean requiresStakeToInsert() {
     return this == LOWEST_SLOT || this == DUPLICATE_SHRED;
+  }
+
+  /// @deprecated use [#requiresStakeToInsert]
+  @Deprecated(since = "0.3.0")
+  public boolean needsStakeToEnter() {
+    return requiresStakeToInsert();
   }
 
   /// Returns the type with this wire tag, or empty if it is unknown.

@@ -1,5 +1,6 @@
 package org.vexor.gossip.crds;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The key of a value in the CRDS table, which holds one value per label. It is comparable so that
@@ -8,6 +9,7 @@ import org.vexor.solana.Pubkey;
 /// @param kind the value type
 /// @param owner the signer
 /// @param index distinguishes an owner's values of the same type
+@API(status = API.Status.MAINTAINED)
 public record CrdsLabel(CrdsKind kind, Pubkey owner, int index) implements Comparable<CrdsLabel> {
   /// Compares all components. Written by hand because the record's generated `equals` is several
   /// times slower.

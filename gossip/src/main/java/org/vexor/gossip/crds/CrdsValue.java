@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
@@ -14,6 +15,7 @@ import org.vexor.solana.crypto.SignedMessage;
 
 /// A signed CRDS value: a signature followed by the serialized [CrdsData]. Holds both the wire
 /// bytes and the decoded record. Immutable; equality is by hash.
+@API(status = API.Status.MAINTAINED)
 public final class CrdsValue {
   /// Maximum serialized size including the signature: Agave's limit, at which a value still fits in
   /// a push or pull response.

@@ -1,6 +1,9 @@
 package org.vexor.gossip.crds;
 
+import org.apiguardian.api.API;
+
 /// The reason why a packet was rejected as a gossip message.
+@API(status = API.Status.MAINTAINED)
 public enum GossipRefusal {
   /// Accepted.
   NONE,

@@ -1,5 +1,6 @@
 package org.vexor.gossip.crds;
 
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 
 /// An IP address in a contact info. The family is stored because an IPv4 address and its
@@ -8,6 +9,7 @@ import org.vexor.packet.Endpoint;
 /// @param high the upper 64 bits, as in [Endpoint]
 /// @param low the lower 64 bits, as in [Endpoint]
 /// @param ipv6 whether it is serialized as IPv6
+@API(status = API.Status.MAINTAINED)
 public record IpAddress(long high, long low, boolean ipv6) {
   private static final long IPV4_MULTICAST_NIBBLE = 0xe;
   private static final long IPV6_MULTICAST_BYTE = 0xff;

@@ -1,8 +1,10 @@
 package org.vexor.gossip.crds;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The service behind a socket in a contact info. The ordinal is the wire value.
+@API(status = API.Status.MAINTAINED)
 public enum SocketKey {
   GOSSIP,
   SERVE_REPAIR_QUIC,

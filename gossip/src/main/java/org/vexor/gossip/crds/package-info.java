@@ -7,8 +7,6 @@
 ///
 /// Values are immutable; readers are not thread-safe. See docs/wire.md §10 for the layouts.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.gossip.crds;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -7,8 +7,6 @@
 ///
 /// Readers are not thread-safe. See docs/wire.md §10 for the layouts.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.gossip.message;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireReader;
@@ -15,6 +16,7 @@ import org.vexor.solana.transaction.Octets;
 /// verified, because gossip has no leader schedule.
 ///
 /// @param witness the node that published the proof
+@API(status = API.Status.MAINTAINED)
 public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets second) {
   /// The offset of the slot number in a shred, after the signature and the variant byte.
   private static final int SLOT_OFFSET = 65;

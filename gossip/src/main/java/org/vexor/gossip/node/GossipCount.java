@@ -1,8 +1,10 @@
 package org.vexor.gossip.node;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The counters of a gossip node.
+@API(status = API.Status.MAINTAINED)
 public enum GossipCount {
   /// Packets received. Each is also counted under one of the next five reasons, or under its
   /// message type if it was queued for verification.

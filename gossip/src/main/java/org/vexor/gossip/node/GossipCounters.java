@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.GossipRefusal;
 import org.vexor.gossip.table.InsertOutcome;
 import org.vexor.packet.Endpoint;
@@ -12,6 +13,7 @@ import org.vexor.packet.overload.SourceKey;
 import org.vexor.packet.overload.TopSources;
 
 /// The counters of a [GossipNode]. Only the node's thread writes them; reads are thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class GossipCounters {
   private static final GossipCount[] COUNTS = GossipCount.values();
 

@@ -1,11 +1,13 @@
 package org.vexor.gossip.node;
 
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.solana.Pubkey;
 
 /// Receives the values that a node stores, after signature verification and admission. Called on
 /// the node's thread, so it must not block.
+@API(status = API.Status.MAINTAINED)
 public interface GossipListener {
   /// Ignores all events.
   GossipListener NONE = new GossipListener() {};

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.crds.ContactInfo;
@@ -40,6 +41,7 @@ import org.vexor.solana.random.ChaCha;
 /// Confined to the thread that calls [#doWork], except for methods marked thread-safe. Signatures
 /// are verified by a [org.vexor.gossip.verify.VerifierAgent] that shares the [VerifyQueue], on the
 /// same or another thread.
+@API(status = API.Status.MAINTAINED)
 public final class GossipNode implements AutoCloseable {
   private static final int MAX_VERIFIED_PER_CYCLE = 256;
   private static final int PUBLISH_QUEUE_CAPACITY = 256;
@@ -101,6 +103,7 @@ public final class GossipNode implements AutoCloseable {
   /// @param clockNs a monotonic clock, for all intervals
   /// @param unixMs Unix time in milliseconds, for timestamps on the wire
   /// @param random used only by this node; must be unpredictable, since it generates ping tokens
+  @API(status = API.Status.INTERNAL)
   public GossipNode(
       PacketEngine engine,
       PortOptions portOptions,
@@ -196,7 +199,7 @@ public final class GossipNode implements AutoCloseable {
     }
     if (timers.isPurgeDue(nowMs)) {
       table.stakes(latestStakes);
-      table.tower(isTower, nowMs);
+      table.setTowerEnabled(isTower, nowMs);
       table.purge(nowMs);
       contacts = snapshotContacts();
       firedCount++;
@@ -277,8 +280,14 @@ public final class GossipNode implements AutoCloseable {
   /// Sets whether the cluster runs Tower BFT, which is the default. In epochs that run entirely on
   /// Alpenglow instead, votes, epoch slots and duplicate shred proofs are neither stored nor sent.
   /// Takes effect within a second. Thread-safe.
-  public void tower(boolean towerEnabled) {
+  public void setTowerEnabled(boolean towerEnabled) {
     isTower = towerEnabled;
+  }
+
+  /// @deprecated use [#setTowerEnabled]
+  @Deprecated(since = "0.3.0")
+  public void tower(boolean towerEnabled) {
+    setTowerEnabled(towerEnabled);
   }
 
   /// Returns the number of verified peers, at most 8 s old. Thread-safe.
@@ -320,7 +329,7 @@ public final class GossipNode implements AutoCloseable {
 
   /// Returns the contact infos to save for the next start. Excludes this node and the entrypoints,
   /// whose shred version may have changed by then.
-  public List<CrdsValue> toSave() {
+  public List<CrdsValue> contactsToSave() {
     var values = new ArrayList<CrdsValue>();
     table.forEachContact(
         entry -> {
@@ -333,6 +342,12 @@ public final class GossipNode implements AutoCloseable {
           }
         });
     return values;
+  }
+
+  /// @deprecated use [#contactsToSave]
+  @Deprecated(since = "0.3.0")
+  public List<CrdsValue> toSave() {
+    return contactsToSave();
   }
 
   /// Returns the contact info of `identity`, if known.

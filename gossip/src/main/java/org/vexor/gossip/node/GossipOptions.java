@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.ClientVersion;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.ping.PingCache;
@@ -19,6 +20,7 @@ import org.vexor.packet.Endpoint;
 /// @param maximumOwners maximum number of identities in the CRDS table
 /// @param pingCapacity capacity of the ping cache
 /// @param pushQueue maximum number of values waiting to be pushed
+@API(status = API.Status.MAINTAINED)
 public record GossipOptions(
     int shredVersion,
     Map<SocketKey, Endpoint> sockets,

@@ -142,9 +142,9 @@ final class InboundHandler implements DatagramHandler {
   private List<CrdsValue> newValues(List<CrdsValue> values) {
     var newValues = new ArrayList<CrdsValue>(values.size());
     for (CrdsValue value : values) {
-      if (table.isHere(value)) {
+      if (table.contains(value)) {
         counters.count(GossipCount.VALUES_DUPLICATE);
-      } else if (table.takes(value.data().kind())) {
+      } else if (table.accepts(value.data().kind())) {
         newValues.add(value);
       } else {
         counters.outcome(InsertOutcome.KIND_REMOVED);
@@ -157,7 +157,7 @@ final class InboundHandler implements DatagramHandler {
   /// new values. Duplicates need no verification: they were verified when they first arrived.
   private List<CrdsValue> newValuesOfPush(GossipMessage.Push push) {
     for (CrdsValue value : push.values()) {
-      if (table.isHere(value)) {
+      if (table.contains(value)) {
         table
             .entry(value.label())
             .ifPresent(

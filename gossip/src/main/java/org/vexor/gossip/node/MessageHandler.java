@@ -139,7 +139,7 @@ final class MessageHandler {
         case OUTDATED -> receivedCache.record(origin, from, ReceivedCache.NOT_TIMELY);
         default -> {}
       }
-      if (outcome.isTaken()) {
+      if (outcome.isStored()) {
         pushedOrigins.add(origin);
       }
     }
@@ -162,7 +162,7 @@ final class MessageHandler {
     }
     InsertOutcome outcome = table.insert(value, route, nowMs, clock.unixMs());
     counters.outcome(outcome);
-    if (outcome.isTaken()) {
+    if (outcome.isStored()) {
       clock.onPeerTimestamp(value.data().wallclockMs());
     } else {
       rejectionListener.accept(value, outcome);
@@ -181,7 +181,7 @@ final class MessageHandler {
 
   private void onPong(Pong pong, Endpoint source, long nowMs) {
     var peer = new Peer(pong.from(), source);
-    if (!pings.answered(peer, pong.hash(), nowMs)) {
+    if (!pings.onPong(peer, pong.hash(), nowMs)) {
       counters.count(GossipCount.PONGS_UNEXPECTED);
       return;
     }
@@ -193,7 +193,7 @@ final class MessageHandler {
   void prune(long nowMs) {
     Map<Pubkey, List<Pubkey>> byPeer = new LinkedHashMap<>();
     for (Pubkey origin : pushedOrigins) {
-      for (Pubkey peer : receivedCache.superfluous(origin, table.stakes())) {
+      for (Pubkey peer : receivedCache.peersToPrune(origin, table.stakes())) {
         byPeer.computeIfAbsent(peer, key -> new ArrayList<>()).add(origin);
       }
     }

@@ -59,7 +59,7 @@ final class PeerVerifier {
     if (pings.isFresh(peer, nowMs)) {
       return true;
     }
-    pings.ask(peer, nowMs).ifPresent(token -> outbox.ping(token, peer.address()));
+    pings.newPing(peer, nowMs).ifPresent(token -> outbox.ping(token, peer.address()));
     return pings.isVerified(peer, nowMs);
   }
 
@@ -69,7 +69,7 @@ final class PeerVerifier {
         .entrySet()
         .removeIf(
             entry -> {
-              Optional<Hash> token = pings.ask(entry.getKey(), nowMs);
+              Optional<Hash> token = pings.newPing(entry.getKey(), nowMs);
               Pending current = entry.getValue();
               if (token.isEmpty() || current.retriesLeft() == 0) {
                 return token.isPresent();

@@ -92,7 +92,7 @@ final class Rounds {
     while (!pushQueue.isEmpty() && sends < MAX_SENDS_PER_PUSH_ROUND) {
       CrdsValue value = pushQueue.removeFirst().value();
       boolean isCurrent =
-          Math.abs(unixMs - value.data().wallclockMs()) <= PUSH_WINDOW_MS && table.isHere(value);
+          Math.abs(unixMs - value.data().wallclockMs()) <= PUSH_WINDOW_MS && table.contains(value);
       if (isCurrent) {
         for (Pubkey peer : activeSet.peersFor(value.data().owner(), table.stakes())) {
           byPeer.computeIfAbsent(peer, key -> new ArrayList<>()).add(value);

@@ -12,8 +12,6 @@
 ///
 /// Every `nowMs` is monotonic time. The wall clock, `unixMs`, is used only for timestamps.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.gossip.node;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

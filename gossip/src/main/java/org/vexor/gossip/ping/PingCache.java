@@ -2,6 +2,7 @@ package org.vexor.gossip.ping;
 
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.message.Pong;
 import org.vexor.solana.Hash;
@@ -9,6 +10,7 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 
 /// Tracks outstanding pings and the peers that have answered one. Not thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class PingCache {
   /// How long a pong keeps a peer verified.
   public static final long VALID_MS = 1_280_000;
@@ -54,7 +56,7 @@ public final class PingCache {
   }
 
   /// Registers a new ping and returns its token, or empty if no ping is due.
-  public Optional<Hash> ask(Peer peer, long nowMs) {
+  public Optional<Hash> newPing(Peer peer, long nowMs) {
     Long pongMs = pongTimesMs.get(peer);
     long ageMs = pongMs == null ? Long.MAX_VALUE : nowMs - pongMs;
     boolean valid = ageMs <= VALID_MS;
@@ -81,10 +83,16 @@ public final class PingCache {
     return Optional.of(hash);
   }
 
+  /// @deprecated use [#newPing]
+  @Deprecated(since = "0.3.0")
+  public Optional<Hash> ask(Peer peer, long nowMs) {
+    return newPing(peer, nowMs);
+  }
+
   /// Records a pong whose signature has been verified.
   ///
   /// @return whether it matches an outstanding ping
-  public boolean answered(Peer peer, Hash hash, long nowMs) {
+  public boolean onPong(Peer peer, Hash hash, long nowMs) {
     OutstandingPing last = outstanding.get(peer);
     if (last == null || !last.expectedPongHash().equals(hash)) {
       return false;
@@ -95,14 +103,26 @@ public final class PingCache {
     return true;
   }
 
+  /// @deprecated use [#onPong]
+  @Deprecated(since = "0.3.0")
+  public boolean answered(Peer peer, Hash hash, long nowMs) {
+    return onPong(peer, hash, nowMs);
+  }
+
   /// Returns the number of cached pongs, including expired ones.
   public int verifiedCount() {
     return pongTimesMs.size();
   }
 
   /// Returns the number of outstanding pings.
-  public int askedCount() {
+  public int outstandingCount() {
     return outstanding.size();
+  }
+
+  /// @deprecated use [#outstandingCount]
+  @Deprecated(since = "0.3.0")
+  public int askedCount() {
+    return outstandingCount();
   }
 
   private record OutstandingPing(Hash expectedPongHash, long sentMs, long retryMs) {}

@@ -6,8 +6,6 @@
 /// verified peers are bounded separately, so unresponsive peers cannot evict verified ones. Not
 /// thread-safe.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.gossip.ping;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

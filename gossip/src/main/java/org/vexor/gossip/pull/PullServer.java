@@ -2,6 +2,7 @@ package org.vexor.gossip.pull;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.filter.CrdsFilter;
 import org.vexor.gossip.table.CrdsTable;
@@ -9,6 +10,7 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 
 /// Selects the values with which to answer a pull request. Not thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class PullServer {
   /// The maximum difference between local time and the wallclock of a requester that is served.
   public static final long CALLER_WINDOW_MS = 15_000;
@@ -37,7 +39,7 @@ public final class PullServer {
         entry -> {
           CrdsValue value = entry.value();
           if (value.data().wallclockMs() <= newestMs
-              && table.tells(value)
+              && table.isServed(value)
               && !filter.bloom().contains(value.hash())) {
             missing.add(value);
           }

@@ -4,8 +4,6 @@
 /// A filter and the requester's contact info always fit in one packet, and a response never exceeds
 /// its byte budget. Peer selection is up to the node. Not thread-safe.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.gossip.pull;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.table.Stakes;
 import org.vexor.solana.Pubkey;
 
 /// Scores how promptly each peer delivers the values of each origin (the node that signed them), to
 /// decide which peers to prune (agave gossip/src/received_cache.rs). Not thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class ReceivedCache {
   /// The `duplicates` argument of [#record] for a value that was outdated on arrival.
   public static final int NOT_TIMELY = Integer.MAX_VALUE;
@@ -43,7 +45,7 @@ public final class ReceivedCache {
   /// empty list until 20 new values of that origin have arrived. The two best peers are never
   /// pruned, and further peers are kept until their total stake reaches 15% of this node's stake or
   /// of the origin's, whichever is smaller.
-  public List<Pubkey> superfluous(Pubkey origin, Stakes stakes) {
+  public List<Pubkey> peersToPrune(Pubkey origin, Stakes stakes) {
     OriginScores scores = byOrigin.get(origin);
     if (scores == null || scores.newValueCount < MIN_NEW_VALUES_BEFORE_PRUNE) {
       return List.of();
@@ -65,6 +67,12 @@ public final class ReceivedCache {
       stake += stakes.lamports(peer);
     }
     return superfluous;
+  }
+
+  /// @deprecated use [#peersToPrune]
+  @Deprecated(since = "0.3.0")
+  public List<Pubkey> superfluous(Pubkey origin, Stakes stakes) {
+    return peersToPrune(origin, stakes);
   }
 
   /// The scores for one origin. There are about a dozen peers, so a linear search is enough.

@@ -4,8 +4,6 @@
 /// A node's own values are never pruned, at least two senders remain for each origin, and all state
 /// is bounded. Not thread-safe. See docs/wire.md §11 for the rules.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.gossip.push;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.bootstrap.ContactFile;
@@ -30,6 +31,7 @@ import org.vexor.solana.random.ChaCha;
 
 /// Runs a [GossipNode] and its signature verifier on two threads until closed. Other threads may
 /// call the thread-safe methods of [#node].
+@API(status = API.Status.STABLE)
 public final class GossipService implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(GossipService.class.getName());
   private static final int VERIFY_QUEUE_CAPACITY = 8192;
@@ -278,7 +280,7 @@ public final class GossipService implements AutoCloseable {
     if (contactFile.isEmpty()) {
       return;
     }
-    List<CrdsValue> contacts = node.toSave();
+    List<CrdsValue> contacts = node.contactsToSave();
     // The table is empty until a saved contact answers a ping, and again after a network outage.
     // The next start needs the saved contacts in both cases.
     if (contacts.isEmpty() && Files.exists(contactFile.get())) {

@@ -1,11 +1,13 @@
 package org.vexor.gossip.signature;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
 /// Signs messages with a node's identity. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public interface GossipSigner {
   /// Returns the node's identity.
   Pubkey publicKey();

@@ -2,8 +2,6 @@
 /// nodes can use something cheaper than Ed25519. Its counterpart is
 /// [org.vexor.solana.crypto.SignatureVerifier]. Signers are not thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.gossip.signature;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -41,7 +41,7 @@ final class AcceptRules {
     if (!hasOurShredVersion(value, contact)) {
       return InsertOutcome.SHRED_VERSION;
     }
-    if (value.data().kind().needsStakeToEnter()
+    if (value.data().kind().requiresStakeToInsert()
         && stakes.stakedCount() >= STAKED_NODES_FOR_FILTER
         && stakes.lamports(owner) < Stakes.LAMPORTS_PER_SOL) {
       return InsertOutcome.OWNER_UNSTAKED;

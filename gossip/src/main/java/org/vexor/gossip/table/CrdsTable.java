@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsKind;
@@ -21,6 +22,7 @@ import org.vexor.solana.Pubkey;
 
 /// The CRDS table, gossip's replicated store. It holds the newest value of each label (type, owner
 /// and index), indexed by owner, address and hash prefix. Not thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class CrdsTable {
   private static final long PURGED_RETENTION_MS =
       75_000; // as in Agave: five times the unstaked timeout
@@ -64,29 +66,47 @@ public final class CrdsTable {
 
   /// Sets whether the cluster runs Tower BFT, which is the default. If not, Tower-only values are
   /// removed and no longer accepted, including our own.
-  public void tower(boolean isTower, long nowMs) {
+  public void setTowerEnabled(boolean isTower, long nowMs) {
     if (towerEnabled && !isTower) {
       List.copyOf(entries.values()).stream()
-          .filter(entry -> entry.value().data().kind().isOfTower())
+          .filter(entry -> entry.value().data().kind().isTowerOnly())
           .forEach(entry -> remove(entry, nowMs));
     }
     towerEnabled = isTower;
   }
 
+  /// @deprecated use [#setTowerEnabled]
+  @Deprecated(since = "0.3.0")
+  public void tower(boolean isTower, long nowMs) {
+    setTowerEnabled(isTower, nowMs);
+  }
+
   /// Returns whether values of this type are currently accepted.
+  public boolean accepts(CrdsKind kind) {
+    return kind.isRelayed() && (towerEnabled || !kind.isTowerOnly());
+  }
+
+  /// @deprecated use [#accepts]
+  @Deprecated(since = "0.3.0")
   public boolean takes(CrdsKind kind) {
-    return kind.isRelayed() && (towerEnabled || !kind.isOfTower());
+    return accepts(kind);
   }
 
   /// Returns whether a value may be included in pull responses.
-  public boolean tells(CrdsValue value) {
+  public boolean isServed(CrdsValue value) {
     return AcceptRules.isServed(value, stakes);
+  }
+
+  /// @deprecated use [#isServed]
+  @Deprecated(since = "0.3.0")
+  public boolean tells(CrdsValue value) {
+    return isServed(value);
   }
 
   /// Inserts a value of this node, bypassing the admission rules. It replaces the stored one even
   /// if its wallclock is earlier, as it is after a backward step of the clock.
   public InsertOutcome insertOwn(CrdsValue value, long nowMs) {
-    return takes(value.data().kind()) ? upsert(value, nowMs, true) : InsertOutcome.KIND_REMOVED;
+    return accepts(value.data().kind()) ? upsert(value, nowMs, true) : InsertOutcome.KIND_REMOVED;
   }
 
   /// Inserts a received value, with one time for both clocks.
@@ -103,10 +123,10 @@ public final class CrdsTable {
   /// @param nowMs monotonic time, from which the value's timeout runs
   /// @param unixMs Unix time, with which the value's wallclock is compared
   public InsertOutcome insert(CrdsValue value, Route route, long nowMs, long unixMs) {
-    if (isHere(value)) {
+    if (contains(value)) {
       return InsertOutcome.DUPLICATE;
     }
-    if (!takes(value.data().kind())) {
+    if (!accepts(value.data().kind())) {
       return InsertOutcome.KIND_REMOVED;
     }
     InsertOutcome admission =
@@ -126,9 +146,15 @@ public final class CrdsTable {
   }
 
   /// Returns whether the table holds exactly this value.
-  public boolean isHere(CrdsValue value) {
+  public boolean contains(CrdsValue value) {
     CrdsEntry entry = entries.get(value.label());
     return entry != null && entry.value().equals(value);
+  }
+
+  /// @deprecated use [#contains]
+  @Deprecated(since = "0.3.0")
+  public boolean isHere(CrdsValue value) {
+    return contains(value);
   }
 
   private InsertOutcome upsert(CrdsValue value, long localMs, boolean isOwn) {

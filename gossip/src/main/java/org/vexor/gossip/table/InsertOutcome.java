@@ -1,6 +1,9 @@
 package org.vexor.gossip.table;
 
+import org.apiguardian.api.API;
+
 /// The result of inserting a value into the CRDS table.
+@API(status = API.Status.MAINTAINED)
 public enum InsertOutcome {
   /// Stored under a new label.
   INSERTED,
@@ -31,7 +34,13 @@ public enum InsertOutcome {
   IPV6;
 
   /// Returns whether the value was stored.
-  public boolean isTaken() {
+  public boolean isStored() {
     return this == INSERTED || this == REPLACED;
+  }
+
+  /// @deprecated use [#isStored]
+  @Deprecated(since = "0.3.0")
+  public boolean isTaken() {
+    return isStored();
   }
 }

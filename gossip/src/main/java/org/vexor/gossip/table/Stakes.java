@@ -2,9 +2,11 @@ package org.vexor.gossip.table;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The stake distribution by node identity. Immutable.
+@API(status = API.Status.MAINTAINED)
 public final class Stakes {
   /// The empty distribution, used while stakes are unknown.
   public static final Stakes NONE = new Stakes(Map.of());

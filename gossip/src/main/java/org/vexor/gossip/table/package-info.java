@@ -6,8 +6,6 @@
 /// established ones. Callers verify signatures and supply the time: `nowMs` is monotonic, and
 /// `unixMs` is the wall clock. Not thread-safe.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.gossip.table;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

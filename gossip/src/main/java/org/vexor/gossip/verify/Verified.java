@@ -1,6 +1,7 @@
 package org.vexor.gossip.verify;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 
 /// The result of verifying a message's signatures.
@@ -9,6 +10,7 @@ import org.vexor.gossip.crds.CrdsValue;
 /// @param isSigned whether the signature of a ping, a pong, a prune or the contact info in a pull
 ///   request is valid; true for other messages
 /// @param good the values with valid signatures
+@API(status = API.Status.INTERNAL)
 public record Verified(Unverified checked, boolean isSigned, List<CrdsValue> good) {
   /// Returns the number of invalid signatures.
   public int badCount() {

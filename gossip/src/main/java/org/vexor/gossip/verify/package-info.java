@@ -5,8 +5,6 @@
 /// The queues are bounded, never block, and have one producer and one consumer each. Staked senders
 /// are served first, and recently verified values are not verified again.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.gossip.verify;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -59,7 +59,7 @@ final class ClockStepTest {
       assertEquals(NODES - 1, member.node.peerCount());
       assertEquals(0, member.count(GossipCount.VALUES_REMOVED));
       for (KnownContact contact : member.node.contacts()) {
-        long ageMs = cluster.nowMs() + offsetMs - contact.heardMs();
+        long ageMs = cluster.nowMs() + offsetMs - contact.lastUpdateMs();
         assertTrue(ageMs >= 0 && ageMs < 15_000, "age " + ageMs);
       }
     }

@@ -18,10 +18,10 @@ final class ReceivedCacheTest {
   @Test
   void prunesOnlyAfterTwentyNewValues() {
     deliver(19);
-    assertEquals(List.of(), cache.superfluous(ORIGIN, Stakes.NONE));
+    assertEquals(List.of(), cache.peersToPrune(ORIGIN, Stakes.NONE));
     deliver(1);
-    assertEquals(List.of(key(3), key(4)), cache.superfluous(ORIGIN, Stakes.NONE));
-    assertEquals(List.of(), cache.superfluous(ORIGIN, Stakes.NONE), "counting starts over");
+    assertEquals(List.of(key(3), key(4)), cache.peersToPrune(ORIGIN, Stakes.NONE));
+    assertEquals(List.of(), cache.peersToPrune(ORIGIN, Stakes.NONE), "counting starts over");
   }
 
   @Test
@@ -29,7 +29,7 @@ final class ReceivedCacheTest {
     Stakes stakes =
         Stakes.of(Map.of(SELF, 1000L, ORIGIN, 1000L, key(1), 50L, key(2), 50L, key(3), 60L));
     deliver(20);
-    assertEquals(List.of(key(4)), cache.superfluous(ORIGIN, stakes), "150 are needed");
+    assertEquals(List.of(key(4)), cache.peersToPrune(ORIGIN, stakes), "150 are needed");
   }
 
   @Test
@@ -40,7 +40,7 @@ final class ReceivedCacheTest {
       cache.record(ORIGIN, ORIGIN, 2);
       cache.record(ORIGIN, key(4), ReceivedCache.NOT_TIMELY);
     }
-    assertEquals(List.of(key(4)), cache.superfluous(ORIGIN, Stakes.NONE));
+    assertEquals(List.of(key(4)), cache.peersToPrune(ORIGIN, Stakes.NONE));
   }
 
   /// Delivers each value from peers 1 to 4 in that order, so only peers 1 and 2 are timely.

@@ -127,13 +127,13 @@ final class CrdsTableTest {
     push(signedContact(1, START_MS));
     CrdsValue slots = signed(1, new CrdsData.EpochSlots(0, key(1), List.of(), START_MS));
     assertEquals(InsertOutcome.INSERTED, push(slots));
-    table.tower(false, START_MS);
+    table.setTowerEnabled(false, START_MS);
     assertEquals(List.of(slots), removed);
     assertEquals(InsertOutcome.KIND_REMOVED, push(slots));
     assertEquals(InsertOutcome.KIND_REMOVED, table.insertOwn(slots, START_MS));
     assertEquals(
         InsertOutcome.INSERTED, push(signed(1, new CrdsData.LowestSlot(key(1), 7, START_MS))));
-    table.tower(true, START_MS);
+    table.setTowerEnabled(true, START_MS);
     assertEquals(InsertOutcome.INSERTED, push(slots));
   }
 

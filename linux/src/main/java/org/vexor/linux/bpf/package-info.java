@@ -4,8 +4,6 @@
 /// Another process's program is never replaced, and nothing outlives this process. Maps, programs
 /// and links are thread-safe. The layouts follow include/uapi/linux/bpf.h.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.bpf;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

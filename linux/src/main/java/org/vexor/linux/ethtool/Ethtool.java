@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 
 /// Queries and changes driver settings in the network namespace where it was opened. Thread-safe.
@@ -17,6 +18,7 @@ import org.vexor.linux.KernelException;
 /// Changes need CAP_NET_ADMIN, may reset the device, and are reverted by closing the returned
 /// [SettingChange]. Every method throws [KernelException] with ENODEV if the interface does not
 /// exist.
+@API(status = API.Status.MAINTAINED)
 public final class Ethtool implements AutoCloseable {
   private final EthtoolSocket socket;
 

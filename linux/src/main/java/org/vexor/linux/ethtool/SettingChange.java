@@ -2,12 +2,14 @@ package org.vexor.linux.ethtool;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// A change to an interface setting, which [#close] reverts. Thread-safe.
 ///
 /// A killed process leaves the change in place, so log [#former()] to let an operator undo it.
 ///
 /// @param <T> the type of the setting
+@API(status = API.Status.MAINTAINED)
 public final class SettingChange<T> implements AutoCloseable {
   private final T former;
   private final Consumer<T> restore;

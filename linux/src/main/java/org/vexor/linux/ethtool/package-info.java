@@ -4,8 +4,6 @@
 /// Queries need no privileges, and an unsupported one gives an empty result rather than an error.
 /// Each change returns a [SettingChange] that reverts it when closed.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.ethtool;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

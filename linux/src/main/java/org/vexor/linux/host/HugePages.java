@@ -3,6 +3,7 @@ package org.vexor.linux.host;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /// The state of 2 MiB huge pages.
 ///
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 /// @param free the number not in use
 /// @param transparent the transparent huge page mode: `always`, `madvise`, `never`, or empty if
 ///   unknown
+@API(status = API.Status.MAINTAINED)
 public record HugePages(long total, long free, String transparent) {
   private static final String DIRECTORY = "sys/kernel/mm/hugepages/hugepages-2048kB/";
   private static final Pattern SELECTED_MODE = Pattern.compile(".*\\[(\\w+)].*");

@@ -4,8 +4,6 @@
 /// Reading needs no privileges, and a [Reading] distinguishes an unreadable file from a missing
 /// one. All types are immutable.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.host;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

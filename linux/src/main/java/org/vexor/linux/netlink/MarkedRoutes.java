@@ -3,6 +3,7 @@ package org.vexor.linux.netlink;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
@@ -13,6 +14,7 @@ import org.vexor.linux.KernelException;
 /// It installs a routing table and up to two rules per address family, in the network namespace
 /// where it was opened. They survive a crash, and [#open] replaces such leftovers. Needs
 /// CAP_NET_ADMIN. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class MarkedRoutes implements AutoCloseable {
   private static final int FRA_PRIORITY = 6;
   private static final int FRA_FWMARK = 10;

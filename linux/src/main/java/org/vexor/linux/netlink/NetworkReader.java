@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// Reads [NetworkSnapshot]s of the network namespace where it was opened. After the first read, it
 /// can refresh only the tables that changed:
@@ -15,6 +16,7 @@ import java.util.function.Function;
 ///
 /// Needs no privileges. Not thread-safe. A read blocks for several netlink round trips, so keep it
 /// off packet threads.
+@API(status = API.Status.MAINTAINED)
 public final class NetworkReader implements AutoCloseable {
   static final int RTM_NEWLINK = 16;
   static final int RTM_GETLINK = 18;

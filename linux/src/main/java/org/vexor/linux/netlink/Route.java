@@ -1,5 +1,7 @@
 package org.vexor.linux.netlink;
 
+import org.apiguardian.api.API;
+
 /// The result of a route lookup. Addresses are pairs of big-endian longs, with IPv4 mapped.
 ///
 /// @param kind a frame can be built from the other fields only if this is [RouteKind#UNICAST]
@@ -9,6 +11,7 @@ package org.vexor.linux.netlink;
 /// @param sourceHigh upper half of the source address
 /// @param sourceLow lower half of the source address; both are 0 if only the kernel can choose it
 /// @param mtuBytes the smaller of the route's and the interface's MTU, or 0 if unknown
+@API(status = API.Status.MAINTAINED)
 public record Route(
     RouteKind kind,
     int interfaceIndex,

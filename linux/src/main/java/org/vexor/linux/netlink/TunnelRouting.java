@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
@@ -24,6 +25,7 @@ import org.vexor.linux.socket.SocketAddress;
 /// No rule names an address of the host, so roaming needs no update. Routes disappear with the
 /// interface. The rules of a killed process select an empty table, and the next [#open] deletes
 /// them. Needs CAP_NET_ADMIN. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class TunnelRouting implements AutoCloseable {
   /// Each tunnel has a block of priorities. The first is also the number of its table.
   private static final int FIRST_PRIORITY = 30_400;

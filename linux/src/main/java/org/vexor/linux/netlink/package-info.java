@@ -8,8 +8,6 @@
 ///
 /// Snapshots are thread-safe; the classes that own a socket are not.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

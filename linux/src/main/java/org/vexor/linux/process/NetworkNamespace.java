@@ -2,6 +2,7 @@ package org.vexor.linux.process;
 
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
@@ -14,6 +15,7 @@ import org.vexor.linux.Syscall;
 /// ```
 ///
 /// Enter and close it on the same platform thread. Needs CAP_SYS_ADMIN.
+@API(status = API.Status.MAINTAINED)
 public final class NetworkNamespace implements AutoCloseable {
   private static final int CLONE_NEWNET = 0x40000000;
   private static final int O_CLOEXEC = 0x80000;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The privileges of this process, from /proc/self/status. Test the masks with [Capability#in].
 ///
@@ -15,6 +16,7 @@ import java.util.List;
 /// @param bounding the limit on the capabilities that it can gain by exec
 /// @param seccomp the seccomp mode
 /// @param noNewPrivileges whether exec ignores file capabilities and setuid
+@API(status = API.Status.MAINTAINED)
 public record ProcessStatus(
     long effective,
     long permitted,

@@ -5,8 +5,6 @@
 /// Reading needs no privileges, and changes affect only this process. Affinity, time slices,
 /// capabilities and namespaces apply to the calling platform thread.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.process;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,8 +4,6 @@
 /// Batches preallocate their kernel structures and return a count or `-errno`. They are not
 /// thread-safe. Addresses are pairs of big-endian longs, with IPv4 mapped to `::ffff:a.b.c.d`.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.socket;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -2,8 +2,6 @@
 /// thread at most, and [org.vexor.linux.netlink.InterfaceSetup] configures their addresses, routes
 /// and MTU.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.tun;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

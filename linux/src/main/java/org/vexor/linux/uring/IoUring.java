@@ -8,6 +8,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -19,6 +20,7 @@ import org.vexor.linux.process.EventFd;
 ///
 /// Any thread may open it. The thread that then calls [#enable] owns it, and only that thread may
 /// use it. The I/O methods do not allocate.
+@API(status = API.Status.MAINTAINED)
 public final class IoUring implements AutoCloseable {
   /// A completion flag: the request will produce more completions.
   public static final int CQE_F_MORE = 1 << 1;

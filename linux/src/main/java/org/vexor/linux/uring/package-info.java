@@ -5,8 +5,6 @@
 /// to the thread that enabled it; with deferred task running, completions appear only while that
 /// thread calls `enter`. The layouts follow include/uapi/linux/io_uring.h.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.uring;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,11 @@ package org.vexor.linux.xdp;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// The fill ring (XDP_UMEM_FILL_RING), which gives the kernel free frames to receive into, as u64
 /// addresses.
+@API(status = API.Status.MAINTAINED)
 public final class FillRing extends ProducerRing {
   /// @param memory the ring's mapping, or memory with the same layout
   /// @param size the number of entries, a power of two

@@ -4,8 +4,10 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// The RX ring (XDP_RX_RING), with a struct xdp_desc for each received packet.
+@API(status = API.Status.MAINTAINED)
 public final class ReceiveRing extends ConsumerRing {
   /// @param memory the ring's mapping, or memory with the same layout
   /// @param size the number of entries, a power of two

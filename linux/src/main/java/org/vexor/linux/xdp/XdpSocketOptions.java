@@ -1,5 +1,7 @@
 package org.vexor.linux.xdp;
 
+import org.apiguardian.api.API;
+
 /// The UMEM and ring sizes of an AF_XDP socket. Ring sizes are powers of two.
 ///
 /// @param frames the number of UMEM frames; enough for the rings, or they starve each other
@@ -9,6 +11,7 @@ package org.vexor.linux.xdp;
 /// @param completionEntries at least `transmitEntries`, so that a full TX ring can always complete
 /// @param receiveEntries 0 for a send-only socket
 /// @param transmitEntries 0 for a receive-only socket
+@API(status = API.Status.MAINTAINED)
 public record XdpSocketOptions(
     int frames,
     int frameBytes,

@@ -11,8 +11,6 @@
 /// One thread owns a socket's rings. Ring operations neither allocate nor make system calls, and
 /// indexes use release/acquire ordering. The layouts follow include/uapi/linux/if_xdp.h.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.xdp;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

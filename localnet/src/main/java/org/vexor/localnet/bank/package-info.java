@@ -7,8 +7,6 @@
 ///
 /// One thread executes transactions; any thread may read a completed bank.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.localnet.bank;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

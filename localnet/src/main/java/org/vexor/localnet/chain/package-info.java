@@ -6,8 +6,6 @@
 /// 150. Every rejection is counted by reason, and all tables are bounded. [ChainView] and
 /// [RecentBlocks] are thread-safe; see [Intake] for its rules.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.localnet.chain;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

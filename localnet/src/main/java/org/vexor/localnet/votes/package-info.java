@@ -5,8 +5,6 @@
 /// A node votes only on the blocks and messages that it has received itself, so partitions affect
 /// it as on a real cluster.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.localnet.votes;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -3,6 +3,7 @@ package org.vexor.masque.bind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.capsule.CapsuleWriter;
 import org.vexor.masque.capsule.Varint;
 import org.vexor.packet.Endpoint;
@@ -10,6 +11,7 @@ import org.vexor.packet.Endpoint;
 /// A capsule of bound UDP (draft-ietf-masque-connect-udp-listen). These capsules open and close
 /// contexts. Each HTTP Datagram carries a context ID, and the context with that ID determines the
 /// datagram's remote peer.
+@API(status = API.Status.INTERNAL)
 public sealed interface BindCapsule {
   /// COMPRESSION_ASSIGN: registers a context.
   ///
@@ -37,8 +39,14 @@ public sealed interface BindCapsule {
   }
 
   /// Returns whether `type` is the capsule type of [Assign], [Ack] or [Close].
-  static boolean isOne(long type) {
+  static boolean isBindType(long type) {
     return type >= 0x11 && type <= 0x13;
+  }
+
+  /// @deprecated use [#isBindType]
+  @Deprecated(since = "0.3.0")
+  static boolean isOne(long type) {
+    return isBindType(type);
   }
 
   /// Parses a capsule's value, and returns empty if it is malformed.

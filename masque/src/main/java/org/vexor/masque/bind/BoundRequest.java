@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.field.BareItem;
 import org.vexor.masque.field.CapsuleProtocol;
 import org.vexor.masque.field.FieldItem;
@@ -21,6 +22,7 @@ import org.vexor.packet.Endpoint;
 /// Builds and parses the request and response of bound UDP (draft-ietf-masque-connect-udp-listen),
 /// with which a client obtains a public UDP port on the proxy. Also handles the capsules on the
 /// client side.
+@API(status = API.Status.INTERNAL)
 public final class BoundRequest {
   /// The wildcard for the target's host and port.
   public static final String ANY = "*";
@@ -50,8 +52,14 @@ public final class BoundRequest {
 
   /// Returns whether a request is CONNECT-UDP with the `connect-udp-bind` field set. The path is
   /// not checked.
-  public static boolean isOne(RequestHead head) {
+  public static boolean isBindRequest(RequestHead head) {
     return head.isConnectUdp() && CapsuleProtocol.isSet(head.fields().values(BIND_FIELD));
+  }
+
+  /// @deprecated use [#isBindRequest]
+  @Deprecated(since = "0.3.0")
+  public static boolean isOne(RequestHead head) {
+    return isBindRequest(head);
   }
 
   /// Creates the proxy's success response.

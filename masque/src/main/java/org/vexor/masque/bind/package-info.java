@@ -11,8 +11,6 @@
 /// payload. Only [BoundRequest] performs I/O. Entry points: [BoundRequest], [BindCapsule] and
 /// [PeerHeader].
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.bind;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,8 +4,6 @@
 /// Start with [CapsuleParser]. It never throws on input, skips unwanted and oversized capsules
 /// without buffering them, and buffers at most one value. A parser belongs to one thread.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.capsule;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

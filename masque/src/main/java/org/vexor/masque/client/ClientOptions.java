@@ -1,6 +1,7 @@
 package org.vexor.masque.client;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http3.Http3Options;
 import org.vexor.masque.uri.UriTemplate;
@@ -16,11 +17,12 @@ import org.vexor.quic.tls.TlsOptions;
 ///   given
 /// @param quic QUIC options for HTTP/3; the maximum packet size limits the payload size
 /// @param http3 HTTP/3 options, such as whether HTTP Datagrams are offered
-/// @param times timeouts and retry intervals
+/// @param timeouts timeouts and retry intervals
 /// @param links the maximum number of connections to the proxy; a further connection is opened only
 ///   when the existing ones have reached their stream limit
 /// @param queue the maximum number of payloads that a tunnel queues for sending while it is open
 /// @param initialQueue the maximum number of payloads that a tunnel queues while it is not open
+@API(status = API.Status.STABLE)
 public record ClientOptions(
     UriTemplate template,
     TlsOptions tls,
@@ -28,7 +30,7 @@ public record ClientOptions(
     List<HttpVersion> versions,
     EndpointOptions quic,
     Http3Options http3,
-    ClientTimes times,
+    ClientTimeouts timeouts,
     int links,
     int queue,
     int initialQueue) {
@@ -69,7 +71,7 @@ public record ClientOptions(
                 EndpointOptions.UNBOUNDED_BYTES, EndpointOptions.DEFAULT.streamWindowBytes())
             .withHystart(false),
         Http3Options.CLIENT,
-        ClientTimes.DEFAULT,
+        ClientTimeouts.DEFAULT,
         DEFAULT_MAX_CONNECTIONS,
         DEFAULT_QUEUE_SIZE,
         DEFAULT_INITIAL_QUEUE_SIZE);
@@ -77,30 +79,39 @@ public record ClientOptions(
 
   public ClientOptions withTls(TlsOptions value) {
     return new ClientOptions(
-        template, value, credentials, versions, quic, http3, times, links, queue, initialQueue);
+        template, value, credentials, versions, quic, http3, timeouts, links, queue, initialQueue);
   }
 
   public ClientOptions withCredentials(Credentials value) {
     return new ClientOptions(
-        template, tls, value, versions, quic, http3, times, links, queue, initialQueue);
+        template, tls, value, versions, quic, http3, timeouts, links, queue, initialQueue);
   }
 
   public ClientOptions withVersions(HttpVersion... value) {
     return new ClientOptions(
-        template, tls, credentials, List.of(value), quic, http3, times, links, queue, initialQueue);
+        template,
+        tls,
+        credentials,
+        List.of(value),
+        quic,
+        http3,
+        timeouts,
+        links,
+        queue,
+        initialQueue);
   }
 
   public ClientOptions withQuic(EndpointOptions value) {
     return new ClientOptions(
-        template, tls, credentials, versions, value, http3, times, links, queue, initialQueue);
+        template, tls, credentials, versions, value, http3, timeouts, links, queue, initialQueue);
   }
 
   public ClientOptions withHttp3(Http3Options value) {
     return new ClientOptions(
-        template, tls, credentials, versions, quic, value, times, links, queue, initialQueue);
+        template, tls, credentials, versions, quic, value, timeouts, links, queue, initialQueue);
   }
 
-  public ClientOptions withTimes(ClientTimes value) {
+  public ClientOptions withTimeouts(ClientTimeouts value) {
     return new ClientOptions(
         template, tls, credentials, versions, quic, http3, value, links, queue, initialQueue);
   }
@@ -111,6 +122,53 @@ public record ClientOptions(
   /// @param newInitialQueue the new value of [#initialQueue]
   public ClientOptions withQueues(int newQueue, int newInitialQueue) {
     return new ClientOptions(
-        template, tls, credentials, versions, quic, http3, times, links, newQueue, newInitialQueue);
+        template,
+        tls,
+        credentials,
+        versions,
+        quic,
+        http3,
+        timeouts,
+        links,
+        newQueue,
+        newInitialQueue);
+  }
+
+  /// @deprecated use the constructor that takes [ClientTimeouts]
+  @Deprecated(since = "0.3.0")
+  public ClientOptions(
+      UriTemplate template,
+      TlsOptions tls,
+      Credentials credentials,
+      List<HttpVersion> versions,
+      EndpointOptions quic,
+      Http3Options http3,
+      ClientTimes times,
+      int links,
+      int queue,
+      int initialQueue) {
+    this(
+        template,
+        tls,
+        credentials,
+        versions,
+        quic,
+        http3,
+        times.toTimeouts(),
+        links,
+        queue,
+        initialQueue);
+  }
+
+  /// @deprecated use [#timeouts]
+  @Deprecated(since = "0.3.0")
+  public ClientTimes times() {
+    return ClientTimes.of(timeouts);
+  }
+
+  /// @deprecated use [#withTimeouts]
+  @Deprecated(since = "0.3.0")
+  public ClientOptions withTimes(ClientTimes value) {
+    return withTimeouts(value.toTimeouts());
   }
 }

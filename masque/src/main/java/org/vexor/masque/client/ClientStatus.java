@@ -3,6 +3,7 @@ package org.vexor.masque.client;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 
 /// A snapshot of the client's connection to its proxy.
@@ -11,6 +12,7 @@ import org.vexor.masque.http.HttpVersion;
 /// @param version the HTTP version in use; empty without a connection
 /// @param reason why the connection is degraded or the proxy is unreachable; empty in other phases
 /// @param since when the phase or version last changed
+@API(status = API.Status.MAINTAINED)
 public record ClientStatus(
     Phase phase, Optional<HttpVersion> version, String reason, Instant since) {
   /// The state of the connection.

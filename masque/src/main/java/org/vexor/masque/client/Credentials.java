@@ -2,9 +2,11 @@ package org.vexor.masque.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 
 /// The client's HTTP credentials. `toString` omits the secret.
+@API(status = API.Status.MAINTAINED)
 public sealed interface Credentials {
   /// No credentials.
   record None() implements Credentials {

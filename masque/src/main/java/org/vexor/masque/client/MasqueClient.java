@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
@@ -26,6 +27,7 @@ import org.vexor.quic.DatagramTransport;
 ///
 /// Connections are managed on one of the event loops that the caller provides, called the control
 /// event loop.
+@API(status = API.Status.STABLE)
 public final class MasqueClient implements AutoCloseable {
   /// The placeholder target of a tunnel that [#bind] creates. Its port is not used.
   static final UdpTarget ANY_TARGET = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
@@ -53,7 +55,7 @@ public final class MasqueClient implements AutoCloseable {
     quicEndpoints.ifPresent(
         each ->
             dialers.add(
-                new Http3Dialer(proxy, each::of, options.http3(), options.times().handshake())));
+                new Http3Dialer(proxy, each::of, options.http3(), options.timeouts().handshake())));
     List<HttpVersion> tcpVersions =
         options.versions().stream().filter(version -> version != HttpVersion.HTTP_3).toList();
     tcpDialer =
@@ -62,7 +64,7 @@ public final class MasqueClient implements AutoCloseable {
             : tcp.map(
                 each ->
                     new TcpDialer(
-                        proxy, each, options.tls(), tcpVersions, options.times().handshake()));
+                        proxy, each, options.tls(), tcpVersions, options.timeouts().handshake()));
     tcpDialer.ifPresent(dialers::add);
     if (dialers.isEmpty()) {
       throw new IllegalArgumentException(

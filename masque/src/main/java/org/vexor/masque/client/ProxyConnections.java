@@ -57,7 +57,9 @@ final class ProxyConnections {
     this.status = status;
     this.backoff =
         new Backoff(
-            options.times().firstPause(), options.times().longestPause(), new SecureRandom());
+            options.timeouts().initialBackoff(),
+            options.timeouts().maxBackoff(),
+            new SecureRandom());
     this.tunnels = new TunnelOpener(this, options);
     this.requests = new RequestDispatcher(this, status);
   }
@@ -72,9 +74,9 @@ final class ProxyConnections {
 
   void start() {
     race();
-    schedulePeriodic(options.times().probeInterval(), this::probe);
-    schedulePeriodic(options.times().probeInterval(), this::checkCapsules);
-    schedulePeriodic(options.times().returnInterval(), this::tryPreferredVersion);
+    schedulePeriodic(options.timeouts().probeInterval(), this::probe);
+    schedulePeriodic(options.timeouts().probeInterval(), this::checkCapsules);
+    schedulePeriodic(options.timeouts().http3RetryInterval(), this::tryPreferredVersion);
   }
 
   private void schedulePeriodic(Duration interval, Runnable task) {
@@ -101,7 +103,7 @@ final class ProxyConnections {
         new LinkRace(
             controlLoop,
             dialers,
-            options.times().headStart(),
+            options.timeouts().headStart(),
             new LinkRace.Outcome() {
               @Override
               public void won(ProxyLink link) {
@@ -220,7 +222,7 @@ final class ProxyConnections {
   }
 
   private String unresponsiveReason() {
-    return "no response from the proxy for " + options.times().deadAfter().toMillis() + " ms";
+    return "no response from the proxy for " + options.timeouts().liveness().toMillis() + " ms";
   }
 
   /// Called when a suspect connection responds again.
@@ -275,10 +277,10 @@ final class ProxyConnections {
   /// Probes each connection, updates its state from the result, and retries queued requests.
   private void probe() {
     long nowNs = System.nanoTime();
-    Duration interval = options.times().probeInterval();
+    Duration interval = options.timeouts().probeInterval();
     for (LinkState linkState : allLinks()) {
       linkState.probe(nowNs);
-      boolean isUnresponsive = linkState.isUnresponsive(interval, options.times().deadAfter());
+      boolean isUnresponsive = linkState.isUnresponsive(interval, options.timeouts().liveness());
       if (linkState.hasTimedOut(interval)) {
         linkState.link.close("the connection to the proxy timed out");
       } else if (isUnresponsive && activeLinks.contains(linkState)) {

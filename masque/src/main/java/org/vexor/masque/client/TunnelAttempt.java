@@ -52,7 +52,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
     var flow = new UdpFlow(stream, this, tunnel.flowCounters());
     publicAddresses = BoundRequest.publicAddresses(head);
     boolean lacksPublicAddress = tunnel.isBound() && publicAddresses.isEmpty();
-    if (!head.isSuccess() || head.capsuleObstacle().isPresent() || lacksPublicAddress) {
+    if (!head.isSuccess() || head.capsuleProtocolError().isPresent() || lacksPublicAddress) {
       outcome.refused(head);
       flow.abort(StreamError.CANCELLED, "refused");
       return flow;
@@ -117,7 +117,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
 
   @Override
   public boolean wantsCapsule(long type) {
-    return tunnel.isBound() && BindCapsule.isOne(type);
+    return tunnel.isBound() && BindCapsule.isBindType(type);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.vexor.masque.client;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.FlowDrop;
 
 /// A snapshot of a tunnel's payload counters. While no payload is being processed, `offered` equals
@@ -17,6 +18,7 @@ import org.vexor.masque.http.FlowDrop;
 ///   and had already queued [ClientOptions#initialQueue] payloads
 /// @param flow payloads dropped by the request stream that carries the tunnel, by reason
 /// @param opened the number of times that the tunnel has opened
+@API(status = API.Status.MAINTAINED)
 public record TunnelCounters(
     long offered,
     long sent,

@@ -39,10 +39,10 @@ final class TunnelOpener {
   TunnelOpener(ProxyConnections connections, ClientOptions options) {
     this.connections = connections;
     this.options = options;
-    ClientTimes times = options.times();
+    ClientTimeouts timeouts = options.timeouts();
     var random = new SecureRandom();
-    lossBackoff = new Backoff(times.firstPause(), times.longestPause(), random);
-    refusalBackoff = new Backoff(times.longestPause(), times.longestRefusalPause(), random);
+    lossBackoff = new Backoff(timeouts.initialBackoff(), timeouts.maxBackoff(), random);
+    refusalBackoff = new Backoff(timeouts.maxBackoff(), timeouts.maxRefusalBackoff(), random);
   }
 
   void add(ManagedTunnel tunnel) {
@@ -210,7 +210,7 @@ final class TunnelOpener {
       runOnControlLoop(
           () -> {
             long lifetimeNs = System.nanoTime() - entry.openedNs;
-            if (lifetimeNs > options.times().longestPause().toNanos()) {
+            if (lifetimeNs > options.timeouts().maxBackoff().toNanos()) {
               entry.failureCount = 0;
             }
             entry.isOpening = false;

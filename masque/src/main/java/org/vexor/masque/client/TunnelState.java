@@ -1,10 +1,12 @@
 package org.vexor.masque.client;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.HttpVersion;
 
 /// The state of a [UdpTunnel].
+@API(status = API.Status.STABLE)
 public sealed interface TunnelState {
   /// Waiting for a connection, or for the proxy's response.
   record Opening() implements TunnelState {}

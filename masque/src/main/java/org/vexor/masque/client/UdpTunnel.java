@@ -2,11 +2,13 @@ package org.vexor.masque.client;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
 /// A UDP tunnel through a MASQUE proxy, to one target or to a public port that is bound on the
 /// proxy. It is reopened whenever it is lost, until it is closed. Thread-safe.
+@API(status = API.Status.STABLE)
 public interface UdpTunnel extends AutoCloseable {
   UdpTarget target();
 

@@ -8,8 +8,6 @@
 /// A payload is either sent once or counted as dropped. Order is preserved while a tunnel stays on
 /// one connection. Proxy failures appear as tunnel states, never as exceptions.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.masque.client;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,9 @@
 package org.vexor.masque.datagram;
 
+import org.apiguardian.api.API;
+
 /// The outcome for a received HTTP Datagram.
+@API(status = API.Status.MAINTAINED)
 public enum DatagramFate {
   /// Delivered to its request.
   DELIVERED,

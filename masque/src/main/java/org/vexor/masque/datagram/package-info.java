@@ -4,8 +4,6 @@
 /// precedes its request is buffered for about a round trip, within [EarlyLimits]. Every datagram is
 /// counted under a [DatagramFate].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.datagram;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

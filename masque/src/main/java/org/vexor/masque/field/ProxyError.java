@@ -2,8 +2,10 @@ package org.vexor.masque.field;
 
 import java.util.Arrays;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The proxy error types of RFC 9209 §2.3, each with its default HTTP status.
+@API(status = API.Status.MAINTAINED)
 public enum ProxyError {
   DNS_TIMEOUT("dns_timeout", 504),
   DNS_ERROR("dns_error", 502),

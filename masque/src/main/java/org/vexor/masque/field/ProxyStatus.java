@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// One proxy's entry (list member) in the `Proxy-Status` response field (RFC 9209).
 ///
@@ -13,6 +14,7 @@ import java.util.Optional;
 /// @param receivedStatus the status received from the next hop
 /// @param rcode the DNS response code, such as `NXDOMAIN`
 /// @param details a human-readable explanation
+@API(status = API.Status.MAINTAINED)
 public record ProxyStatus(
     String proxy,
     Optional<String> error,

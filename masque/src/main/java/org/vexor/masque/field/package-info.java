@@ -3,8 +3,6 @@
 ///
 /// A malformed field counts as absent, and no parser throws. All types are immutable or stateless.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.field;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

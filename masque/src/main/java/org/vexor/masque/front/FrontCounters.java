@@ -4,9 +4,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.apiguardian.api.API;
 
 /// The traffic and error counters of a local listener, such as [SocksFront]. "Out" is the direction
 /// from local applications to the proxy, and "in" is the reverse. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class FrontCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();
@@ -55,14 +57,20 @@ public final class FrontCounters {
 
   /// Returns the number of datagrams that were dropped because they needed a new tunnel, while the
   /// tunnel limit was reached and no tunnel could be evicted.
-  public long tunnelsRefused() {
+  public long droppedAtTunnelLimit() {
     return tunnelsRefused.sum();
+  }
+
+  /// @deprecated use [#droppedAtTunnelLimit]
+  @Deprecated(since = "0.3.0")
+  public long tunnelsRefused() {
+    return droppedAtTunnelLimit();
   }
 
   /// Returns the metrics by name. Names that end in `_now` are gauges, and the others are counters.
   /// Some error counters are omitted while they are zero, and the TCP connection metrics are
   /// omitted until the first connection arrives.
-  public Map<String, Number> figures() {
+  public Map<String, Number> metrics() {
     var figures = new LinkedHashMap<String, Number>();
     figures.put("tunnels_opened", tunnelsOpened.sum());
     figures.put("tunnels_now", tunnels());
@@ -84,6 +92,12 @@ public final class FrontCounters {
       putIfPositive(figures, "requests_failed", requestsFailed);
     }
     return Collections.unmodifiableMap(figures);
+  }
+
+  /// @deprecated use [#metrics]
+  @Deprecated(since = "0.3.0")
+  public Map<String, Number> figures() {
+    return metrics();
   }
 
   private static void putIfPositive(Map<String, Number> figures, String name, LongAdder count) {

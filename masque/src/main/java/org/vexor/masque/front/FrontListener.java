@@ -1,11 +1,13 @@
 package org.vexor.masque.front;
 
+import org.apiguardian.api.API;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Observes the tunnels of a local listener, such as [SocksFront]. Methods are called on event
 /// loops, and must not block.
 @FunctionalInterface
+@API(status = API.Status.INTERNAL)
 public interface FrontListener {
   /// Ignores all events.
   FrontListener NONE = (_, _) -> {};

@@ -69,9 +69,9 @@ final class HttpForwarding implements RequestHandler {
           FieldLines.EMPTY.with("proxy-authenticate", HttpRequests.CHALLENGE));
     }
     String target = PageUrl.target(head.authority());
-    if (!head.isPage()
+    if (!head.isForwardRequest()
         || !HttpRequests.isHostAndPort(target)
-        || OriginHead.obstacle(head).isPresent()) {
+        || OriginHead.validationError(head).isPresent()) {
       services.counters().malformed.increment();
       return reject(stream, HttpResponseStatus.BAD_REQUEST, FieldLines.EMPTY);
     }

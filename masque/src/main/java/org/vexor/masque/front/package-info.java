@@ -6,8 +6,6 @@
 /// and only the proxy resolves host names. Each local port is served by one event loop, while
 /// replies arrive on the event loops of the MASQUE client.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.front;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

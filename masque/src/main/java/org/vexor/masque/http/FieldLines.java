@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// An immutable, ordered list of header fields with lower-case names, without pseudo-headers.
+@API(status = API.Status.MAINTAINED)
 public final class FieldLines {
   /// The empty list.
   public static final FieldLines EMPTY = new FieldLines(List.of());

@@ -4,9 +4,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// Counts the UDP payloads that a tunnel sent, received and dropped. Only one event loop may update
 /// the counters, but any thread may read them. The counts never decrease.
+@API(status = API.Status.MAINTAINED)
 public final class FlowCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final FlowDrop[] DROP_REASONS = FlowDrop.values();

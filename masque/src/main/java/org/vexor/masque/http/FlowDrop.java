@@ -1,6 +1,9 @@
 package org.vexor.masque.http;
 
+import org.apiguardian.api.API;
+
 /// Why a [UdpFlow] dropped a payload.
+@API(status = API.Status.MAINTAINED)
 public enum FlowDrop {
   /// The outbound payload exceeds the path's maximum datagram size, or the maximum size of a UDP
   /// payload.

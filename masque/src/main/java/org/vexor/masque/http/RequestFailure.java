@@ -1,10 +1,13 @@
 package org.vexor.masque.http;
 
+import org.apiguardian.api.API;
+
 /// Why a request got no response.
 ///
 /// @param kind the category
 /// @param code the peer's HTTP error code if it reset the stream; otherwise 0
 /// @param text a human-readable reason
+@API(status = API.Status.MAINTAINED)
 public record RequestFailure(Kind kind, long code, String text) {
   /// The category of a failure.
   public enum Kind {

@@ -1,6 +1,7 @@
 package org.vexor.masque.http;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.field.CapsuleProtocol;
 
 /// The header section of a request, independent of the HTTP version.
@@ -14,6 +15,7 @@ import org.vexor.masque.field.CapsuleProtocol;
 ///   the target
 /// @param path the path, including the query; an empty string for plain CONNECT
 /// @param fields the regular header fields
+@API(status = API.Status.MAINTAINED)
 public record RequestHead(
     String method,
     Optional<String> protocol,
@@ -78,8 +80,14 @@ public record RequestHead(
 
   /// Returns whether this is a request for an `http` URL, which the proxy forwards to the origin
   /// server instead of opening a tunnel (RFC 9112 §3.2.2).
-  public boolean isPage() {
+  public boolean isForwardRequest() {
     return !method.equals(CONNECT) && scheme.equalsIgnoreCase("http");
+  }
+
+  /// @deprecated use [#isForwardRequest]
+  @Deprecated(since = "0.3.0")
+  public boolean isPage() {
+    return isForwardRequest();
   }
 
   /// Returns whether this is a plain CONNECT request, which has no `:protocol` and opens a TCP

@@ -3,10 +3,12 @@ package org.vexor.masque.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
+import org.apiguardian.api.API;
 import org.vexor.masque.datagram.DatagramReceiver;
 
 /// An HTTP request stream, on either side and over any HTTP version. Confined to the stream's event
 /// loop.
+@API(status = API.Status.MAINTAINED)
 public interface RequestStream {
   HttpVersion version();
 

@@ -1,6 +1,9 @@
 package org.vexor.masque.http;
 
+import org.apiguardian.api.API;
+
 /// Receives the outcome of a request. Exactly one method is called, on the stream's event loop.
+@API(status = API.Status.MAINTAINED)
 public interface ResponseHandler {
   /// Called with the final response.
   ///

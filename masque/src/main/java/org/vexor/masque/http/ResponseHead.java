@@ -3,6 +3,7 @@ package org.vexor.masque.http;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.masque.field.CapsuleProtocol;
 import org.vexor.masque.field.ProxyStatus;
 
@@ -10,6 +11,7 @@ import org.vexor.masque.field.ProxyStatus;
 ///
 /// @param status the status code; a successful HTTP/1.1 Upgrade (101) is represented as 200
 /// @param fields the regular header fields
+@API(status = API.Status.MAINTAINED)
 public record ResponseHead(int status, FieldLines fields) {
   private static final int OK = 200;
   private static final int FIRST_REDIRECT_STATUS = 300;
@@ -38,7 +40,7 @@ public record ResponseHead(int status, FieldLines fields) {
 
   /// Returns the reason why this response is not allowed to start the Capsule Protocol (RFC 9297
   /// §3.2), or empty if it is allowed.
-  public Optional<String> capsuleObstacle() {
+  public Optional<String> capsuleProtocolError() {
     if (FORBIDDEN_WITH_CAPSULES.contains(status)) {
       return Optional.of("status " + status + " is not allowed with the Capsule Protocol");
     }
@@ -46,6 +48,12 @@ public record ResponseHead(int status, FieldLines fields) {
         .filter(fields::contains)
         .findFirst()
         .map(name -> "header field " + name + " is not allowed with the Capsule Protocol");
+  }
+
+  /// @deprecated use [#capsuleProtocolError]
+  @Deprecated(since = "0.3.0")
+  public Optional<String> capsuleObstacle() {
+    return capsuleProtocolError();
   }
 
   /// Returns the parsed members of the `Proxy-Status` field.

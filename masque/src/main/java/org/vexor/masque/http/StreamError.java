@@ -1,7 +1,10 @@
 package org.vexor.masque.http;
 
+import org.apiguardian.api.API;
+
 /// The reasons for resetting a stream, with their error codes (RFC 9114 §8.1, RFC 9113 §7).
 /// HTTP/1.1 closes the connection instead.
+@API(status = API.Status.MAINTAINED)
 public enum StreamError {
   /// There is no error, but the peer should stop sending.
   NONE(0x100, 0x0),

@@ -1,8 +1,10 @@
 package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
+import org.apiguardian.api.API;
 
 /// Receives the events of a request stream, on its event loop.
+@API(status = API.Status.MAINTAINED)
 public interface StreamListener {
   /// Called with body bytes. The buffer is valid only during the call, unless the listener retains
   /// it.

@@ -1,8 +1,10 @@
 package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
+import org.apiguardian.api.API;
 
 /// Receives the events of a [UdpFlow], on the stream's event loop.
+@API(status = API.Status.MAINTAINED)
 public interface UdpFlowHandler {
   /// Called with a UDP payload that has the flow's default context ID. The buffer may be empty, and
   /// is valid only during the call.

@@ -5,8 +5,6 @@
 /// stream. It either sends a payload once, or drops and counts it. If QUIC DATAGRAM frames are in
 /// use, a payload that is too large for them is dropped rather than sent as a capsule.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.http;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -50,7 +50,7 @@ final class ServerHandler extends TunnelHandler {
       } else if (message instanceof HttpRequest httpRequest) {
         request = Optional.of(httpRequest);
         head = Heads.request(httpRequest);
-        head.filter(RequestHead::isPage)
+        head.filter(RequestHead::isForwardRequest)
             .ifPresent(requestHead -> startForwarding(httpRequest, requestHead));
       }
       // A malformed request head also ends the request, because the decoder emits nothing after it.

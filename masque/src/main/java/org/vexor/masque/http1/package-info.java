@@ -7,8 +7,6 @@
 /// data, which prevents request smuggling. A refusal closes the connection. Everything runs on the
 /// channel's event loop.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.http1;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -23,6 +23,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
@@ -30,6 +31,7 @@ import org.vexor.masque.http.ResponseHandler;
 
 /// An HTTP/2 connection over TLS, on either the client or the server side. Confined to its event
 /// loop unless noted.
+@API(status = API.Status.INTERNAL)
 public final class Http2Connection {
   private static final System.Logger LOG = System.getLogger(Http2Connection.class.getName());
 

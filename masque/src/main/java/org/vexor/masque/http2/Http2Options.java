@@ -1,5 +1,7 @@
 package org.vexor.masque.http2;
 
+import org.apiguardian.api.API;
+
 /// The local HTTP/2 settings.
 ///
 /// @param extendedConnect whether a server offers Extended CONNECT
@@ -7,6 +9,7 @@ package org.vexor.masque.http2;
 /// @param streamWindowBytes the receive window of each stream
 /// @param connectionWindowBytes the receive window of the connection
 /// @param maxHeaderBytes the maximum size of a header section
+@API(status = API.Status.INTERNAL)
 public record Http2Options(
     boolean extendedConnect,
     int streams,

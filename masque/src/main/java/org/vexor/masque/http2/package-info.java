@@ -5,8 +5,6 @@
 /// package checks that the server has offered Extended CONNECT (RFC 8441 §3), because Netty does
 /// not check it.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.http2;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

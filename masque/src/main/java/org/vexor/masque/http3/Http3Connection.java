@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.vexor.masque.datagram.DatagramRegistry;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHandler;
@@ -33,6 +34,7 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// An HTTP/3 connection, on either the client or the server side. Confined to its event loop unless
 /// noted.
+@API(status = API.Status.MAINTAINED)
 public final class Http3Connection {
   /// H3_SETTINGS_ERROR (RFC 9114 §8.1).
   static final int SETTINGS_ERROR = 0x109;
@@ -270,7 +272,7 @@ public final class Http3Connection {
               if (controlStream == null || !controlStream.isActive()) {
                 return;
               }
-              if (quic.hasRoom(controlStream, RESERVED_FRAME_BYTES)) {
+              if (quic.hasSendCapacity(controlStream, RESERVED_FRAME_BYTES)) {
                 var _ =
                     controlStream.writeAndFlush(
                         new DefaultHttp3UnknownFrame(RESERVED_FRAME_TYPE, Unpooled.EMPTY_BUFFER));
@@ -285,6 +287,7 @@ public final class Http3Connection {
 
   /// Starts liveness monitoring ([QuicConnection#watchSilence]) and MTU black hole detection, once
   /// the peer's SETTINGS have arrived. Thread-safe.
+  @API(status = API.Status.INTERNAL)
   public void watchSilence(SilenceTimes times) {
     var _ =
         settings.thenAccept(

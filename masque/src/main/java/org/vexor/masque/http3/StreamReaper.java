@@ -24,7 +24,7 @@ final class StreamReaper {
   /// Closes the channel of a stream that has finished in both directions, or queues it if quiche
   /// still holds the stream's state.
   void add(QuicStreamChannel finishedStream) {
-    if (!quic.closeForgotten(finishedStream)) {
+    if (!quic.closeIfFreed(finishedStream)) {
       pendingStreams.add(finishedStream);
     }
   }

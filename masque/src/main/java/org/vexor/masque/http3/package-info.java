@@ -6,8 +6,6 @@
 /// datagrams only if both sides enabled them, and closes the connection if a setting has an invalid
 /// value (RFC 9297 §2.1.1).
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.http3;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
@@ -11,6 +12,7 @@ import org.vexor.packet.Endpoint;
 /// address is the upper (`high`) and lower (`low`) 64 bits of its IPv6 or IPv4-mapped form.
 ///
 /// @param protocol the permitted IP protocol, or 0 for all; ICMP is always permitted
+@API(status = API.Status.MAINTAINED)
 public record IpRange(long startHigh, long startLow, long endHigh, long endLow, int protocol)
     implements Comparable<IpRange> {
   private static final int ADDRESS_BITS = 128;

@@ -1,6 +1,7 @@
 package org.vexor.masque.ip;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.masque.ip.packet.IpHeader;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
@@ -11,6 +12,7 @@ import org.vexor.packet.Endpoint;
 ///
 /// @param sources the addresses that are assigned to the client
 /// @param routes the routes that the proxy advertises
+@API(status = API.Status.INTERNAL)
 public record IpRules(List<Network> sources, List<IpRange> routes) {
   /// Rules without addresses or routes, which permit no packet.
   public static final IpRules NONE = new IpRules(List.of(), List.of());
@@ -20,7 +22,7 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     routes = List.copyOf(routes);
   }
 
-  /// The result of checking a packet with [#judge].
+  /// The result of checking a packet with [#check].
   public enum Judgement {
     ALLOWED,
     /// The source address is not assigned to the client.
@@ -45,13 +47,19 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
   }
 
   /// Checks a packet that the client sends. Does not allocate.
-  public Judgement judge(IpHeader packet) {
+  public Judgement check(IpHeader packet) {
     if (!isAssigned(packet.sourceHigh(), packet.sourceLow())) {
       return Judgement.BAD_SOURCE;
     }
     return !packet.isForLink() && hasRoute(packet, packet.targetHigh(), packet.targetLow())
         ? Judgement.ALLOWED
         : Judgement.NO_ROUTE;
+  }
+
+  /// @deprecated use [#check]
+  @Deprecated(since = "0.3.0")
+  public Judgement judge(IpHeader packet) {
+    return check(packet);
   }
 
   /// Returns whether a packet may be delivered to the client. Its destination must be an assigned

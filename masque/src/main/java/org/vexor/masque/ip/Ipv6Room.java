@@ -2,17 +2,27 @@ package org.vexor.masque.ip;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.UdpFlow;
 
 /// Tracks whether a tunnel's MTU is sufficient for IPv6, which requires 1,280-byte packets (RFC
 /// 8200 §5, RFC 9484 §7.2). Confined to the stream's event loop.
+@API(status = API.Status.INTERNAL)
 public final class Ipv6Room {
   /// The minimum MTU of IPv6.
-  public static final int LEAST_BYTES = 1_280;
+  public static final int MIN_MTU_BYTES = 1_280;
+
+  /// @deprecated use [#MIN_MTU_BYTES]
+  @Deprecated(since = "0.3.0")
+  public static final int LEAST_BYTES = MIN_MTU_BYTES;
 
   /// The default time to allow for path MTU discovery. The QUIC implementation in `org.vexor.quic`
   /// completes discovery within this time.
-  public static final Duration PATH_KNOWN = Duration.ofSeconds(10);
+  public static final Duration PATH_MTU_TIMEOUT = Duration.ofSeconds(10);
+
+  /// @deprecated use [#PATH_MTU_TIMEOUT]
+  @Deprecated(since = "0.3.0")
+  public static final Duration PATH_KNOWN = PATH_MTU_TIMEOUT;
 
   private final UdpFlow packets;
   private final Duration discoveryTime;
@@ -25,7 +35,7 @@ public final class Ipv6Room {
   /// @param packets the flow that carries the tunnel's packets
   /// @param discoveryTime the delay between a path change and the check, which allows path MTU
   ///   discovery to complete
-  /// @param onChange called when the result of [#isThere] changes
+  /// @param onChange called when the result of [#isMtuSufficient] changes
   public Ipv6Room(UdpFlow packets, Duration discoveryTime, Runnable onChange) {
     this.packets = packets;
     this.discoveryTime = discoveryTime;
@@ -46,7 +56,7 @@ public final class Ipv6Room {
 
   private void check() {
     checkScheduled = false;
-    boolean isSufficientNow = packets.maxPayloadBytes() >= LEAST_BYTES;
+    boolean isSufficientNow = packets.maxPayloadBytes() >= MIN_MTU_BYTES;
     if (packets.isOpen() && isSufficientNow != isSufficient) {
       isSufficient = isSufficientNow;
       onChange.run();
@@ -55,7 +65,13 @@ public final class Ipv6Room {
 
   /// Returns whether the MTU was sufficient for IPv6 at the last check. Before the first check, it
   /// returns true.
-  public boolean isThere() {
+  public boolean isMtuSufficient() {
     return isSufficient;
+  }
+
+  /// @deprecated use [#isMtuSufficient]
+  @Deprecated(since = "0.3.0")
+  public boolean isThere() {
+    return isMtuSufficient();
   }
 }

@@ -5,8 +5,6 @@
 /// and lower half of its IPv6 or IPv4-mapped form. The records are immutable; [IpFlow] and
 /// [Ipv6Room] are confined to the stream's event loop.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -52,7 +52,7 @@ final class Http1Link implements ProxyLink {
       send(initialChannel, head, handler);
       return;
     }
-    dialLimiter.take(() -> dial(head, handler));
+    dialLimiter.acquire(() -> dial(head, handler));
   }
 
   private void dial(RequestHead head, ResponseHandler handler) {
@@ -61,7 +61,7 @@ final class Http1Link implements ProxyLink {
             .get()
             .whenComplete(
                 (channel, failure) -> {
-                  dialLimiter.end();
+                  dialLimiter.release();
                   if (failure == null) {
                     send(channel, head, handler);
                   } else {

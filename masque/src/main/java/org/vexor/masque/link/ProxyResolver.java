@@ -3,10 +3,12 @@ package org.vexor.masque.link;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// Resolves the proxy's host name before each connection attempt. An implementation may block, and
 /// must be thread-safe.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface ProxyResolver {
   /// The JDK's resolver.
   ProxyResolver SYSTEM = host -> List.of(InetAddress.getAllByName(host));

@@ -5,8 +5,6 @@
 /// A link is usable once the proxy's SETTINGS offer Extended CONNECT or, for HTTP/1.1, after the
 /// TLS handshake. Every attempt has a timeout, and links that are not needed are closed.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.link;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -7,11 +7,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 
 /// Validates and serializes the head (request line and header fields) of an HTTP request that a
 /// proxy forwards to an origin server.
+@API(status = API.Status.INTERNAL)
 public final class OriginHead {
   private static final String CONTENT_LENGTH = "content-length";
   private static final String TRANSFER_ENCODING = "transfer-encoding";
@@ -83,7 +85,7 @@ public final class OriginHead {
   /// Validates a request, and returns the reason why it must not be forwarded, or empty if it may
   /// be. A request is rejected if its body framing is ambiguous or unsupported, or if it contains
   /// characters that allow header injection (RFC 9112 §6.3, §11.2). The authority is not checked.
-  public static Optional<String> obstacle(RequestHead head) {
+  public static Optional<String> validationError(RequestHead head) {
     List<String> lengths = head.fields().values(CONTENT_LENGTH);
     List<String> codings = head.fields().values(TRANSFER_ENCODING);
     if (!lengths.isEmpty() && !codings.isEmpty()) {
@@ -101,6 +103,12 @@ public final class OriginHead {
             && head.fields().lines().stream()
                 .allMatch(line -> isToken(line.getKey()) && isValidFieldValue(line.getValue()));
     return hasValidCharacters ? Optional.empty() : Optional.of("invalid characters in the request");
+  }
+
+  /// @deprecated use [#validationError]
+  @Deprecated(since = "0.3.0")
+  public static Optional<String> obstacle(RequestHead head) {
+    return validationError(head);
   }
 
   private static boolean isValidContentLength(String text) {

@@ -36,7 +36,7 @@ final class OriginRequest {
 
   /// Creates an encoder for one request.
   ///
-  /// @param head a request that has passed the checks of [OriginHead#obstacle]
+  /// @param head a request that has passed the checks of [OriginHead#validationError]
   /// @param via the proxy's entry in the `Via` field
   /// @param origin receives the encoded bytes
   OriginRequest(RequestHead head, String via, StreamListener origin) {

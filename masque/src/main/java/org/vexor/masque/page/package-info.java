@@ -6,8 +6,6 @@
 /// of the client's stream. An origin server receives one validated request per connection, without
 /// `Proxy-` fields. A truncated response is never passed on as complete.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.page;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.masque.bind.proxy.BindDesk;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.http.HttpVersion;
@@ -49,6 +50,7 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.silence.SilenceTimes;
 
 /// A running MASQUE proxy. Thread-safe, but must not be called from its own event loops.
+@API(status = API.Status.STABLE)
 public final class MasqueProxy implements AutoCloseable {
   /// The receive buffer size of the HTTP/3 socket, which holds about 900 full-size packets. A
   /// larger buffer delays acknowledgements under overload, which stalls congestion control. In a
@@ -179,6 +181,7 @@ public final class MasqueProxy implements AutoCloseable {
   /// @param upstream another proxy through which UDP and TCP tunnels reach their targets
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
+  @API(status = API.Status.INTERNAL)
   public static MasqueProxy start(
       ProxyOptions options,
       ProxySettings settings,
@@ -236,7 +239,8 @@ public final class MasqueProxy implements AutoCloseable {
 
   private RequestHandler onAccepted(Http3Connection connection) {
     http3Connections.add(connection);
-    connection.watchSilence(SilenceTimes.lostAfter(gatekeeper.settings().limits().silenceTime()));
+    connection.watchSilence(
+        SilenceTimes.lostAfter(gatekeeper.settings().limits().livenessTimeout()));
     var _ = connection.quic().closed().thenRun(() -> http3Connections.remove(connection));
     return newRequestHandler(new Client(connection.quic()::remoteAddress, connection.quic()::peer));
   }
@@ -277,8 +281,14 @@ public final class MasqueProxy implements AutoCloseable {
   /// Applies new settings, like [#settings(ProxySettings)].
   ///
   /// @return the number of closed tunnels for each client whose credentials were revoked
+  public Map<String, Integer> reload(ProxySettings newSettings) {
+    return gatekeeper.reload(newSettings);
+  }
+
+  /// @deprecated use [#reload]
+  @Deprecated(since = "0.3.0")
   public Map<String, Integer> change(ProxySettings newSettings) {
-    return gatekeeper.change(newSettings);
+    return reload(newSettings);
   }
 
   public ProxyCounters counters() {
@@ -286,6 +296,7 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   /// Returns the packet event loops and their sockets, for monitoring.
+  @API(status = API.Status.INTERNAL)
   public TargetSockets sockets() {
     return sockets;
   }
@@ -296,6 +307,7 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   /// Returns the admission control, which also counts the open and pending tunnels.
+  @API(status = API.Status.INTERNAL)
   public Gatekeeper gate() {
     return gatekeeper;
   }
@@ -306,11 +318,13 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   /// Returns the TCP listener, for monitoring; empty if it is disabled.
+  @API(status = API.Status.INTERNAL)
   public Optional<StreamFront> streams() {
     return tcpListener;
   }
 
   /// The CONNECT-IP service; empty if it is disabled.
+  @API(status = API.Status.INTERNAL)
   public Optional<IpDesk> ip() {
     return ip;
   }

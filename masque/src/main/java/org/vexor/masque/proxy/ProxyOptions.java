@@ -2,8 +2,10 @@ package org.vexor.masque.proxy;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.select.Wanted;
 import org.vexor.quic.EndpointOptions;
@@ -20,6 +22,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// @param quic the QUIC options for connections from clients
 /// @param packets selects the packet I/O backend of the HTTP/3 port; traffic to targets always uses
 ///   kernel sockets
+@API(status = API.Status.MAINTAINED)
 public record ProxyOptions(
     String name,
     InetSocketAddress listen,
@@ -68,7 +71,7 @@ public record ProxyOptions(
     if (cores < 1) {
       throw new IllegalArgumentException("a proxy needs at least one core, not " + cores);
     }
-    if (cores > 1 && packets.wanted() == Wanted.AF_XDP) {
+    if (cores > 1 && packets.preference() == BackendPreference.AF_XDP) {
       throw new IllegalArgumentException(
           "the proxy supports AF_XDP on one core only, but %d were requested".formatted(cores));
     }
@@ -86,16 +89,30 @@ public record ProxyOptions(
       boolean http3,
       boolean tcp,
       EndpointOptions quic) {
-    this(name, listen, tls, cores, http3, tcp, quic, packets(Endpoint.of(listen), Wanted.UDP));
+    this(
+        name,
+        listen,
+        tls,
+        cores,
+        http3,
+        tcp,
+        quic,
+        packets(Endpoint.of(listen), BackendPreference.UDP));
   }
 
   /// Returns a packet I/O backend selection for the `packets` option, with buffers sized for a
   /// proxy.
   ///
-  /// @param wanted the requested backend; with [Wanted#AUTO], each core gets the best backend that
-  ///   is still available
+  /// @param preference with [BackendPreference#AUTO], each core gets the best backend that is still
+  ///   available
+  public static Selection packets(Endpoint listen, BackendPreference preference) {
+    return Selection.automatic(listen).withPreference(preference).withEngine(ENGINE_OPTIONS);
+  }
+
+  /// @deprecated use [#packets(Endpoint, BackendPreference)]
+  @Deprecated(since = "0.3.0")
   public static Selection packets(Endpoint listen, Wanted wanted) {
-    return Selection.automatic(listen).withWanted(wanted).withEngine(ENGINE_OPTIONS);
+    return packets(listen, BackendPreference.AUTO).withWanted(wanted);
   }
 
   /// Returns the default QUIC options for connections from clients.

@@ -11,8 +11,6 @@
 /// sockets, so a datagram of an HTTP/3 tunnel crosses the proxy on one thread. TCP uses separate
 /// NIO event loops.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

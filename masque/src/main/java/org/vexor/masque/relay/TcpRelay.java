@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.RejectedExecutionException;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
@@ -17,6 +18,7 @@ import org.vexor.masque.http.StreamListener;
 /// Relays the bytes of a tunnel between a request stream and a TCP connection. Its state is
 /// confined to the stream's event loop. The connection may run on a different event loop. The next
 /// batch is read from the connection only after the previous batch has been written to the stream.
+@API(status = API.Status.INTERNAL)
 public final class TcpRelay implements StreamListener {
   private final RequestStream stream;
   private final Channel connection;

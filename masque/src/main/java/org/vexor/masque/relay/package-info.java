@@ -6,8 +6,6 @@
 /// delivered before a clean close, and neither side is read faster than the other side accepts the
 /// data.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.relay;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apiguardian.api.API;
 import org.vexor.masque.bind.PeerHeader;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelListener;
@@ -25,6 +26,7 @@ import org.vexor.packet.frame.FrameDatagram;
 /// A packet engine whose ports are public UDP ports on a MASQUE proxy (bound UDP), so that any peer
 /// can send to them. The proxy chooses each port's address, which [PacketPort#localEndpoint]
 /// returns. Several engines may share one [MasqueClient], which the caller must close.
+@API(status = API.Status.MAINTAINED)
 public final class BoundEngine implements PacketEngine {
 
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());

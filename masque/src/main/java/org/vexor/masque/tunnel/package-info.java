@@ -17,8 +17,6 @@
 /// full, the datagram is dropped and counted. The only allocation per datagram is the pooled buffer
 /// that is passed to the client.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.tunnel;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

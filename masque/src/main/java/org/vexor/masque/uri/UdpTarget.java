@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The destination of a tunnel: an IP address or host name, and a port.
 ///
@@ -12,6 +13,7 @@ import java.util.Optional;
 /// @param address the parsed address if `host` is an IP literal; empty for a host name, which this
 ///   class never resolves. An IPv4-mapped address is converted to IPv4.
 /// @param port the port, from 1 to 65535
+@API(status = API.Status.STABLE)
 public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   private static final int MAX_NAME_LENGTH = 253;
   private static final int MAX_LABEL_LENGTH = 63;

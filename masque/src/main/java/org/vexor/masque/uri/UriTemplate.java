@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /// The URI template of a proxy, such as
 /// `https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/`. Immutable.
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 /// It must be an absolute RFC 6570 template that uses only simple and query expressions, and only
 /// in the path and query (RFC 9298 §2). A variable for which no value is supplied is omitted on
 /// expansion.
+@API(status = API.Status.STABLE)
 public final class UriTemplate {
   /// The variable for the target's host.
   public static final String TARGET_HOST = "target_host";

@@ -5,8 +5,6 @@
 /// path against the template, and percent-decodes the variables exactly once. Invalid templates and
 /// ambiguous targets are rejected. All types are immutable, and none resolves host names.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.masque.uri;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -21,7 +21,7 @@ import org.vexor.testkit.net.VirtualHosts;
 @RequiresRoot
 final class BlockedUdpTest {
   /// The HTTP/3 handshake timeout. The fallback to HTTP/2 must take less time than this.
-  private static final Duration HANDSHAKE_TIMEOUT = ClientTimes.DEFAULT.handshake();
+  private static final Duration HANDSHAKE_TIMEOUT = ClientTimeouts.DEFAULT.handshake();
 
   private final TwoHosts hosts = TwoHosts.create("vxudp", VirtualHosts.Options.standard());
 
@@ -30,8 +30,8 @@ final class BlockedUdpTest {
         hosts.proxySide().ipv4(),
         port,
         options ->
-            options.withTimes(
-                ClientTimes.DEFAULT.withRace(
+            options.withTimeouts(
+                ClientTimeouts.DEFAULT.withRace(
                     HANDSHAKE_TIMEOUT, Duration.ofMillis(250), Duration.ofMillis(500))));
   }
 

@@ -48,13 +48,14 @@ abstract class ClientLab {
 
   /// Client timeouts for tests: a 3 s handshake timeout, 100 ms before TCP is tried alongside
   /// HTTP/3, and 200 ms between attempts to return to HTTP/3.
-  static final ClientTimes TIMES =
-      ClientTimes.DEFAULT.withRace(
+  static final ClientTimeouts TIMEOUTS =
+      ClientTimeouts.DEFAULT.withRace(
           Duration.ofSeconds(3), Duration.ofMillis(100), Duration.ofMillis(200));
 
   MasqueClient client(EchoProxy proxy, UnaryOperator<ClientOptions> customizer) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.port());
-    ClientOptions options = ClientOptions.of(template, MasqueLab.clientTls()).withTimes(TIMES);
+    ClientOptions options =
+        ClientOptions.of(template, MasqueLab.clientTls()).withTimeouts(TIMEOUTS);
     return lab.register(
         MasqueClient.start(
             customizer.apply(options),

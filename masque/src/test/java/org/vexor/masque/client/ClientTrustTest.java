@@ -75,7 +75,7 @@ final class ClientTrustTest extends ClientLab {
                 ClientOptions.of(
                         template,
                         MasqueLab.clientTls().withTrust(new PeerTrust.PinnedKey(wrongKey)))
-                    .withTimes(TIMES));
+                    .withTimeouts(TIMEOUTS));
     awaitPhase(client, Phase.UNREACHABLE);
     String reason = client.status().reason();
     assertTrue(reason.contains("HTTP/3: ") && reason.contains("HTTP/2 and HTTP/1.1: "), reason);
@@ -100,7 +100,7 @@ final class ClientTrustTest extends ClientLab {
             proxy,
             _ ->
                 ClientOptions.of(template, MasqueLab.clientTls().withIdentity(identity))
-                    .withTimes(TIMES)
+                    .withTimeouts(TIMEOUTS)
                     .withVersions(version));
     var recorder = new TunnelRecorder();
     assertEcho(authenticated.open(TARGET, recorder), recorder, 100);

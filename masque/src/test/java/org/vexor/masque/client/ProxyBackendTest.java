@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.packet.PacketEngine;
-import org.vexor.packet.select.Wanted;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -21,7 +21,7 @@ final class ProxyBackendTest {
 
   @ParameterizedTest
   @EnumSource(names = {"AF_XDP", "IO_URING"})
-  void carriesTunnels(Wanted backend) {
+  void carriesTunnels(BackendPreference backend) {
     try (TwoHosts hosts = TwoHosts.create("vxpxb", new VirtualHosts.Options(1, 1_500, true, true));
         MasqueProxy proxy = hosts.proxy(hosts.proxySide().ipv4(), backend);
         DatagramSocket echo = hosts.echo(hosts.proxySide().ipv4());

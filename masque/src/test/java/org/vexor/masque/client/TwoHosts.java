@@ -36,8 +36,8 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
-import org.vexor.packet.select.Wanted;
 import org.vexor.quic.PortLoops;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -97,11 +97,11 @@ final class TwoHosts implements AutoCloseable {
   /// Starts a proxy that listens on `address` and allows UDP tunnels to that address. It uses
   /// ordinary UDP sockets.
   MasqueProxy proxy(String address) {
-    return proxy(address, Wanted.UDP);
+    return proxy(address, BackendPreference.UDP);
   }
 
   /// Starts a proxy as [#proxy(String)] does, but on the given I/O backend.
-  MasqueProxy proxy(String address, Wanted backend) {
+  MasqueProxy proxy(String address, BackendPreference backend) {
     var listenAddress = new InetSocketAddress(address, 0);
     return callIn(
         hosts.left(),
@@ -119,7 +119,7 @@ final class TwoHosts implements AutoCloseable {
                 new ProxySettings(
                     List.of(UriTemplate.ofProxy("https://localhost")),
                     Set.of(Transport.UDP),
-                    AccessList.everybody(),
+                    AccessList.allowAll(),
                     new AddressPolicy(List.of(Rule.parse(uriHost(address))), List.of(), Set.of()),
                     ProxyLimits.DEFAULT,
                     false),

@@ -97,7 +97,7 @@ final class FrontLab implements AutoCloseable {
             new ProxySettings(
                 List.of(UriTemplate.ofProxy("https://localhost")),
                 Set.of(Transport.UDP, Transport.TCP),
-                AccessList.everybody(),
+                AccessList.allowAll(),
                 new AddressPolicy(List.of(Rule.parse("127.0.0.0/8")), List.of(), Set.of()),
                 limits,
                 false),

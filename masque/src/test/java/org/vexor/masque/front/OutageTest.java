@@ -21,7 +21,7 @@ import org.vexor.masque.MasqueLab;
 import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
 import org.vexor.masque.client.ClientStatus.Phase;
-import org.vexor.masque.client.ClientTimes;
+import org.vexor.masque.client.ClientTimeouts;
 import org.vexor.masque.client.TunnelListener;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
@@ -31,8 +31,8 @@ import org.vexor.masque.uri.UdpTarget;
 /// Tests that tunnels survive temporary outages and changes of the network path to the proxy.
 final class OutageTest {
   /// Short timeouts, so that the client detects an outage quickly.
-  private static final ClientTimes SHORT_TIMEOUTS =
-      new ClientTimes(
+  private static final ClientTimeouts SHORT_TIMEOUTS =
+      new ClientTimeouts(
           Duration.ofSeconds(3),
           Duration.ofMillis(250),
           Duration.ofMillis(100),
@@ -49,9 +49,9 @@ final class OutageTest {
     return lab(version, SHORT_TIMEOUTS);
   }
 
-  private FrontLab lab(HttpVersion version, ClientTimes times) throws IOException {
+  private FrontLab lab(HttpVersion version, ClientTimeouts timeouts) throws IOException {
     return new FrontLab(
-        options -> options.withVersions(version).withTimes(times),
+        options -> options.withVersions(version).withTimeouts(timeouts),
         (lab, port) -> {
           if (version == HttpVersion.HTTP_3) {
             udpRelay = lab.register(UdpRelay.start(0, port), UdpRelay::close);
@@ -142,7 +142,7 @@ final class OutageTest {
   @Test
   void aDownloadSurvivesNatRebinding() throws Exception {
     int downloadBytes = 8_000_000;
-    try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimes.DEFAULT);
+    try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimeouts.DEFAULT);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
       try (Socket applicationSocket = TransferTest.connect(front, target);

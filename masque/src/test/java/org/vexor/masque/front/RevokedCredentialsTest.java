@@ -32,7 +32,7 @@ final class RevokedCredentialsTest {
   /// Replaces the proxy's credentials, and returns the number of tunnels closed for each client.
   private static Map<String, Integer> replaceCredentials(FrontLab lab, String... credentialLines) {
     ProxySettings settings = lab.proxy.settings();
-    return lab.proxy.change(
+    return lab.proxy.reload(
         new ProxySettings(
             settings.templates(),
             settings.transports(),

@@ -251,7 +251,7 @@ final class SocksFrontTest {
       writer.join();
       MasqueLab.await(
           "the SOCKS connection to close",
-          () -> front.counters().figures().getOrDefault("connections_now", 1).longValue() == 0);
+          () -> front.counters().metrics().getOrDefault("connections_now", 1).longValue() == 0);
     }
   }
 
@@ -296,7 +296,7 @@ final class SocksFrontTest {
       }
       MasqueLab.await(
           "three datagrams to be counted as malformed",
-          () -> front.counters().figures().getOrDefault("dropped_malformed", 0).longValue() == 3);
+          () -> front.counters().metrics().getOrDefault("dropped_malformed", 0).longValue() == 3);
       assertEquals(2, front.counters().tunnels());
       secondControl.close();
       MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
@@ -325,7 +325,7 @@ final class SocksFrontTest {
           assertEquals(-1, client.getInputStream().read());
         }
       }
-      assertEquals(2L, front.counters().figures().get("log_ins_refused"));
+      assertEquals(2L, front.counters().metrics().get("log_ins_refused"));
     }
   }
 

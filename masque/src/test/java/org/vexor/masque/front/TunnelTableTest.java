@@ -44,7 +44,7 @@ final class TunnelTableTest {
     send(table, "a", 3);
     assertEquals(List.of("a1", "a2", "a3"), sent);
     table.close();
-    assertEquals(1, counters.tunnelsRefused(), "b was still waiting");
+    assertEquals(1, counters.droppedAtTunnelLimit(), "b was still waiting");
   }
 
   @Test
@@ -56,7 +56,7 @@ final class TunnelTableTest {
     for (int i = 0; i < capacity + 3; i++) {
       send(table, "flow" + i, bytes);
     }
-    assertEquals(3, counters.tunnelsRefused());
+    assertEquals(3, counters.droppedAtTunnelLimit());
     advance(150);
     assertEquals(capacity, sent.size());
     table.close();
@@ -70,9 +70,9 @@ final class TunnelTableTest {
       for (int i = 0; i < 4; i++) {
         send(table, "a", bytes);
       }
-      assertEquals(4L * round, counters.tunnelsRefused());
+      assertEquals(4L * round, counters.droppedAtTunnelLimit());
       advance(300);
-      assertEquals(4L * round + 4, counters.tunnelsRefused());
+      assertEquals(4L * round + 4, counters.droppedAtTunnelLimit());
     }
     assertEquals(List.of(), sent);
     table.close();

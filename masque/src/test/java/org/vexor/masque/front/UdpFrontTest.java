@@ -73,8 +73,8 @@ final class UdpFrontTest {
         assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
       }
       assertEquals(
-          11L, front.counters().figures().get("tunnels_opened"), "one for the steady flow");
-      assertEquals(9L, front.counters().figures().get("tunnels_evicted"));
+          11L, front.counters().metrics().get("tunnels_opened"), "one for the steady flow");
+      assertEquals(9L, front.counters().metrics().get("tunnels_evicted"));
       MasqueLab.await("evicted tunnels to close", () -> lab.proxy.gate().ledger().tunnels() == 2);
     }
   }
@@ -99,12 +99,12 @@ final class UdpFrontTest {
       for (DatagramSocket sender : senders) {
         sender.send(new DatagramPacket(new byte[3], 3, front.address()));
       }
-      MasqueLab.await("the drops", () -> front.counters().tunnelsRefused() >= 3);
+      MasqueLab.await("the drops", () -> front.counters().droppedAtTunnelLimit() >= 3);
       Objects.requireNonNull(relay.get()).outage(false);
       for (DatagramSocket sender : senders.subList(0, 10)) {
         assertEquals(3, FrontLab.receive(sender).length);
       }
-      assertEquals(3, front.counters().tunnelsRefused());
+      assertEquals(3, front.counters().droppedAtTunnelLimit());
       assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
     }
   }
@@ -118,7 +118,7 @@ final class UdpFrontTest {
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
       MasqueLab.await("the proxy to see it", () -> lab.proxy.gate().ledger().tunnels() == 0);
       assertEquals(4, FrontLab.exchange(application, front.address(), new byte[4]).length);
-      assertEquals(2L, front.counters().figures().get("tunnels_opened"), "opened again");
+      assertEquals(2L, front.counters().metrics().get("tunnels_opened"), "opened again");
     }
   }
 
@@ -153,7 +153,7 @@ final class UdpFrontTest {
       MasqueLab.await("the drop report", () -> !dropped.isEmpty());
       Dropped first = dropped.remove();
       assertEquals(2_000, first.bytes());
-      assertEquals(1L, front.counters().figures().get("dropped_too_large"));
+      assertEquals(1L, front.counters().metrics().get("dropped_too_large"));
       // Path MTU discovery may have raised the limit since the drop was reported.
       assertTrue(first.largest() >= 1_000 && first.largest() <= lab.client.maxPayloadBytes());
       byte[] largest = RecordedTunnel.bytes(first.largest());

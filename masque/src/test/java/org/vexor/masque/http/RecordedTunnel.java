@@ -26,7 +26,7 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
     head.complete(response);
     var newFlow = new UdpFlow(stream, this, new FlowCounters());
     if (response.isSuccess()) {
-      assertTrue(response.capsuleObstacle().isEmpty());
+      assertTrue(response.capsuleProtocolError().isEmpty());
       newFlow.open();
       flow.complete(newFlow);
     }

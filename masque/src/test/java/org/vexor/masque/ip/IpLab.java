@@ -73,7 +73,7 @@ final class IpLab implements AutoCloseable {
                 new ProxySettings(
                     List.of(UriTemplate.ofProxy("https://localhost")),
                     Set.of(Transport.UDP, Transport.TCP),
-                    AccessList.everybody(),
+                    AccessList.allowAll(),
                     new AddressPolicy(
                         List.of(Rule.parse("10.9.0.0/16"), Rule.parse("10.8.0.0/16:53")),
                         List.of(Rule.parse("*:25")),

@@ -119,7 +119,7 @@ final class OriginRequestTest {
       fields = fields.with("content-length", Integer.toString(body.size()));
     }
     RequestHead head = head(requestParts[0], "/" + requestParts[1], fields);
-    if (OriginHead.obstacle(head).isPresent()) {
+    if (OriginHead.validationError(head).isPresent()) {
       return;
     }
     var encoded = new ByteRecorder();

@@ -257,10 +257,10 @@ final class AdmissionPolicyTest {
             3,
             32,
             1,
-            limits.lookUpTime(),
-            limits.connectTime(),
-            limits.silenceTime(),
-            limits.idleTime());
+            limits.dnsTimeout(),
+            limits.connectTimeout(),
+            limits.livenessTimeout(),
+            limits.idleTimeout());
     reload();
     AnyTunnel tunnel = requestTunnel("secret", 200);
     if (!type.isStream()) {

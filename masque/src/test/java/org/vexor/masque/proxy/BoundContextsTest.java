@@ -44,7 +44,7 @@ final class BoundContextsTest {
   private final MasqueProxy proxy =
       lab.startWithBoundUdp(
           ProxyLab.settings(
-              AccessList.everybody(),
+              AccessList.allowAll(),
               ProxyLimits.DEFAULT,
               Rule.parse("127.0.0.9"),
               Rule.parse("::1")),
@@ -110,7 +110,7 @@ final class BoundContextsTest {
 
     @Override
     public boolean wantsCapsule(long type) {
-      return BindCapsule.isOne(type);
+      return BindCapsule.isBindType(type);
     }
 
     @Override

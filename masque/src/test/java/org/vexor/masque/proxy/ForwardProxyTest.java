@@ -37,7 +37,7 @@ final class ForwardProxyTest {
   private static final String OK_STATUS_LINE = "HTTP/1.1 200 OK\r\n";
 
   private final ProxyLab lab = new ProxyLab();
-  private final MasqueProxy proxy = start(AccessList.everybody());
+  private final MasqueProxy proxy = start(AccessList.allowAll());
 
   private MasqueProxy start(AccessList access) {
     return lab.start(

@@ -32,7 +32,7 @@ final class ManyRequestsTest {
   private final MasqueProxy proxy =
       lab.start(
           ProxyLab.settings(
-              AccessList.everybody(),
+              AccessList.allowAll(),
               new ProxyLimits(
                   10_000,
                   10_000,

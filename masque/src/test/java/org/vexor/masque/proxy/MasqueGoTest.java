@@ -60,7 +60,7 @@ final class MasqueGoTest {
     proxy =
         MasqueProxy.start(
             options,
-            ProxyLab.settings(AccessList.everybody(), limits, ProxyLab.LOOPBACK, Rule.parse("::1")),
+            ProxyLab.settings(AccessList.allowAll(), limits, ProxyLab.LOOPBACK, Rule.parse("::1")),
             new SystemResolver(Duration.ofSeconds(5), 10),
             AccessLog.NONE);
     template = "https://127.0.0.1:" + proxy.localAddress().getPort() + UriTemplate.DEFAULT_UDP_PATH;

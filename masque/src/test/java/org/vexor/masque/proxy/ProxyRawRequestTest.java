@@ -22,7 +22,7 @@ final class ProxyRawRequestTest {
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
       lab.start(
-          ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK),
+          ProxyLab.settings(AccessList.allowAll(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK),
           _ -> CompletableFuture.completedFuture(new Resolution.TimedOut()));
 
   @AfterEach

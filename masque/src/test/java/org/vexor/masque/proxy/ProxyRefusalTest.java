@@ -57,8 +57,7 @@ final class ProxyRefusalTest {
 
   private MasqueProxy startProxy(HostResolver resolver) {
     return lab.start(
-        ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK),
-        resolver);
+        ProxyLab.settings(AccessList.allowAll(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK), resolver);
   }
 
   private static void assertRefused(RecordedTunnel tunnel, int status, String error)
@@ -75,7 +74,7 @@ final class ProxyRefusalTest {
   void prohibitsSpecialAddressesAsLiteralsAndAsHostNames() throws Exception {
     MasqueProxy proxy =
         lab.start(
-            ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT),
+            ProxyLab.settings(AccessList.allowAll(), ProxyLimits.DEFAULT),
             host ->
                 CompletableFuture.completedFuture(
                     addresses(host.replace(".test", "").replace('x', '.'))));
@@ -202,7 +201,7 @@ final class ProxyRefusalTest {
     MasqueProxy proxy =
         lab.start(
             ProxyLab.settings(
-                AccessList.everybody(), ProxyLimits.DEFAULT.withTunnels(2, 2), ProxyLab.LOOPBACK),
+                AccessList.allowAll(), ProxyLimits.DEFAULT.withTunnels(2, 2), ProxyLab.LOOPBACK),
             fixedResolver(new Resolution.TimedOut()));
     UdpTarget target = lab.startEcho();
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
@@ -225,7 +224,7 @@ final class ProxyRefusalTest {
     tunnel.assertEchoes(1);
     proxy.settings(
         ProxyLab.settings(
-            AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse(target.toString())));
+            AccessList.allowAll(), ProxyLimits.DEFAULT, Rule.parse(target.toString())));
     assertRefused(client.connectUdp(lab.startEcho()), 403, "destination_ip_prohibited");
     tunnel.assertEchoes(2);
   }
@@ -279,7 +278,7 @@ final class ProxyRefusalTest {
     MasqueProxy proxy =
         lab.start(
             new InetSocketAddress("0.0.0.0", 0),
-            ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse("0.0.0.0/0")),
+            ProxyLab.settings(AccessList.allowAll(), ProxyLimits.DEFAULT, Rule.parse("0.0.0.0/0")),
             fixedResolver(new Resolution.TimedOut()));
     int port = proxy.localAddress().getPort();
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_2, proxy);

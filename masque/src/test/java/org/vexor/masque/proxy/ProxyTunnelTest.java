@@ -53,7 +53,7 @@ final class ProxyTunnelTest {
   private final MasqueProxy proxy =
       lab.start(
           ProxyLab.settings(
-              AccessList.everybody(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK, Rule.parse("::1")),
+              AccessList.allowAll(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK, Rule.parse("::1")),
           host ->
               CompletableFuture.completedFuture(
                   host.equals("target.test")
@@ -136,7 +136,7 @@ final class ProxyTunnelTest {
     var _ = tunnel.send(new byte[10]);
     FlowEnd end = MasqueLab.await(tunnel.end);
     assertTrue(end.kind() != FlowEnd.Kind.LOCAL, end.toString());
-    MasqueLab.await("the tunnel to close", () -> proxy.counters().endedByTarget() == 1);
+    MasqueLab.await("the tunnel to close", () -> proxy.counters().targetFailures() == 1);
     MasqueLab.await("the target socket to close", () -> proxy.sockets().openSockets() == 0);
   }
 

@@ -69,7 +69,7 @@ final class BoundEngineTest {
         new ProxySettings(
             List.of(UriTemplate.ofProxy("https://127.0.0.1")),
             Set.of(Transport.UDP),
-            AccessList.everybody(),
+            AccessList.allowAll(),
             new AddressPolicy(List.of(allowed), List.of(), AddressPolicy.ownAddresses()),
             ProxyLimits.DEFAULT,
             false);

@@ -134,7 +134,7 @@ final class TunnelEngineTest {
     assertEquals(3, tunnelEngine.tunnels());
     assertEquals(15, port.counters().sent());
     assertEquals(15, port.counters().received());
-    assertEquals(0, tunnelEngine.counters().droppedInAll());
+    assertEquals(0, tunnelEngine.counters().totalDropped());
     assertEquals(Backend.TUNNEL, tunnelEngine.report().backend());
     assertTrue(
         tunnelEngine.report().mode().contains("ready over HTTP/3"), tunnelEngine.report().mode());

@@ -42,7 +42,7 @@ final class TunnelLab implements AutoCloseable {
         new ProxySettings(
             List.of(UriTemplate.ofProxy("https://127.0.0.1")),
             Set.of(Transport.UDP),
-            AccessList.everybody(),
+            AccessList.allowAll(),
             new AddressPolicy(
                 List.of(Rule.parse("127.0.0.0/8")), List.of(), AddressPolicy.ownAddresses()),
             ProxyLimits.DEFAULT,

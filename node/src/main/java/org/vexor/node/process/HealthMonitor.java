@@ -96,12 +96,12 @@ public final class HealthMonitor {
     // The supervisor reports a failure or stall through obstacle(). It also counts the stalled
     // threads in the metric "stalled" of its component "threads".
     boolean isStalledOrFailed =
-        supervisor.obstacle().isPresent()
+        supervisor.notReadyReason().isPresent()
             || supervisorStatus.stream()
                 .anyMatch(
                     componentStatus ->
                         componentStatus.component().equals("threads")
-                            && componentStatus.figures().getOrDefault("stalled", 0).longValue()
+                            && componentStatus.metrics().getOrDefault("stalled", 0).longValue()
                                 > 0);
     String status =
         sources
@@ -117,15 +117,15 @@ public final class HealthMonitor {
     NodeLog componentLog = log.named(ComponentMetrics.kind(componentStatus));
     componentLog.log(
         System.Logger.Level.DEBUG,
-        name + " " + componentStatus.state().word() + " " + componentStatus.figures());
+        name + " " + componentStatus.state().label() + " " + componentStatus.metrics());
     if (PartsJson.isUnhealthy(componentStatus)) {
       if (failedChecks.merge(name, 1, Integer::sum) == CHECKS_UNTIL_WARNING) {
         componentLog.warn(
             "%s is %s: %s%s"
                 .formatted(
                     name,
-                    componentStatus.state().word(),
-                    componentStatus.why(),
+                    componentStatus.state().label(),
+                    componentStatus.reason(),
                     componentStatus.action().isEmpty()
                         ? ""
                         : "; to fix: " + componentStatus.action()));

@@ -62,14 +62,14 @@ public final class StatusDocument implements Supplier<String> {
     for (ComponentStatus status : components.status()) {
       ObjectNode row = rows.addObject();
       row.put("component", status.component());
-      row.put("state", status.state().word());
+      row.put("state", status.state().label());
       row.put("healthy", !PartsJson.isUnhealthy(status));
-      row.put("why", status.why());
+      row.put("why", status.reason());
       row.put("performance", status.performance());
       row.put("action", status.action());
       ObjectNode metrics = row.putObject("figures");
       status
-          .figures()
+          .metrics()
           .forEach(
               (name, value) -> {
                 if (value instanceof Double doubleValue) {

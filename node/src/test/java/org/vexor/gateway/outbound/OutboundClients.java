@@ -143,7 +143,7 @@ final class OutboundClients {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);
     return () -> {
-      IpEchoClient.Outcome outcome = IpEchoClient.ask(server, (int) TIMEOUT.toMillis());
+      IpEchoClient.Outcome outcome = IpEchoClient.query(server, (int) TIMEOUT.toMillis());
       if (!(outcome instanceof IpEchoClient.Outcome.Answered answered)
           || answered.isProxied() != (hasHttpProxy || hasMasqueProxy)) {
         throw new IOException(outcome.toString());
@@ -163,7 +163,7 @@ final class OutboundClients {
     return () -> {
       ComponentStatus uplinkStatus = feed.components().status().getFirst();
       if (uplinkStatus.state() != ComponentStatus.State.READY) {
-        throw new IOException(uplinkStatus.why());
+        throw new IOException(uplinkStatus.reason());
       }
     };
   }

@@ -55,7 +55,7 @@ final class LineOutputTest {
       PrintWriter writer = output.flushingWriter();
       writer.println("first");
       writer.flush();
-      while (!output.status().why().contains("No space left")) {
+      while (!output.status().reason().contains("No space left")) {
         Thread.sleep(10);
       }
       for (int i = 0; i < 1_000; i++) {

@@ -62,13 +62,13 @@ final class BackendRowsTest {
                 new Attempt(Backend.IO_URING, "switched off", "sysctl -w x=0")));
     assertEquals(List.of("AF_XDP", "io_uring", "UDP"), names(rows));
     assertEquals(State.READY, rows.get(0).state());
-    assertTrue(rows.get(0).why().startsWith("v0, native, copy"), rows.get(0).why());
-    assertEquals(10.0, rows.get(0).figures().get("last_second_received_packets_per_second"));
-    assertEquals(3L, rows.get(0).figures().get("dropped_receive_no_frame"));
-    assertEquals(4L, rows.get(0).figures().get("kernel_rx_ring_full"));
-    assertEquals("switched off", rows.get(1).why());
+    assertTrue(rows.get(0).reason().startsWith("v0, native, copy"), rows.get(0).reason());
+    assertEquals(10.0, rows.get(0).metrics().get("last_second_received_packets_per_second"));
+    assertEquals(3L, rows.get(0).metrics().get("dropped_receive_no_frame"));
+    assertEquals(4L, rows.get(0).metrics().get("kernel_rx_ring_full"));
+    assertEquals("switched off", rows.get(1).reason());
     assertEquals(State.OFF, rows.get(2).state());
-    assertEquals("AF_XDP is used instead", rows.get(2).why());
+    assertEquals("AF_XDP is used instead", rows.get(2).reason());
     assertEquals("", rows.get(2).action());
   }
 
@@ -103,7 +103,7 @@ final class BackendRowsTest {
                   baseStatus.lastMinute()))
               .getFirst();
       assertEquals(noteCount == 1 ? State.READY : State.DEGRADED, row.state());
-      assertTrue(row.why().contains("generic mode (half the channels)"), row.why());
+      assertTrue(row.reason().contains("generic mode (half the channels)"), row.reason());
     }
   }
 
@@ -117,10 +117,10 @@ final class BackendRowsTest {
                 new Attempt(Backend.IO_URING, "too old", ""),
                 Attempt.inUse(Backend.UDP)));
     assertEquals(State.OFF, rows.get(0).state());
-    assertEquals("lacks CAP_NET_RAW", rows.get(0).why());
+    assertEquals("lacks CAP_NET_RAW", rows.get(0).reason());
     assertEquals("sudo setcap ...", rows.get(0).action());
     assertEquals(State.READY, rows.get(2).state());
-    assertTrue(rows.get(2).why().startsWith("a mode, since"), rows.get(2).why());
+    assertTrue(rows.get(2).reason().startsWith("a mode, since"), rows.get(2).reason());
   }
 
   @Test

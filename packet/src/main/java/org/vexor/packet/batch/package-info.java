@@ -12,8 +12,6 @@
 /// The ports are read in turn, one batch at a time. If a handler throws, the next `doWork` delivers
 /// the rest of the current batch.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.batch;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

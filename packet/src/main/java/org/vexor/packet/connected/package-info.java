@@ -17,8 +17,6 @@
 /// Every datagram in the send buffer is sent or counted as dropped before `flush` returns.
 /// Datagrams are never fragmented, because the Don't Fragment bit is set.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.connected;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

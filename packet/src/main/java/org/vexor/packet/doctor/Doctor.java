@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.CpuTopology;
@@ -19,6 +20,7 @@ import org.vexor.packet.select.Selection;
 /// Checks whether the process, the host and the interfaces of the calling thread's network
 /// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
 /// change nothing, and usually take tens of milliseconds. Linux only.
+@API(status = API.Status.INTERNAL)
 public final class Doctor {
   private final Surroundings environment;
 

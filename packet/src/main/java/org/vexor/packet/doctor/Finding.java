@@ -2,6 +2,7 @@ package org.vexor.packet.doctor;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The result of one diagnostic check of the process, the host or an interface. See [Doctor].
 ///
@@ -11,6 +12,7 @@ import java.util.Optional;
 /// @param fact what was observed, including the measured values
 /// @param meaning the consequence of the observation
 /// @param remedies alternative fixes, best first; may be empty
+@API(status = API.Status.INTERNAL)
 public record Finding(
     String topic,
     Optional<String> subject,

@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /// The host's firewall rules, searchable by UDP port. They apply to kernel sockets but not to
 /// AF_XDP, because XDP runs before netfilter.
 ///
 /// @param text the output of `nft list ruleset` or `iptables-save`
+@API(status = API.Status.INTERNAL)
 public record FirewallRules(String text) {
   /// The commands that list the rules. `nft` comes first, because it also lists the rules of
   /// iptables-nft.

@@ -28,6 +28,7 @@ final class MemoryFindings {
   /// Prepares the checks.
   ///
   /// @param engine the requested options of the AF_XDP engine
+  /// @param heapBytes the node's maximum heap size
   /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
   MemoryFindings(
       Surroundings environment,
@@ -106,7 +107,8 @@ final class MemoryFindings {
     HugePages pages = hugePageInfo.get();
     // The node usually has CAP_IPC_LOCK, even if the shell that runs the doctor does not.
     long umemBytes = umemBytes(XdpSizes.supportsLongRings(privileges, heapBytes));
-    String umem = "the UMEM (" + formatSize(umemBytes) + " with one queue in copy mode)";
+    String umem =
+        "the UMEM (" + formatSize(umemBytes) + " with CAP_IPC_LOCK and one queue in copy mode)";
     long neededPages = (umemBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
     String observation =
         "%d of %d huge pages of 2 MiB are free; transparent: %s"

@@ -13,8 +13,6 @@
 /// The checks change nothing and can run without privileges. A check that cannot read the
 /// information that it needs yields [State#UNKNOWN].
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.doctor;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

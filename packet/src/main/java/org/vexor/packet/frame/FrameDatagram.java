@@ -1,9 +1,11 @@
 package org.vexor.packet.frame;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 import org.vexor.packet.Datagram;
 
 /// A reusable [Datagram], which an engine points at each received frame in turn. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class FrameDatagram implements Datagram {
   private final MemorySegment frames;
   private final FrameLedger ledger;

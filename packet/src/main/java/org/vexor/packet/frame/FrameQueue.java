@@ -3,6 +3,7 @@ package org.vexor.packet.frame;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.apiguardian.api.API;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.overload.SourceKey;
@@ -16,6 +17,7 @@ import org.vexor.packet.overload.SourceKey;
 ///
 /// The queue does not count rejected offers; that is up to the caller. The engine needs enough
 /// receive frames to fill the queue and still receive.
+@API(status = API.Status.MAINTAINED)
 public final class FrameQueue {
   /// The result of [#offer].
   public enum Offer {

@@ -2,6 +2,7 @@ package org.vexor.packet.frame;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
@@ -13,6 +14,7 @@ import org.vexor.packet.TrafficCounters;
 ///   slot: | headroom | payload                         |
 ///                    ▲ offset(slot)
 /// ```
+@API(status = API.Status.MAINTAINED)
 public final class SendRing {
   private static final int CACHE_LINE_BYTES = 64;
 

@@ -14,8 +14,6 @@
 /// reserves and commits send slots. Any thread may call `release`, which happens-before the
 /// engine's reuse of the frame. Nothing allocates after construction.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.frame;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

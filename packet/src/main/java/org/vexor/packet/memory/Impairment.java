@@ -1,5 +1,7 @@
 package org.vexor.packet.memory;
 
+import org.apiguardian.api.API;
+
 /// The loss, duplication and delay of a simulated network.
 ///
 /// @param loss the probability that a datagram is dropped
@@ -9,6 +11,7 @@ package org.vexor.packet.memory;
 ///   reordering
 /// @param queueDatagrams the capacity of each port's receive queue, including the datagrams whose
 ///   delay has not elapsed yet
+@API(status = API.Status.MAINTAINED)
 public record Impairment(
     double loss, double duplication, long delayNs, long jitterNs, int queueDatagrams) {
   /// No loss, duplication or delay, and receive queues of 65,536 datagrams.

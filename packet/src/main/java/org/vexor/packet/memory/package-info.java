@@ -9,8 +9,6 @@
 /// also run on different threads, which then share one lock. Every committed datagram is delivered
 /// or counted as dropped; duplicates are counted separately.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.memory;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

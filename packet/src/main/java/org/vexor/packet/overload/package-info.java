@@ -4,8 +4,6 @@
 /// Source addresses can be forged, so a source is deprioritised but never banned. The tables have a
 /// fixed size, nothing is allocated per packet, and the caller supplies the current time.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.overload;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package org.vexor.packet.probe;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.linux.host.HostFiles;
 
 /// The environment of this process (its privileges and the host's files), and a factory for the
@@ -10,6 +11,7 @@ import org.vexor.linux.host.HostFiles;
 /// @param privileges the capabilities and limits of the process
 /// @param launcher the `java` executable, if known
 /// @param root how the user runs a command as root
+@API(status = API.Status.INTERNAL)
 public record Surroundings(
     HostFiles files, Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
   /// Returns the environment of the current process.

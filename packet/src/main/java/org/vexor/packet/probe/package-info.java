@@ -7,8 +7,6 @@
 /// whether a feature is supported yields [Probe.Unknown]. Under a seccomp filter, a child process
 /// first finds out which system calls would kill this process.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.probe;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
@@ -26,6 +27,7 @@ import org.vexor.packet.TrafficCounters;
 /// @param lastSecond the rates over the last second; empty during the first second
 /// @param lastMinute the rates over the last minute; they cover a shorter period during the first
 ///   minute
+@API(status = API.Status.MAINTAINED)
 public record EngineStatus(
     List<Endpoint> ports,
     BackendReport backend,
@@ -66,10 +68,16 @@ public record EngineStatus(
 
   /// Returns the attempts to open a backend that failed or were skipped, excluding those of
   /// backends that are less preferred than the one in use.
-  public List<Attempt> obstacles() {
+  public List<Attempt> failedAttempts() {
     return backend.attempts().stream()
         .filter(attempt -> !attempt.isInUse() && !isLessPreferred(attempt.backend()))
         .toList();
+  }
+
+  /// @deprecated use [#failedAttempts]
+  @Deprecated(since = "0.3.0")
+  public List<Attempt> obstacles() {
+    return failedAttempts();
   }
 
   /// Returns whether `other` is less preferred than the backend in use. The constants of [Backend]
@@ -78,8 +86,8 @@ public record EngineStatus(
     return other.compareTo(backend.backend()) > 0;
   }
 
-  /// Formats the ports, the backend, the [#obstacles] and the notes, with any suggested fixes, for
-  /// an operator. Traffic and drops are not included.
+  /// Formats the ports, the backend, the [#failedAttempts] and the notes, with any suggested fixes,
+  /// for an operator. Traffic and drops are not included.
   public String toText() {
     var text = new StringBuilder();
     appendLine(
@@ -88,7 +96,8 @@ public record EngineStatus(
     if (xdpDevice.isPresent()) {
       Device device = xdpDevice.get();
       appendLine(text, "interface", device.networkInterface() + ", " + formatQueues(device));
-      appendLine(text, "mode", device.modeObtained() + " (requested: " + device.modeAsked() + ")");
+      appendLine(
+          text, "mode", device.modeObtained() + " (requested: " + device.requestedMode() + ")");
       appendLine(
           text,
           "driver",
@@ -105,14 +114,14 @@ public record EngineStatus(
       appendLine(text, "mode", backend.mode());
       appendLine(text, "driver", "none, kernel " + kernel);
     }
-    for (Attempt attempt : obstacles()) {
+    for (Attempt attempt : failedAttempts()) {
       appendLine(text, "not " + attempt.backend().label(), attempt.outcome());
       if (!attempt.remedy().isEmpty()) {
         appendLine(text, "fix", attempt.remedy());
       }
     }
     for (Note note : backend.notes()) {
-      appendLine(text, "note", note.what());
+      appendLine(text, "note", note.description());
       if (!note.remedy().isEmpty()) {
         appendLine(text, "fix", note.remedy());
       }

@@ -2,12 +2,14 @@ package org.vexor.packet.report;
 
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.TrafficCounters;
 
 /// Computes traffic rates over the last second and the last minute.
 ///
 /// One thread calls [#sample] about once per second. Rates use the time that actually elapsed
 /// between samples, and any thread may read them.
+@API(status = API.Status.MAINTAINED)
 public final class RateSampler {
   private static final long SECOND_NS = 1_000_000_000L;
 
@@ -76,7 +78,7 @@ public final class RateSampler {
     sampleCounts[RECEIVED_BYTES] = counters.receivedBytes();
     sampleCounts[SENT] = counters.sent();
     sampleCounts[SENT_BYTES] = counters.sentBytes();
-    sampleCounts[DROPS] = counters.droppedInAll();
+    sampleCounts[DROPS] = counters.totalDropped();
     sampleCount++;
   }
 

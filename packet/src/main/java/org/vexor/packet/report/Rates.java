@@ -1,5 +1,7 @@
 package org.vexor.packet.report;
 
+import org.apiguardian.api.API;
+
 /// Measured traffic rates.
 ///
 /// @param seconds the duration of the measurement
@@ -8,6 +10,7 @@ package org.vexor.packet.report;
 /// @param sentPackets datagrams sent per second
 /// @param sentBits payload bits sent per second
 /// @param drops datagrams dropped per second, for any reason
+@API(status = API.Status.MAINTAINED)
 public record Rates(
     double seconds,
     double receivedPackets,

@@ -26,7 +26,7 @@ final class FallbackChain {
   ///
   /// @throws PortException with the cause and fix of the last attempt, if all fail
   PacketEngine open(Selection selection) {
-    Optional<Backend> requested = selection.wanted().backend();
+    Optional<Backend> requested = selection.preference().backend();
     List<Attempt> attempts = new ArrayList<>();
     Optional<PortException> failure = Optional.empty();
     for (Candidate candidate : candidates) {
@@ -50,19 +50,20 @@ final class FallbackChain {
   }
 
   private static Attempt skipped(Backend backend, Selection selection) {
-    return new Attempt(backend, "not tried, " + selection.wanted().word() + " was requested", "");
+    return new Attempt(
+        backend, "not tried, " + selection.preference().label() + " was requested", "");
   }
 
   private static PortException unavailable(Selection selection, PortException lastFailure) {
     return new PortException(
-        selection.wanted().word() + " cannot be used: " + lastFailure.outcome(),
+        selection.preference().label() + " cannot be used: " + lastFailure.outcome(),
         lastFailure.remedy(),
         lastFailure);
   }
 
   /// Predicts the result of each attempt that [#open] could make, in order of preference.
   List<Prospect> prospects(Selection selection) {
-    Optional<Backend> requested = selection.wanted().backend();
+    Optional<Backend> requested = selection.preference().backend();
     try (var _ = EffectiveCapabilities.raise()) {
       return candidates.stream()
           .filter(candidate -> requested.isEmpty() || requested.get() == candidate.backend())

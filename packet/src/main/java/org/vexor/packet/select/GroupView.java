@@ -61,7 +61,7 @@ final class GroupView extends ForwardingEngine {
                         device.networkInterface(),
                         device.driver(),
                         queues,
-                        device.modeAsked(),
+                        device.requestedMode(),
                         device.modeObtained())),
         slowest.since(),
         slowest.attempts(),

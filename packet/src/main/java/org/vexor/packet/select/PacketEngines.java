@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -11,6 +12,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.socket.SocketEngine;
 
 /// Factory methods that select a backend (I/O mechanism) and open a [PacketEngine] on it.
+@API(status = API.Status.STABLE)
 public final class PacketEngines {
   private PacketEngines() {}
 
@@ -103,6 +105,8 @@ public final class PacketEngines {
   /// Opens a socket engine for loopback traffic, with recvmmsg and sendmmsg if they are available.
   public static PacketEngine local(EngineOptions options) {
     return open(
-        Selection.automatic(Endpoint.loopback(0)).withWanted(Wanted.UDP).withEngine(options));
+        Selection.automatic(Endpoint.loopback(0))
+            .withPreference(BackendPreference.UDP)
+            .withEngine(options));
   }
 }

@@ -1,8 +1,10 @@
 package org.vexor.packet.select;
 
+import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 
 /// A prediction of whether a packet I/O backend could be opened now.
+@API(status = API.Status.MAINTAINED)
 public sealed interface Prospect {
   /// Returns the backend that the prediction is about.
   Backend backend();

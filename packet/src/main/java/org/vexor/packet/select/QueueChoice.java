@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /// Specifies which receive queues of a network interface AF_XDP uses.
+@API(status = API.Status.MAINTAINED)
 public sealed interface QueueChoice {
   /// Every queue, except those that another program's AF_XDP socket is bound to. Queue 0 is also
   /// left free for a Solana validator if one is found on this host, or if the interface is a

@@ -1,13 +1,15 @@
 package org.vexor.packet.select;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 
 /// The criteria for selecting the backend (I/O mechanism) of a packet engine.
 ///
-/// @param wanted the requested backend, or [Wanted#AUTO] for the fastest available one
+/// @param preference the requested backend, or [BackendPreference#AUTO] for the fastest available
+///   one
 /// @param bind the address to be bound, which determines the default interface
 /// @param networkInterface the name of the interface for AF_XDP, or empty to select it
 ///   automatically
@@ -17,8 +19,9 @@ import org.vexor.packet.xdp.device.DeviceMode;
 ///   [PacketEngines#confirm] has been called, so that the program cannot lock an operator out of a
 ///   remote host; 0 disables the timeout
 /// @param engine the engine's buffer sizes
+@API(status = API.Status.STABLE)
 public record Selection(
-    Wanted wanted,
+    BackendPreference preference,
     Endpoint bind,
     Optional<String> networkInterface,
     DeviceMode xdpMode,
@@ -28,7 +31,7 @@ public record Selection(
   /// Returns the default criteria, which select the fastest available backend for this address.
   public static Selection automatic(Endpoint bind) {
     return new Selection(
-        Wanted.AUTO,
+        BackendPreference.AUTO,
         bind,
         Optional.empty(),
         DeviceMode.AUTO,
@@ -38,28 +41,57 @@ public record Selection(
   }
 
   /// Returns a copy that requests another backend.
-  public Selection withWanted(Wanted newValue) {
+  public Selection withPreference(BackendPreference newValue) {
     return new Selection(newValue, bind, networkInterface, xdpMode, queues, confirmSeconds, engine);
   }
 
   public Selection withInterface(String name) {
-    return new Selection(wanted, bind, Optional.of(name), xdpMode, queues, confirmSeconds, engine);
+    return new Selection(
+        preference, bind, Optional.of(name), xdpMode, queues, confirmSeconds, engine);
   }
 
   public Selection withXdpMode(DeviceMode newValue) {
-    return new Selection(wanted, bind, networkInterface, newValue, queues, confirmSeconds, engine);
+    return new Selection(
+        preference, bind, networkInterface, newValue, queues, confirmSeconds, engine);
   }
 
   public Selection withQueues(QueueChoice newValue) {
-    return new Selection(wanted, bind, networkInterface, xdpMode, newValue, confirmSeconds, engine);
+    return new Selection(
+        preference, bind, networkInterface, xdpMode, newValue, confirmSeconds, engine);
   }
 
   /// Returns a copy with another [#confirmSeconds] timeout.
   public Selection withConfirmation(int seconds) {
-    return new Selection(wanted, bind, networkInterface, xdpMode, queues, seconds, engine);
+    return new Selection(preference, bind, networkInterface, xdpMode, queues, seconds, engine);
   }
 
   public Selection withEngine(EngineOptions newValue) {
-    return new Selection(wanted, bind, networkInterface, xdpMode, queues, confirmSeconds, newValue);
+    return new Selection(
+        preference, bind, networkInterface, xdpMode, queues, confirmSeconds, newValue);
+  }
+
+  /// @deprecated use the constructor that takes a [BackendPreference]
+  @Deprecated(since = "0.3.0")
+  public Selection(
+      Wanted wanted,
+      Endpoint bind,
+      Optional<String> networkInterface,
+      DeviceMode xdpMode,
+      QueueChoice queues,
+      int confirmSeconds,
+      EngineOptions engine) {
+    this(wanted.toPreference(), bind, networkInterface, xdpMode, queues, confirmSeconds, engine);
+  }
+
+  /// @deprecated use [#preference]
+  @Deprecated(since = "0.3.0")
+  public Wanted wanted() {
+    return Wanted.valueOf(preference.name());
+  }
+
+  /// @deprecated use [#withPreference]
+  @Deprecated(since = "0.3.0")
+  public Selection withWanted(Wanted newValue) {
+    return withPreference(newValue.toPreference());
   }
 }

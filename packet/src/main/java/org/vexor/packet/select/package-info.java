@@ -6,8 +6,6 @@
 /// AF_XDP is not used if the choice of its interface is ambiguous. The result can be predicted
 /// without opening an engine ([Prospect]).
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.packet.select;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

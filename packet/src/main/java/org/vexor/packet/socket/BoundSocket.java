@@ -1,5 +1,6 @@
 package org.vexor.packet.socket;
 
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -14,6 +15,7 @@ import org.vexor.packet.PortSetting;
 
 /// A kernel UDP socket, configured and bound according to [PortOptions]. Not thread-safe. Closing
 /// is idempotent.
+@API(status = API.Status.MAINTAINED)
 public final class BoundSocket implements AutoCloseable {
   private final UdpSocket socket;
   private final Endpoint local;

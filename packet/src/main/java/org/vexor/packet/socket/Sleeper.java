@@ -1,6 +1,7 @@
 package org.vexor.packet.socket;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -11,6 +12,7 @@ import org.vexor.linux.process.PollSet;
 ///
 /// One thread owns an instance, and only [#wakeup] is thread-safe. A wakeup makes a system call
 /// only while the owner is waiting.
+@API(status = API.Status.MAINTAINED)
 public final class Sleeper implements AutoCloseable {
   private final EventFd event = new EventFd();
   private PollSet watchedFiles = pollSet(List.of());

@@ -2,6 +2,7 @@ package org.vexor.packet.socket;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.socket.PacketInfo;
 import org.vexor.packet.DatagramHandler;
@@ -17,6 +18,7 @@ import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
 /// A port that is backed by a kernel socket.
+@API(status = API.Status.MAINTAINED)
 public final class SocketPort extends RingPort {
   private final BoundSocket socket;
   private final DatagramHandler handler;

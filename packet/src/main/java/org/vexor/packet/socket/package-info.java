@@ -11,8 +11,6 @@
 /// counted when a received datagram reports them, periodically while idle, and on close. Sending
 /// and receiving datagrams does not allocate.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.socket;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

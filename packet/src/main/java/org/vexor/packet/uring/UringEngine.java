@@ -3,6 +3,7 @@ package org.vexor.packet.uring;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.uring.UringProbe;
@@ -32,6 +33,7 @@ import org.vexor.packet.socket.SocketPorts;
 /// another thread starts calling them. While the owning thread is alive, other threads cannot
 /// cancel its receive requests. A port that another thread closes therefore stays bound until the
 /// io_uring is recreated or closed, and for a few milliseconds after that.
+@API(status = API.Status.MAINTAINED)
 public final class UringEngine implements SocketEngine {
   private final Instant createdAt;
   private final UringReceiver receiver;
@@ -77,12 +79,14 @@ public final class UringEngine implements SocketEngine {
   }
 
   @Override
+  @API(status = API.Status.INTERNAL)
   public boolean attend(Companion companion) {
     ports.attend(companion);
     return true;
   }
 
   @Override
+  @API(status = API.Status.INTERNAL)
   public void leave(Companion companion) {
     ports.leave(companion);
   }

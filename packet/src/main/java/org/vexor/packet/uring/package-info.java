@@ -11,8 +11,6 @@
 /// exception loses no other datagram. Only the engine's thread calls io_uring_enter, and only to
 /// wait or when there is work. Datagrams are sent directly from the send ring's memory.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.uring;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

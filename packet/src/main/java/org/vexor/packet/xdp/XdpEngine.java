@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Note;
@@ -31,6 +32,7 @@ import org.vexor.packet.xdp.route.Destinations;
 /// which it falls back while AF_XDP is unavailable.
 ///
 /// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its packets.
+@API(status = API.Status.MAINTAINED)
 public final class XdpEngine implements PacketEngine {
   /// The SSH port. Opening it is refused, as a precaution against locking the operator out.
   private static final int SSH_PORT = 22;
@@ -337,11 +339,13 @@ public final class XdpEngine implements PacketEngine {
   }
 
   @Override
+  @API(status = API.Status.INTERNAL)
   public boolean attend(Companion companion) {
     return socketEngine.attend(companion);
   }
 
   @Override
+  @API(status = API.Status.INTERNAL)
   public void leave(Companion companion) {
     socketEngine.leave(companion);
   }

@@ -19,8 +19,6 @@
 /// Subpackages: `header` (packet headers), `route` (next hops) and `device` (the interface, its
 /// rings and its control thread).
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.xdp;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -127,7 +127,7 @@ final class ConnectedSocketsTest {
     }
     assertEquals(7, socket.sent());
     assertEquals(7, socket.received());
-    assertEquals(0, engine.sockets().counters().droppedInAll());
+    assertEquals(0, engine.sockets().counters().totalDropped());
   }
 
   @Test

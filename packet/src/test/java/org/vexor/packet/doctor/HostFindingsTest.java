@@ -155,8 +155,10 @@ final class HostFindingsTest {
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
     Surroundings environment = surroundings(status(0), java(Optional.empty(), true));
-    Finding result =
-        find(new MemoryFindings(environment, ENGINE, HEAP_BYTES, List.of()).all(), "huge_pages");
+    List<Finding> findings = new MemoryFindings(environment, ENGINE, HEAP_BYTES, List.of()).all();
+    // With its own limit, this process would have short rings.
+    assertTrue(find(findings, "memlock").meaning().contains("needs 40 MiB"));
+    Finding result = find(findings, "huge_pages");
     assertEquals(State.WARN, result.state());
     assertEquals("sysctl -w vm.nr_hugepages=" + pages, result.remedies().getFirst().text());
   }

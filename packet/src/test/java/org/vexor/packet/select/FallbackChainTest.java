@@ -100,11 +100,12 @@ final class FallbackChainTest {
                 workingCandidate(Backend.UDP)));
     PortException error =
         assertThrows(
-            PortException.class, () -> chain.open(AUTO.withWanted(Wanted.IO_URING)).close());
+            PortException.class,
+            () -> chain.open(AUTO.withPreference(BackendPreference.IO_URING)).close());
     assertEquals("io_uring cannot be used: no IO_URING", error.outcome());
     assertEquals("buy IO_URING", error.remedy());
     assertEquals(List.of(Backend.IO_URING), attemptedBackends);
-    try (PacketEngine engine = chain.open(AUTO.withWanted(Wanted.UDP))) {
+    try (PacketEngine engine = chain.open(AUTO.withPreference(BackendPreference.UDP))) {
       assertEquals("not tried, udp was requested", engine.report().attempts().getFirst().outcome());
     }
   }
@@ -166,7 +167,7 @@ final class FallbackChainTest {
         chain.prospects(AUTO));
     assertEquals(
         List.of(new Prospect.Open(Backend.UDP, "memory")),
-        chain.prospects(AUTO.withWanted(Wanted.UDP)));
+        chain.prospects(AUTO.withPreference(BackendPreference.UDP)));
     assertEquals(List.of(), attemptedBackends);
   }
 }

@@ -12,9 +12,9 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -29,7 +29,7 @@ final class XdpQueuesTest {
   private static PacketEngine openEngine(VirtualHosts hosts) {
     Selection selection =
         Selection.automatic(Endpoint.parse("0.0.0.0:0"))
-            .withWanted(Wanted.AF_XDP)
+            .withPreference(BackendPreference.AF_XDP)
             .withInterface("v0");
     return XdpLab.inNamespace(hosts.left(), () -> PacketEngines.open(selection));
   }

@@ -95,7 +95,7 @@ final class XdpRefusalTest {
       try (XdpEngine autoModeEngine = open(XdpLab.smallRingOptions())) {
         assertEquals(
             "generic, copy", autoModeEngine.report().mode(), "must fall back to generic mode");
-        assertEquals("auto", autoModeEngine.report().device().orElseThrow().modeAsked());
+        assertEquals("auto", autoModeEngine.report().device().orElseThrow().requestedMode());
       }
     } finally {
       hosts.right().ip("link", "set", "v0", "mtu", "1500");

@@ -14,10 +14,10 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PacketPortContract;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 
 /// Runs the port contract with AF_XDP in zero-copy mode. It needs a NIC that is cabled to a second
@@ -48,7 +48,7 @@ final class XdpZeroCopyTest extends PacketPortContract {
     PacketEngine engine =
         PacketEngines.open(
             Selection.automatic(farAddress())
-                .withWanted(Wanted.AF_XDP)
+                .withPreference(BackendPreference.AF_XDP)
                 .withInterface(nicProperties[0])
                 .withXdpMode(DeviceMode.ZERO_COPY)
                 .withQueues(new QueueChoice.All())

@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 
 /// Counts a server's handshakes and connections, and enforces its [ConnectionLimits]. Thread-safe.
 /// A single lock is fast enough, because it is taken only a few times per connection.
+@API(status = API.Status.MAINTAINED)
 public final class AdmissionControl {
   private final ConnectionLimits limits;
   private final Map<ClientNetwork, Usage> usageByNetwork = new HashMap<>();
@@ -148,14 +150,26 @@ public final class AdmissionControl {
     }
 
     /// Releases the ticket when the connection closes or fails. Idempotent.
-    public void giveBack() {
+    public void release() {
       release(AdmissionOutcome.HANDSHAKE_FAILED);
     }
 
-    /// Releases the ticket like [#giveBack], but counts an unfinished handshake as timed out
-    /// instead of failed.
-    public void giveBackTimedOut() {
+    /// @deprecated use [#release]
+    @Deprecated(since = "0.3.0")
+    public void giveBack() {
+      release();
+    }
+
+    /// Releases the ticket like [#release], but counts an unfinished handshake as timed out instead
+    /// of failed.
+    public void releaseTimedOut() {
       release(AdmissionOutcome.HANDSHAKE_TIMED_OUT);
+    }
+
+    /// @deprecated use [#releaseTimedOut]
+    @Deprecated(since = "0.3.0")
+    public void giveBackTimedOut() {
+      releaseTimedOut();
     }
 
     private void release(AdmissionOutcome outcomeIfUnfinished) {

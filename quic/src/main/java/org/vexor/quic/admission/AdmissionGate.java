@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 
 /// Applies admission control to one server channel. Netty calls this token handler for each Initial
 /// packet that belongs to no connection. Event loop only.
@@ -14,6 +15,7 @@ import java.util.function.LongSupplier;
 /// Netty creates the connection right after the gate has admitted it, so the gate keeps the
 /// connection's admission ticket until [#claim] is called. If creating the connection fails, the
 /// unclaimed ticket is released when the next Initial packet arrives.
+@API(status = API.Status.MAINTAINED)
 public final class AdmissionGate implements QuicTokenHandler {
   /// The maximum token length that Netty passes to this handler. It equals the minimum size of an
   /// Initial packet, so that tokens issued by other servers are not too long either.
@@ -77,7 +79,7 @@ public final class AdmissionGate implements QuicTokenHandler {
   /// writes a Retry token to `out` and returns true.
   @Override
   public boolean writeToken(ByteBuf out, ByteBuf connectionId, InetSocketAddress address) {
-    claim().ifPresent(AdmissionControl.Ticket::giveBack);
+    claim().ifPresent(AdmissionControl.Ticket::release);
     if (!needsRetry(address)) {
       unclaimed = control.admit(address.getAddress());
       if (unclaimed.isPresent()) {
@@ -98,7 +100,7 @@ public final class AdmissionGate implements QuicTokenHandler {
   @Override
   public TokenValidationResult validateToken(
       ByteBuf token, InetSocketAddress address, ByteBuf connectionId) {
-    claim().ifPresent(AdmissionControl.Ticket::giveBack);
+    claim().ifPresent(AdmissionControl.Ticket::release);
     byte[] bytes = ByteBufUtil.getBytes(token);
     Optional<AdmissionOutcome> refusal =
         connectionId.readableBytes() == connectionIdBytes

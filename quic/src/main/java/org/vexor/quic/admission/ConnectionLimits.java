@@ -1,6 +1,7 @@
 package org.vexor.quic.admission;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// The connection limits of a server. In the per-address limits, an address is an IPv4 address or
 /// an IPv6 /64 prefix, because one client usually controls a whole /64.
@@ -14,6 +15,7 @@ import java.time.Duration;
 /// @param newPerSecond the maximum number of new handshakes per second from all addresses
 /// @param retry when clients must validate their address with a Retry
 /// @param tokenLifetime how long a Retry token is valid
+@API(status = API.Status.MAINTAINED)
 public record ConnectionLimits(
     int connections,
     int connectionsPerAddress,

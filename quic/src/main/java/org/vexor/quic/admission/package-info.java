@@ -13,8 +13,6 @@
 /// already carries a token from this server, it is dropped silently instead, because Netty cannot
 /// send a CONNECTION_CLOSE without a connection. See RFC 9000 §8.1 and §17.2.5.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.admission;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -8,8 +8,6 @@
 /// better route, such as from a tunnel to the direct route. Each [CacheEvent] is counted and
 /// reported to a [CacheObserver]. The caller supplies the clock and the random generator.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.cache;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

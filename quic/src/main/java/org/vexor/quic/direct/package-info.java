@@ -15,8 +15,6 @@
 /// always go through Netty. Packets leave in the order in which quiche generates them. This package
 /// avoids per-packet allocation. See RFC 9000 §17.3, RFC 9221 and `quiche.h`.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.quic.direct;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

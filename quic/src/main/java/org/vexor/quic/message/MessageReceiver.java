@@ -4,12 +4,14 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap.PrimitiveEntry;
 import java.util.Iterator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
 /// Reads one message per unidirectional stream from an established connection, by calling quiche,
 /// the QUIC library, directly. The channel's auto-read must be off. Event loop only.
+@API(status = API.Status.MAINTAINED)
 public final class MessageReceiver {
   /// The error code that is sent in STOP_SENDING frames. Solana clients ignore its value.
   private static final int STOP_SENDING_CODE = 0;

@@ -1,6 +1,7 @@
 package org.vexor.quic.message;
 
 import io.netty.handler.codec.quic.QuicChannel;
+import org.apiguardian.api.API;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
@@ -8,6 +9,7 @@ import org.vexor.quic.quiche.Scratch;
 /// QUIC library, directly. Event loop only.
 ///
 /// @param <T> the type of the object by which the caller identifies a message
+@API(status = API.Status.MAINTAINED)
 public final class MessageSender<T> {
   /// The result of [#offer].
   public enum Taken {
@@ -162,7 +164,7 @@ public final class MessageSender<T> {
 
   /// Reports the messages that have been acknowledged or stopped, and continues writing a partly
   /// written message. Call it when packets have arrived.
-  public void settle() {
+  public void pollOutcomes() {
     while (head != tail) {
       long address = QuicheCalls.address(quicheConnection);
       if (address == -1) {
@@ -186,6 +188,12 @@ public final class MessageSender<T> {
     }
   }
 
+  /// @deprecated use [#pollOutcomes]
+  @Deprecated(since = "0.3.0")
+  public void settle() {
+    pollOutcomes();
+  }
+
   @SuppressWarnings({
     "unchecked",
     "NullAway"
@@ -207,8 +215,14 @@ public final class MessageSender<T> {
   }
 
   /// Returns the number of messages in flight: those that were accepted and have no outcome yet.
-  public int underWay() {
+  public int inFlight() {
     return (int) (tail - head);
+  }
+
+  /// @deprecated use [#inFlight]
+  @Deprecated(since = "0.3.0")
+  public int underWay() {
+    return inFlight();
   }
 
   /// Removes and returns the oldest message in flight. Use it after the connection has closed, to

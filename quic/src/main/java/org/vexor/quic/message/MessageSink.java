@@ -1,9 +1,11 @@
 package org.vexor.quic.message;
 
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 
 /// Receives the messages of one connection, each of which is the content of one unidirectional
 /// stream. Methods are called on the connection's event loop.
+@API(status = API.Status.MAINTAINED)
 public interface MessageSink {
   /// Why a stream yielded no message.
   enum Refusal {

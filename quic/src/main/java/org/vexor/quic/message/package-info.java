@@ -11,8 +11,6 @@
 /// stream limit and in size by the maximum message size, and [MessageReceiver#expire] discards
 /// those that have timed out. See RFC 9000 §2 to §4 and `quiche.h`.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.message;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,8 +6,6 @@
 /// connection is closed. Each [RouteDecision] records the chosen route, the reason and every
 /// attempt, even if no route worked.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.path;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,8 +6,6 @@
 /// the first endpoint opens. A connection's native address is valid only until the next call that
 /// may close the connection. See `quiche.h`.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.quic.quiche;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

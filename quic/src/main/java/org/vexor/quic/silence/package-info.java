@@ -8,8 +8,6 @@
 /// An ICMP error counts only if the peer is silent and the error quotes the peer's connection ID,
 /// which an off-path attacker cannot know (RFC 9000 §21.5).
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.quic.silence;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

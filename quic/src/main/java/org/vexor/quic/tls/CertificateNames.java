@@ -10,11 +10,13 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 
 /// The subject alternative names of a server certificate.
 ///
 /// @param names the DNS names in lower case; a wildcard, as in `*.example.com`, matches one label
 /// @param addresses the IP addresses
+@API(status = API.Status.MAINTAINED)
 public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
   private static final int DNS_NAME_TYPE = 2;
   private static final int IP_ADDRESS_TYPE = 7;

@@ -1,8 +1,10 @@
 package org.vexor.quic.tls;
 
 import io.netty.handler.ssl.ClientAuth;
+import org.apiguardian.api.API;
 
 /// Whether a server requests client certificates.
+@API(status = API.Status.MAINTAINED)
 public enum ClientCertificate {
   /// No certificate is requested.
   IGNORED(ClientAuth.NONE),

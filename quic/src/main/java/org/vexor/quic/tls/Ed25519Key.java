@@ -5,8 +5,10 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// An Ed25519 public key, which is the identity of a Solana node.
+@API(status = API.Status.MAINTAINED)
 public final class Ed25519Key {
   public static final int LENGTH_BYTES = 32;
 

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.x500.X500Principal;
+import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 
 /// A self-signed CA and one server certificate that it has issued, for servers without a public DNS
 /// name. Clients trust the CA certificate, `ca.pem`, which stays valid when the server certificate
 /// is renewed. The keys are ECDSA P-256, which every TLS library supports.
+@API(status = API.Status.MAINTAINED)
 public final class LocalAuthority {
   private static final X500Principal SERVER_SUBJECT = new X500Principal("CN=Vexor proxy");
   private static final Duration CA_VALIDITY = Duration.ofDays(3_650);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.apiguardian.api.API;
 
 /// The authenticated identity of a peer.
 ///
@@ -14,6 +15,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// @param untrustedIssuer true if the server accepts both CA-issued certificates and plain Ed25519
 ///   keys, and the client presented no certificate that is valid under those CAs. At most the
 ///   client's key is then authenticated. False in all other trust modes
+@API(status = API.Status.MAINTAINED)
 public record PeerIdentity(List<X509Certificate> certificates, boolean untrustedIssuer) {
   public PeerIdentity(List<X509Certificate> certificates) {
     this(certificates, false);

@@ -3,9 +3,11 @@ package org.vexor.quic.tls;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// How a peer's certificate chain is verified. TLS always proves that the peer holds the private
 /// key of the leaf certificate.
+@API(status = API.Status.STABLE)
 public sealed interface PeerTrust {
   /// Trusts the CAs in the JVM's trust store. Clients also verify the host name.
   record SystemAuthorities() implements PeerTrust {}

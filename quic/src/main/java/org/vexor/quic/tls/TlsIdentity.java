@@ -17,8 +17,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 
 /// The private key and certificate chain of an endpoint.
+@API(status = API.Status.MAINTAINED)
 public final class TlsIdentity {
   /// The bytes of a PrivateKeyInfo that precede the 32-byte seed (RFC 8410 §7).
   private static final byte[] PKCS8_PREFIX =
@@ -62,8 +64,14 @@ public final class TlsIdentity {
   /// can be rotated while endpoints are running.
   ///
   /// @param current called for each handshake; must be fast and thread-safe
-  public static TlsIdentity following(Supplier<TlsIdentity> current) {
+  public static TlsIdentity delegatingTo(Supplier<TlsIdentity> current) {
     return new TlsIdentity(() -> current.get().credentials());
+  }
+
+  /// @deprecated use [#delegatingTo]
+  @Deprecated(since = "0.3.0")
+  public static TlsIdentity following(Supplier<TlsIdentity> current) {
+    return delegatingTo(current);
   }
 
   /// Returns the current key and chain as one consistent snapshot.

@@ -3,6 +3,7 @@ package org.vexor.quic.tls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The TLS configuration of an endpoint.
 ///
@@ -16,6 +17,7 @@ import java.util.Optional;
 ///   `resumption`
 /// @param keyLog a file to which the TLS secrets of all connections are written, so that Wireshark
 ///   can decrypt them; not for production
+@API(status = API.Status.STABLE)
 public record TlsOptions(
     Optional<TlsIdentity> identity,
     PeerTrust trust,

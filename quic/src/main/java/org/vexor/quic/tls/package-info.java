@@ -7,8 +7,6 @@
 ///   is checked again after the handshake.
 /// - A client sends its certificate on request, regardless of the key types that the server lists.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.quic.tls;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

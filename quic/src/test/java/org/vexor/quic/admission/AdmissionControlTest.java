@@ -34,8 +34,8 @@ final class AdmissionControlTest {
     AdmissionControl.Ticket secondClientTicket = admit("10.0.0.2");
     assertEquals(
         Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES), control.exceededLimit(host("10.0.0.3")));
-    secondClientTicket.giveBack();
-    secondClientTicket.giveBack();
+    secondClientTicket.release();
+    secondClientTicket.release();
     assertEquals(2, control.handshakes());
     assertEquals(Optional.empty(), control.exceededLimit(host("10.0.0.3")));
     assertEquals(1, control.count(AdmissionOutcome.HANDSHAKE_FAILED));
@@ -49,10 +49,10 @@ final class AdmissionControlTest {
     AdmissionControl.Ticket third = admit("10.0.0.1");
     assertTrue(second.establish());
     assertFalse(third.establish(), "a third connection from one address must be refused");
-    third.giveBack();
+    third.release();
     assertEquals(2, control.connections());
-    first.giveBack();
-    second.giveBackTimedOut();
+    first.release();
+    second.releaseTimedOut();
     assertEquals(0, control.connections());
     assertEquals(0, control.handshakes());
     assertEquals(0, control.count(AdmissionOutcome.HANDSHAKE_TIMED_OUT));

@@ -22,7 +22,7 @@ final class ArrivalRatesTest {
 
   private boolean isAdmitted(int lastOctet) throws Exception {
     var ticket = control.admit(address(lastOctet));
-    ticket.ifPresent(AdmissionControl.Ticket::giveBack);
+    ticket.ifPresent(AdmissionControl.Ticket::release);
     return ticket.isPresent();
   }
 

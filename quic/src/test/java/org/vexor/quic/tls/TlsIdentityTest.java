@@ -87,7 +87,8 @@ final class TlsIdentityTest {
     TlsIdentity second = TlsIdentity.solanaEphemeral(new SecureRandom());
     var rotated = new AtomicBoolean();
     var keyManager =
-        new SingleIdentityKeyManager(TlsIdentity.following(() -> rotated.get() ? second : first));
+        new SingleIdentityKeyManager(
+            TlsIdentity.delegatingTo(() -> rotated.get() ? second : first));
     String aliasBeforeRotation = keyManager.chooseEngineServerAlias("any", null, null);
     rotated.set(true);
     assertSame(first.privateKey(), keyManager.getPrivateKey(aliasBeforeRotation));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.RpcClients;
@@ -14,6 +15,7 @@ import org.vexor.solana.rpc.RpcUrl;
 /// @param rpc in order of preference; may be empty
 /// @param genesis the genesis hash that RPC nodes must report
 /// @param gossipBind the configured gossip address
+@API(status = API.Status.MAINTAINED)
 public record ClusterConfig(
     Entrypoints entrypoints,
     List<RpcUrl> rpc,

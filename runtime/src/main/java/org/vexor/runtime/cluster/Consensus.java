@@ -1,8 +1,10 @@
 package org.vexor.runtime.cluster;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 
 /// The consensus protocol of a cluster.
+@API(status = API.Status.MAINTAINED)
 public sealed interface Consensus {
   /// Not determined yet.
   record Unknown() implements Consensus {}
@@ -16,8 +18,14 @@ public sealed interface Consensus {
   record Alpenglow(long since) implements Consensus {}
 
   /// Whether the whole epoch of `slot` runs Alpenglow, so that gossip carries no votes.
-  default boolean isWholeEpoch(long slot, Epochs epochs) {
+  default boolean isAlpenglowEpoch(long slot, Epochs epochs) {
     return this instanceof Alpenglow(long since)
         && (since == 0 || epochs.epoch(since) < epochs.epoch(slot));
+  }
+
+  /// @deprecated use [#isAlpenglowEpoch]
+  @Deprecated(since = "0.3.0")
+  default boolean isWholeEpoch(long slot, Epochs epochs) {
+    return isAlpenglowEpoch(slot, epochs);
   }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -14,6 +15,7 @@ import org.vexor.solana.Epochs;
 
 /// Detects the cluster's consensus protocol from the RPC node, or else from received blocks. One
 /// thread calls [#tick]; reads are thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class ConsensusWatch implements ComponentSource {
   private final Optional<EpochFollower> follower;
   private final LongSupplier newestAlpenglow;
@@ -69,17 +71,23 @@ public final class ConsensusWatch implements ComponentSource {
 
   private Consensus reported() {
     return follower
-        .map(known -> known.terms().consensus())
+        .map(known -> known.clusterParameters().consensus())
         .orElseGet(() -> new Consensus.Unknown());
   }
 
   /// Whether the whole current epoch runs Alpenglow, so that gossip carries no votes.
-  public boolean isWholeEpoch() {
+  public boolean isAlpenglowEpoch() {
     long slot =
         Math.max(
             newestAlpenglow.getAsLong(), follower.map(known -> known.known().slot()).orElse(0L));
     return consensus()
-        .isWholeEpoch(slot, follower.map(EpochFollower::epochs).orElse(Epochs.PUBLIC_CLUSTERS));
+        .isAlpenglowEpoch(slot, follower.map(EpochFollower::epochs).orElse(Epochs.PUBLIC_CLUSTERS));
+  }
+
+  /// @deprecated use [#isAlpenglowEpoch]
+  @Deprecated(since = "0.3.0")
+  public boolean isWholeEpoch() {
+    return isAlpenglowEpoch();
   }
 
   private String describe() {
@@ -99,7 +107,7 @@ public final class ConsensusWatch implements ComponentSource {
   public List<ComponentStatus> status() {
     boolean isKnown = !(consensus() instanceof Consensus.Unknown);
     OptionalLong slotMs =
-        follower.map(known -> known.terms().slotMs()).orElseGet(OptionalLong::empty);
+        follower.map(known -> known.clusterParameters().slotMs()).orElseGet(OptionalLong::empty);
     Map<String, Number> metrics = new LinkedHashMap<>();
     if (consensus() instanceof Consensus.Alpenglow(long since)) {
       metrics.put("alpenglow_since_slot", since);

@@ -48,7 +48,7 @@ final class EntrypointMonitor {
     }
     pending = null;
     Entrypoints.Survey survey = finished.join();
-    Endpoint current = plan.seen().withPort(0);
+    Endpoint current = plan.publicAddress().withPort(0);
     List<Endpoint> seen =
         survey.addresses().stream()
             .filter(

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.gossip.bootstrap.Bootstrap;
@@ -17,6 +18,7 @@ import org.vexor.packet.Endpoint;
 /// Gossip entrypoints by name. Names are resolved again for each query.
 ///
 /// @param names each `HOST:PORT`
+@API(status = API.Status.MAINTAINED)
 public record Entrypoints(List<String> names) {
   static final int TIMEOUT_MS = 3_000;
   private static final Pattern HOST_PORT = Pattern.compile("[^/@\\s]+:([0-9]{1,5})");
@@ -95,7 +97,7 @@ public record Entrypoints(List<String> names) {
     }
     List<Endpoint> distinct = resolved.stream().distinct().toList();
     List<Answered> answers = new ArrayList<>();
-    for (IpEchoClient.Outcome outcome : Bootstrap.askAll(distinct, TIMEOUT_MS)) {
+    for (IpEchoClient.Outcome outcome : Bootstrap.queryAll(distinct, TIMEOUT_MS)) {
       switch (outcome) {
         case Answered answered -> answers.add(answered);
         case IpEchoClient.Outcome.Failed failed ->

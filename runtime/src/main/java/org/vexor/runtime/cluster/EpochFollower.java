@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;
@@ -24,6 +25,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// Follows leader schedules, validator sets and stakes through an RPC node: those of the current
 /// epoch, of the next, and of past epochs as far back as repair needs them. Its [#worker] polls;
 /// all accessors are thread-safe and do not block.
+@API(status = API.Status.INTERNAL)
 public final class EpochFollower implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(EpochFollower.class.getName());
 
@@ -271,7 +273,7 @@ public final class EpochFollower implements AutoCloseable {
 
   /// The latest failure of each RPC URL that is currently skipped as failed.
   List<String> endpointFailures() {
-    return rpc.client().troubles();
+    return rpc.client().problems();
   }
 
   /// Time since the RPC node last reported its slot.
@@ -291,8 +293,14 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   /// The cluster's slot time and consensus protocol.
-  public ClusterTerms terms() {
+  public ClusterTerms clusterParameters() {
     return terms;
+  }
+
+  /// @deprecated use [#clusterParameters]
+  @Deprecated(since = "0.3.0")
+  public ClusterTerms terms() {
+    return clusterParameters();
   }
 
   /// The cluster's epoch schedule.

@@ -3,6 +3,7 @@ package org.vexor.runtime.cluster;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
@@ -11,6 +12,7 @@ import org.vexor.solana.certificate.RankedValidator;
 /// which were fixed an epoch earlier and are those of the validator set. Thread-safe.
 ///
 /// @param configured stakes from a file, which apply to all epochs
+@API(status = API.Status.INTERNAL)
 public record EpochStakes(
     Optional<Map<Pubkey, Long>> configured, Optional<EpochFollower> follower) {
   /// The current stakes in lamports by identity; empty if there is no source.
@@ -31,7 +33,8 @@ public record EpochStakes(
     }
     EpochFollower source = follower.get();
     Optional<RankMap> ranks = source.ranks(source.epochs().firstSlot(epoch));
-    if (ranks.isEmpty() && !(source.terms().consensus() instanceof Consensus.Alpenglow)) {
+    if (ranks.isEmpty()
+        && !(source.clusterParameters().consensus() instanceof Consensus.Alpenglow)) {
       return Optional.of(current());
     }
     return ranks.map(

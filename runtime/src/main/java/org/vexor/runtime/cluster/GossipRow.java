@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.runtime.status.ComponentSource;
@@ -13,6 +14,7 @@ import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.RejectedSources;
 
 /// The status of gossip: degraded without peers, without traffic, or with a known fault.
+@API(status = API.Status.INTERNAL)
 public final class GossipRow implements ComponentSource {
   private final Membership membership;
 

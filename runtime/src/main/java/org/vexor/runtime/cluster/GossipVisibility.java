@@ -1,6 +1,7 @@
 package org.vexor.runtime.cluster;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
@@ -8,6 +9,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ReceiveHealth;
 
 /// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.
+@API(status = API.Status.INTERNAL)
 public record GossipVisibility(Membership membership) implements ReceiveHealth.Company {
   @Override
   public int peers() {

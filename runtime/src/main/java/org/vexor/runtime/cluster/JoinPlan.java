@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
 
@@ -12,18 +13,19 @@ import org.vexor.solana.crypto.Keypair;
 ///
 /// @param shredVersion the cluster's shred version
 /// @param bind the local gossip address; port 0 for any free port
-/// @param seen this host's public address; its port is ignored
+/// @param publicAddress this host's public address; its port is ignored
 /// @param entrypoints the first peers to contact
 /// @param contacts the file that keeps known peers across restarts
 /// @param supervision present for a long-running node, which recovers by itself
 /// @param advertised applies the configured public addresses
 /// @param sharesAddress whether to advertise the TVU even if another node has one on the same IP
 ///   address
+@API(status = API.Status.INTERNAL)
 public record JoinPlan(
     Keypair identity,
     int shredVersion,
     Endpoint bind,
-    Endpoint seen,
+    Endpoint publicAddress,
     List<Endpoint> entrypoints,
     Optional<Path> contacts,
     Optional<Supervision> supervision,
@@ -52,12 +54,21 @@ public record JoinPlan(
       Keypair identity,
       int shredVersion,
       Endpoint bind,
-      Endpoint seen,
+      Endpoint publicAddress,
       List<Endpoint> entrypoints,
       Optional<Path> contacts,
       Optional<Supervision> supervision,
       UnaryOperator<Endpoint> advertised) {
-    this(identity, shredVersion, bind, seen, entrypoints, contacts, supervision, advertised, false);
+    this(
+        identity,
+        shredVersion,
+        bind,
+        publicAddress,
+        entrypoints,
+        contacts,
+        supervision,
+        advertised,
+        false);
   }
 
   /// Creates a plan without configured public addresses.
@@ -65,7 +76,7 @@ public record JoinPlan(
       Keypair identity,
       int shredVersion,
       Endpoint bind,
-      Endpoint seen,
+      Endpoint publicAddress,
       List<Endpoint> entrypoints,
       Optional<Path> contacts,
       Optional<Supervision> supervision) {
@@ -73,7 +84,7 @@ public record JoinPlan(
         identity,
         shredVersion,
         bind,
-        seen,
+        publicAddress,
         entrypoints,
         contacts,
         supervision,
@@ -85,10 +96,10 @@ public record JoinPlan(
       Keypair identity,
       int shredVersion,
       Endpoint bind,
-      Endpoint seen,
+      Endpoint publicAddress,
       List<Endpoint> entrypoints,
       Optional<Path> contacts) {
-    this(identity, shredVersion, bind, seen, entrypoints, contacts, Optional.empty());
+    this(identity, shredVersion, bind, publicAddress, entrypoints, contacts, Optional.empty());
   }
 
   JoinPlan withSeen(Endpoint address) {
@@ -109,7 +120,7 @@ public record JoinPlan(
         identity,
         shredVersion,
         bind,
-        seen,
+        publicAddress,
         entrypoints,
         contacts,
         supervision,
@@ -123,7 +134,7 @@ public record JoinPlan(
         identity,
         shredVersion,
         bind,
-        seen,
+        publicAddress,
         entrypoints,
         contacts,
         supervision,
@@ -133,6 +144,12 @@ public record JoinPlan(
 
   /// The public address of a local socket.
   Endpoint publicAddress(Endpoint local) {
-    return advertised.apply(local.isAnyLocal() ? seen.withPort(local.port()) : local);
+    return advertised.apply(local.isAnyLocal() ? publicAddress.withPort(local.port()) : local);
+  }
+
+  /// @deprecated use [#publicAddress]
+  @Deprecated(since = "0.3.0")
+  public Endpoint seen() {
+    return publicAddress;
   }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -14,6 +15,7 @@ import org.vexor.tpu.leader.SlotClock;
 
 /// The status of the leader schedule: degraded while the RPC node fails, stalls, lags behind the
 /// shreds, or cannot provide validator sets or a complete schedule.
+@API(status = API.Status.INTERNAL)
 public final class LeadersRow implements ComponentSource {
   private static final Duration MAX_ANSWER_AGE = Duration.ofSeconds(30);
 
@@ -48,7 +50,10 @@ public final class LeadersRow implements ComponentSource {
             .formatted(follower.stakes().size(), age.toSeconds());
     long newest = newestShredSlot.getAsLong();
     long slotMs =
-        follower.terms().slotMs().orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
+        follower
+            .clusterParameters()
+            .slotMs()
+            .orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
     long lag = Math.max(0, newest - known.slot() - age.toMillis() / slotMs);
     if (newest >= 0) {
       metrics.put("rpc_lag_slots", lag);

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apiguardian.api.API;
 import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
@@ -33,6 +34,7 @@ import org.vexor.turbine.repair.RepairPeer;
 
 /// A node's gossip membership: advertises its sockets, learns its peers, and notices a cluster
 /// restart or a new public address.
+@API(status = API.Status.INTERNAL)
 public final class Membership implements AutoCloseable {
   private final GossipService service;
   private final Supplier<Map<Pubkey, Long>> stakes;
@@ -78,7 +80,7 @@ public final class Membership implements AutoCloseable {
   ///
   /// @param served the local addresses of the node's services other than gossip
   /// @param stakes the current lamports by identity
-  /// @param ousted called when the node must exit; see [#isOusted]
+  /// @param ousted called when the node must exit; see [#mustExit]
   /// @throws org.vexor.packet.PortException if the gossip port cannot be bound
   public static Membership join(
       JoinPlan plan,
@@ -93,7 +95,7 @@ public final class Membership implements AutoCloseable {
   ///
   /// @param served the local addresses of the node's services other than gossip
   /// @param stakes the current lamports by identity
-  /// @param ousted called when the node must exit; see [#isOusted]
+  /// @param ousted called when the node must exit; see [#mustExit]
   /// @param votes called on the gossip thread
   /// @throws org.vexor.packet.PortException if the gossip port cannot be bound
   public static Membership join(
@@ -210,7 +212,7 @@ public final class Membership implements AutoCloseable {
 
   /// Updates the local address of a service, and advertises it if it has changed. A public TVU
   /// address first has to pass the check in [#tick]. Call it on the thread that calls [#tick].
-  public void moved(SocketKey key, Endpoint local) {
+  public void updateAddress(SocketKey key, Endpoint local) {
     Endpoint reached = plan.publicAddress(local);
     if (key == SocketKey.TVU) {
       tvu = Optional.of(reached);
@@ -218,6 +220,12 @@ public final class Membership implements AutoCloseable {
     if (key != SocketKey.TVU || plan.sharesAddress() || !SharedAddressCheck.appliesTo(reached)) {
       advertise(key, reached);
     }
+  }
+
+  /// @deprecated use [#updateAddress]
+  @Deprecated(since = "0.3.0")
+  public void moved(SocketKey key, Endpoint local) {
+    updateAddress(key, local);
   }
 
   private void advertise(SocketKey key, Endpoint reached) {
@@ -250,8 +258,14 @@ public final class Membership implements AutoCloseable {
   }
 
   /// Sets whether the cluster runs Tower consensus, which needs additional gossip values.
+  public void setTowerEnabled(boolean isTower) {
+    service.node().setTowerEnabled(isTower);
+  }
+
+  /// @deprecated use [#setTowerEnabled]
+  @Deprecated(since = "0.3.0")
   public void tower(boolean isTower) {
-    service.node().tower(isTower);
+    setTowerEnabled(isTower);
   }
 
   /// Updates stakes and advertised addresses, and monitors the entrypoints. Call once a second, on
@@ -263,7 +277,7 @@ public final class Membership implements AutoCloseable {
   /// Like [#tick()], with the monotonic time.
   public void tick(long nowNs) {
     supervise(nowNs);
-    moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
+    updateAddress(SocketKey.GOSSIP, service.node().port().localEndpoint());
     tvu.ifPresent(ownTvu -> checkSharedAddress(ownTvu, nowNs));
     Map<Pubkey, Long> now = stakes.get();
     if (!now.equals(publishedStakes)) {
@@ -370,8 +384,14 @@ public final class Membership implements AutoCloseable {
   }
 
   /// Whether the node must exit: a newer process has its identity, or the cluster restarted.
-  public boolean isOusted() {
+  public boolean mustExit() {
     return listener.mustExit();
+  }
+
+  /// @deprecated use [#mustExit]
+  @Deprecated(since = "0.3.0")
+  public boolean isOusted() {
+    return mustExit();
   }
 
   /// Whether a newer process has this node's identity. A restart would make that process exit.

@@ -7,6 +7,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.packet.Endpoint;
@@ -14,6 +15,7 @@ import org.vexor.packet.Endpoint;
 /// The result of checking whether a UDP port is reachable from the cluster. Like Agave at start-up,
 /// the check asks an entrypoint to send a datagram to the port. The check binds the port itself, so
 /// it must run before the node binds it.
+@API(status = API.Status.MAINTAINED)
 public sealed interface PortCheck {
   /// A datagram arrived.
   record Reachable() implements PortCheck {}
@@ -33,7 +35,7 @@ public sealed interface PortCheck {
       socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
       PortCheck result = new Failed("no entrypoint accepted the request");
       for (var asked : List.of(survey.answers().getFirst(), survey.answers().getLast())) {
-        if (IpEchoClient.ask(
+        if (IpEchoClient.query(
                 asked.entrypoint(), List.of(socket.getLocalPort()), Entrypoints.TIMEOUT_MS)
             instanceof Answered) {
           try {

@@ -1,10 +1,13 @@
 package org.vexor.runtime.cluster;
 
+import org.apiguardian.api.API;
+
 /// How a node's UDP ports use a proxy, which determines the address that it advertises.
 ///
 /// @param isAvailable whether gossip can go through a proxy
 /// @param isRequired whether the node's own address must stay hidden
 /// @param hasBoundPorts whether the node receives on ports of the proxy
+@API(status = API.Status.MAINTAINED)
 public record ProxyUsage(boolean isAvailable, boolean isRequired, boolean hasBoundPorts) {
   /// No proxy.
   public static final ProxyUsage NONE = new ProxyUsage(false, false, false);

@@ -3,9 +3,11 @@ package org.vexor.runtime.cluster;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// The public clusters (docs.anza.xyz/clusters/available).
+@API(status = API.Status.MAINTAINED)
 public enum PublicCluster {
   MAINNET_BETA(5, "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d"),
   TESTNET(3, "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY"),

@@ -5,8 +5,6 @@
 /// [EpochFollower] polls RPC on its own thread, so a leader lookup never blocks, and an RPC outage
 /// affects only future epochs.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.runtime.cluster;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,12 +1,14 @@
 package org.vexor.runtime.finality;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// When the finalized chain reports a gap instead of waiting.
 ///
 /// @param repairs whether missing blocks are requested from peers
 /// @param backfillSlots how many slots of one outage are fetched
 /// @param timeout how long the chain waits for a missing block while repair makes no progress
+@API(status = API.Status.MAINTAINED)
 public record ChainLimits(boolean repairs, int backfillSlots, Duration timeout) {
   public static final int MIN_BACKFILL_SLOTS = 32;
   public static final int MAX_BACKFILL_SLOTS = 100_000;

@@ -1,6 +1,8 @@
 package org.vexor.runtime.finality;
 
+import java.util.Locale;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 
 /// A finalized block.
@@ -10,24 +12,69 @@ import org.vexor.solana.certificate.BlockRef;
 /// @param totalStake of the validator set; 0 if it has no certificate of its own
 /// @param afterNs from its completion here until it was known to be finalized; empty if it
 ///   completed later
-/// @param toldBy the slot whose footer carried the certificate; empty if votor delivered it
+/// @param certificateSlot the slot whose footer carried the certificate; empty if votor delivered
+///   it
+@API(status = API.Status.MAINTAINED)
 public record FinalBlock(
     BlockRef block,
     long parentSlot,
-    How how,
+    Evidence evidence,
     long stake,
     long totalStake,
     OptionalLong afterNs,
-    OptionalLong toldBy) {
+    OptionalLong certificateSlot) {
   /// The evidence of finality.
-  public enum How {
+  public enum Evidence {
     /// A certificate of one round of votes.
     FAST,
     /// Certificates of two rounds of votes.
     SLOW,
     /// A certificate of a descendant.
     ANCESTOR,
-    /// Unverified: only a leader's claim, since the validator set is unknown.
-    NAMED
+    /// Only a leader's claim, since the validator set is unknown.
+    UNVERIFIED;
+
+    /// Returns the value in JSON and metrics, which is `named` for [#UNVERIFIED].
+    public String label() {
+      return this == UNVERIFIED ? "named" : name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// @deprecated use [Evidence]
+  @Deprecated(since = "0.3.0")
+  public enum How {
+    FAST,
+    SLOW,
+    ANCESTOR,
+    NAMED;
+
+    Evidence toEvidence() {
+      return Evidence.values()[ordinal()];
+    }
+  }
+
+  /// @deprecated use the constructor that takes an [Evidence]
+  @Deprecated(since = "0.3.0")
+  public FinalBlock(
+      BlockRef block,
+      long parentSlot,
+      How how,
+      long stake,
+      long totalStake,
+      OptionalLong afterNs,
+      OptionalLong toldBy) {
+    this(block, parentSlot, how.toEvidence(), stake, totalStake, afterNs, toldBy);
+  }
+
+  /// @deprecated use [#evidence]
+  @Deprecated(since = "0.3.0")
+  public How how() {
+    return How.values()[evidence.ordinal()];
+  }
+
+  /// @deprecated use [#certificateSlot]
+  @Deprecated(since = "0.3.0")
+  public OptionalLong toldBy() {
+    return certificateSlot;
   }
 }

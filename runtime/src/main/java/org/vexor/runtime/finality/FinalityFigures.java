@@ -8,15 +8,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.finality.FinalBlock.How;
+import org.apiguardian.api.API;
+import org.vexor.runtime.finality.FinalBlock.Evidence;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
 
 /// Statistics of the finalized chain. One writer; the accessors are thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class FinalityFigures implements ChainListener {
   private static final int LATENCY_SAMPLES = 64;
 
-  private final Map<How, LongAdder> blocks = new EnumMap<>(How.class);
+  private final Map<Evidence, LongAdder> blocks = new EnumMap<>(Evidence.class);
   private final LongAdder refused = new LongAdder();
   private final long[] latenciesNs = new long[LATENCY_SAMPLES];
   private long samples;
@@ -39,8 +41,8 @@ public final class FinalityFigures implements ChainListener {
 
   FinalityFigures(LongSupplier clockNs) {
     this.clockNs = clockNs;
-    for (How how : How.values()) {
-      blocks.put(how, new LongAdder());
+    for (Evidence evidence : Evidence.values()) {
+      blocks.put(evidence, new LongAdder());
     }
   }
 
@@ -105,10 +107,10 @@ public final class FinalityFigures implements ChainListener {
   @Override
   public void finalized(FinalBlock block) {
     advancedNs = clockNs.getAsLong();
-    Optional.ofNullable(blocks.get(block.how())).ifPresent(LongAdder::increment);
-    if (block.how() != How.ANCESTOR) {
+    Optional.ofNullable(blocks.get(block.evidence())).ifPresent(LongAdder::increment);
+    if (block.evidence() != Evidence.ANCESTOR) {
       last = Optional.of(block);
-      if (block.how() != How.NAMED) {
+      if (block.evidence() != Evidence.UNVERIFIED) {
         lastVerified = last;
       }
     }
@@ -122,8 +124,8 @@ public final class FinalityFigures implements ChainListener {
   }
 
   /// The number of blocks reported with this kind of evidence.
-  public long count(How how) {
-    return Optional.ofNullable(blocks.get(how)).map(LongAdder::sum).orElse(0L);
+  public long count(Evidence evidence) {
+    return Optional.ofNullable(blocks.get(evidence)).map(LongAdder::sum).orElse(0L);
   }
 
   /// The number of certificates that failed verification.
@@ -157,5 +159,11 @@ public final class FinalityFigures implements ChainListener {
       Arrays.sort(sorted);
       return OptionalLong.of(sorted[count / 2]);
     }
+  }
+
+  /// @deprecated use [#count(Evidence)]
+  @Deprecated(since = "0.3.0")
+  public long count(FinalBlock.How how) {
+    return count(how.toEvidence());
   }
 }

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.turbine.tvu.ChainProgress;
 
 /// The status of the finalized chain: degraded while it is unverified, stalled or behind, and for a
 /// minute after a gap.
+@API(status = API.Status.INTERNAL)
 public final class FinalityRow implements ComponentSource {
   /// Longer than two skipped leader windows.
   private static final Duration MAX_STALL = Duration.ofSeconds(6);
@@ -42,7 +44,7 @@ public final class FinalityRow implements ComponentSource {
 
   /// Why the node is not delivering the cluster's finalized blocks now; empty if it is, or if only
   /// blocks of Tower have arrived.
-  public Optional<String> obstacle() {
+  public Optional<String> notReadyReason() {
     if (figures.newestSlot() < 0) {
       // The TVU counts a block before the finality thread has seen it.
       return figures.hasUntrackedBlock ? Optional.empty() : Optional.of("no block is complete yet");
@@ -56,6 +58,12 @@ public final class FinalityRow implements ComponentSource {
                     : Optional.empty());
   }
 
+  /// @deprecated use [#notReadyReason]
+  @Deprecated(since = "0.3.0")
+  public Optional<String> obstacle() {
+    return notReadyReason();
+  }
+
   /// Slots between the cluster's head and the last finalized block delivered.
   public long lagSlots() {
     ChainProgress progress = figures.progress();
@@ -67,7 +75,10 @@ public final class FinalityRow implements ComponentSource {
   }
 
   private Optional<Problem> problem() {
-    if (figures.last().filter(block -> block.how() == FinalBlock.How.NAMED).isPresent()) {
+    if (figures
+        .last()
+        .filter(block -> block.evidence() == FinalBlock.Evidence.UNVERIFIED)
+        .isPresent()) {
       return Optional.of(
           new Problem(
               "unverified" + ranks.failure().map(why -> ": " + why).orElse(""),

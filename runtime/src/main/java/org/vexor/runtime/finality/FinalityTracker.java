@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.finality.ResumePolicy.Evidence;
 import org.vexor.solana.certificate.BlockRef;
@@ -29,6 +30,7 @@ import org.vexor.turbine.tvu.ChainProgress;
 
 /// The agent that verifies certificates and drives the [FinalizedChain]. Its inputs, complete
 /// blocks and votor's certificates, are thread-safe and never block.
+@API(status = API.Status.INTERNAL)
 public final class FinalityTracker implements Agent, BlockListener {
   private static final int MAX_TASKS = 16_384;
 
@@ -47,7 +49,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// that a claim for a distant slot does not suppress later ones.
   private static final long CLAIM_WINDOW_SLOTS = 512;
 
-  private record Claim(FinalCertificate certificate, long carrier) {}
+  private record Claim(FinalCertificate certificate, long certificateSlot) {}
 
   private final RankSource ranks;
   private final int shredVersion;
@@ -123,7 +125,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
   /// @param head the cluster's current slot according to turbine
   /// @param output receives the claimed chain, which must not be taken as finalized
-  public void followClaims(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
+  public void followUnverified(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
     // An unverified claim never causes the ledger to be moved aside.
     Supplier<Evidence> readOnly = () -> new Evidence(evidence.log(), evidence.rpcSlot(), _ -> {});
     newClaims =
@@ -132,6 +134,12 @@ public final class FinalityTracker implements Agent, BlockListener {
                 new ClaimedChain(
                     limits, new ResumePolicy(after, readOnly), head, output, clockNs.getAsLong()));
     claims = newClaims.map(factory -> factory.apply(resumeAfter));
+  }
+
+  /// @deprecated use [#followUnverified]
+  @Deprecated(since = "0.3.0")
+  public void followClaims(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
+    followUnverified(resumeAfter, head, output);
   }
 
   /// Sets the consumer of verified footer certificates.
@@ -230,9 +238,10 @@ public final class FinalityTracker implements Agent, BlockListener {
           && claim.certificate().slot() > figures.progress().finalizedSlot()) {
         reportUnverified(claim);
         var block = new BlockRef(claim.certificate().slot(), claim.certificate().blockId());
-        claims.ifPresent(claimed -> claimed.claim(block, claim.carrier(), clockNs.getAsLong()));
+        claims.ifPresent(
+            claimed -> claimed.claim(block, claim.certificateSlot(), clockNs.getAsLong()));
         if (claims.isEmpty()) {
-          claims = resumeClaims(block, claim.carrier());
+          claims = resumeClaims(block, claim.certificateSlot());
         }
       }
     }
@@ -240,7 +249,7 @@ public final class FinalityTracker implements Agent, BlockListener {
 
   /// Returns a claimed chain that continues the verified one, as in an epoch whose validator set is
   /// unavailable. Returns empty while verified blocks are pending, or if the claim is implausible.
-  private Optional<ClaimedChain> resumeClaims(BlockRef block, long carrier) {
+  private Optional<ClaimedChain> resumeClaims(BlockRef block, long certificateSlot) {
     ChainProgress verified = chain.progress();
     if (newClaims.isEmpty() || verified.nextSlot() <= verified.finalizedSlot()) {
       return Optional.empty();
@@ -248,7 +257,7 @@ public final class FinalityTracker implements Agent, BlockListener {
     long nowNs = clockNs.getAsLong();
     ClaimedChain claimed = newClaims.get().apply(verified.nextSlot() - 1);
     completed.from(verified.nextSlot()).forEach(each -> claimed.complete(each, nowNs));
-    claimed.claim(block, carrier, nowNs);
+    claimed.claim(block, certificateSlot, nowNs);
     return Optional.of(claimed).filter(_ -> claimed.progress().finalizedSlot() >= 0);
   }
 
@@ -266,20 +275,20 @@ public final class FinalityTracker implements Agent, BlockListener {
     if (finality.isEmpty()) {
       figures.refused();
     } else {
-      prove(finality.get(), OptionalLong.of(claim.carrier()));
+      prove(finality.get(), OptionalLong.of(claim.certificateSlot()));
       onVerified.accept(finality.get());
     }
     return true;
   }
 
-  private void prove(Finality finality, OptionalLong carrier) {
+  private void prove(Finality finality, OptionalLong certificateSlot) {
     chain.prove(
         finality.block(),
         new FinalizedChain.Proof(
-            finality.isFast() ? FinalBlock.How.FAST : FinalBlock.How.SLOW,
+            finality.isFast() ? FinalBlock.Evidence.FAST : FinalBlock.Evidence.SLOW,
             finality.stake(),
             finality.totalStake(),
-            carrier),
+            certificateSlot),
         clockNs.getAsLong());
     if (chain.hasStarted()) {
       claims = Optional.empty();
@@ -303,11 +312,11 @@ public final class FinalityTracker implements Agent, BlockListener {
             new FinalBlock(
                 block,
                 completedBlock == null ? -1 : completedBlock.parent().slot(),
-                FinalBlock.How.NAMED,
+                FinalBlock.Evidence.UNVERIFIED,
                 0,
                 0,
                 sinceCompleteNs(block),
-                OptionalLong.of(claim.carrier())));
+                OptionalLong.of(claim.certificateSlot())));
         lastClaimed = slot;
       }
       if (completedBlock == null) {
@@ -327,8 +336,14 @@ public final class FinalityTracker implements Agent, BlockListener {
   }
 
   /// The chain's statistics, for status and metrics. Thread-safe.
-  public FinalityFigures figures() {
+  public FinalityFigures metrics() {
     return figures;
+  }
+
+  /// @deprecated use [#metrics]
+  @Deprecated(since = "0.3.0")
+  public FinalityFigures figures() {
+    return metrics();
   }
 
   /// Emits what is already proved.

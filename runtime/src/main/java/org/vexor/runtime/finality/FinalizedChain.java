@@ -32,8 +32,10 @@ final class FinalizedChain {
   private static final int MAX_RECENT_GAPS = 1_024;
 
   /// Why a block is finalized.
-  record Proof(FinalBlock.How how, long stake, long totalStake, OptionalLong carrier) {
-    static final Proof DESCENDANT = new Proof(FinalBlock.How.ANCESTOR, 0, 0, OptionalLong.empty());
+  record Proof(
+      FinalBlock.Evidence evidence, long stake, long totalStake, OptionalLong certificateSlot) {
+    static final Proof DESCENDANT =
+        new Proof(FinalBlock.Evidence.ANCESTOR, 0, 0, OptionalLong.empty());
   }
 
   private record Link(BlockRef block, Proof proof, long provedNs) {}
@@ -196,11 +198,11 @@ final class FinalizedChain {
           new FinalBlock(
               link.block(),
               completedBlock.parent().slot(),
-              proof.how(),
+              proof.evidence(),
               proof.stake(),
               proof.totalStake(),
               afterNs < 0 ? OptionalLong.empty() : OptionalLong.of(afterNs),
-              proof.carrier());
+              proof.certificateSlot());
       advanceTo(slot + 1);
       listeners.forEach(listener -> listener.finalized(block));
     } else if (limits.repairs() && slot - nextSlot >= limits.backfillSlots()) {

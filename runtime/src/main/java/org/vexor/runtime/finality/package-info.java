@@ -10,8 +10,6 @@
 /// skipped or in a gap; a block is emitted only when it is complete and a certificate has been
 /// verified for it or for a descendant. Entry type: [FinalityTracker].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.runtime.finality;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

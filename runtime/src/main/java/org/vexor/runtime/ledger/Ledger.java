@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -32,6 +33,7 @@ import org.vexor.turbine.tvu.ChainProgress;
 
 /// Stores a running node's data shreds, received or recovered, and its finalized chain. Coding
 /// shreds are not stored.
+@API(status = API.Status.INTERNAL)
 public final class Ledger implements ComponentSource, AutoCloseable {
   /// The number of slots fetched again at the end of a ledger that has no finality record, since
   /// they may have holes.

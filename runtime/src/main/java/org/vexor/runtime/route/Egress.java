@@ -2,6 +2,7 @@ package org.vexor.runtime.route;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
@@ -11,8 +12,9 @@ import org.vexor.solana.crypto.Keypair;
 /// The paths that a node's roles may send on. Thread-safe.
 ///
 /// @param proxy the node's proxy, if any; owned by the caller
-/// @param told notified of each routing decision
-public record Egress(Optional<ProxyPath> proxy, RouteListener told) {
+/// @param routeListener notified of each routing decision
+@API(status = API.Status.MAINTAINED)
+public record Egress(Optional<ProxyPath> proxy, RouteListener routeListener) {
   /// Direct paths only.
   public static final Egress DIRECT = new Egress(Optional.empty(), RouteListener.NONE);
 
@@ -37,12 +39,18 @@ public record Egress(Optional<ProxyPath> proxy, RouteListener told) {
   public PacketEngine engine(String role, EngineOptions options) {
     Optional<PacketEngine> bound = proxy.flatMap(path -> path.publicPorts(options));
     if (bound.isPresent()) {
-      told.turned(role, proxy.get().name(), "which provides its public address");
+      routeListener.turned(role, proxy.get().name(), "which provides its public address");
       return bound.get();
     }
     PacketEngine direct = PacketEngines.local(options);
     return proxy.isEmpty()
         ? direct
-        : new DetourEngine(role, direct, proxy.get(), options, told, System::nanoTime);
+        : new DetourEngine(role, direct, proxy.get(), options, routeListener, System::nanoTime);
+  }
+
+  /// @deprecated use [#routeListener]
+  @Deprecated(since = "0.3.0")
+  public RouteListener told() {
+    return routeListener;
   }
 }

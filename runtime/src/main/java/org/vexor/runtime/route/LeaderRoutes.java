@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.PortLoops;
@@ -15,6 +16,7 @@ import org.vexor.tpu.send.LeaderPaths;
 
 /// QUIC connections to leaders over the paths of an [Egress], with the same identity on each. TLS
 /// is end to end: a proxy sees only QUIC packets.
+@API(status = API.Status.MAINTAINED)
 public final class LeaderRoutes implements AutoCloseable {
   private final LeaderPaths paths;
 
@@ -33,7 +35,7 @@ public final class LeaderRoutes implements AutoCloseable {
     try {
       LeaderPaths paths =
           LeaderPaths.routed(
-              loops, local, ports, identity, tunnel, _ -> policy, egress.told()::decided);
+              loops, local, ports, identity, tunnel, _ -> policy, egress.routeListener()::decided);
       return new LeaderRoutes(paths.closing(tunnel::close));
     } catch (IllegalStateException e) {
       tunnel.close();
@@ -71,7 +73,7 @@ public final class LeaderRoutes implements AutoCloseable {
               new InetSocketAddress(family, 0),
               1,
               LeaderPaths.tls(identity),
-              EndpointOptions.SOLANA_CLIENT.withMaxReceived(EndpointOptions.SMALLEST_MTU));
+              EndpointOptions.SOLANA_CLIENT.withMaxReceived(EndpointOptions.MIN_MTU_BYTES));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.path.RouteAttempt;
@@ -18,6 +19,7 @@ import org.vexor.runtime.status.ComponentStatus;
 
 /// Remembers the last route to each recent peer, logs changes and provides the `routes` status row.
 /// Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class RouteBook implements RouteListener, ComponentSource {
   private static final int MAX_PEERS = 4_096;
   private static final int MAX_CHANGES = 24;
@@ -85,8 +87,14 @@ public final class RouteBook implements RouteListener, ComponentSource {
   }
 
   /// The most recent changes, newest first.
-  public synchronized List<Turn> turns() {
+  public synchronized List<Turn> recentChanges() {
     return List.copyOf(turns);
+  }
+
+  /// @deprecated use [#recentChanges]
+  @Deprecated(since = "0.3.0")
+  public List<Turn> turns() {
+    return recentChanges();
   }
 
   private void count(Optional<String> route) {

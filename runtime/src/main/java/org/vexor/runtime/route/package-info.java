@@ -4,8 +4,6 @@
 ///
 /// Without a proxy only direct ports are opened. If the proxy is required, nothing bypasses it.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.runtime.route;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

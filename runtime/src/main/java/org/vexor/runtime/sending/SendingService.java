@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -43,6 +44,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 ///   sending.transactions().submit(request);
 /// }
 /// ```
+@API(status = API.Status.MAINTAINED)
 public final class SendingService implements Service {
   private static final long REPORT_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -161,7 +163,10 @@ public final class SendingService implements Service {
       var rpc = new ClusterRpc(node.rpcClient().orElseThrow().withoutWaiting());
       SlotLeaders leaders = node.leaders().orElseThrow();
       var follower = new RpcFollower(rpc, clock, epochs.epochs());
-      epochs.terms().slotMs().ifPresent(ms -> clock.assume(TimeUnit.MILLISECONDS.toNanos(ms)));
+      epochs
+          .clusterParameters()
+          .slotMs()
+          .ifPresent(ms -> clock.assume(TimeUnit.MILLISECONDS.toNanos(ms)));
       service =
           new SendTransactionService(
               new SendTransactionService.Cluster(

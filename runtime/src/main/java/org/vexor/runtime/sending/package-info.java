@@ -3,8 +3,6 @@
 ///
 /// Entry type: [SendingService].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.runtime.sending;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
@@ -19,6 +20,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 
 /// A status row for each packet backend. The one in use is ready, and each other one is off, with
 /// the reason.
+@API(status = API.Status.INTERNAL)
 public final class BackendRows implements ComponentSource {
   private static final List<Backend> BACKENDS =
       List.of(Backend.AF_XDP, Backend.IO_URING, Backend.UDP);
@@ -83,7 +85,9 @@ public final class BackendRows implements ComponentSource {
     return report.notes().stream()
         .map(
             note ->
-                "; " + note.what() + (note.remedy().isEmpty() ? "" : " (" + note.remedy() + ")"))
+                "; "
+                    + note.description()
+                    + (note.remedy().isEmpty() ? "" : " (" + note.remedy() + ")"))
         .collect(Collectors.joining());
   }
 

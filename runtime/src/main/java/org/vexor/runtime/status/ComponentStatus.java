@@ -4,29 +4,31 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// A snapshot of one component's health.
 ///
 /// @param component the display name, such as `AF_XDP` or `TVU`
-/// @param why the reason for the state; may be empty
+/// @param reason the reason for the state; may be empty
 /// @param performance measurements as text, with units; may be empty
 /// @param action what the operator should do; empty if nothing
-/// @param figures the measurements by name; a name ends in its unit
+/// @param metrics the measurements by name; a name ends in its unit
+@API(status = API.Status.MAINTAINED)
 public record ComponentStatus(
     String component,
     State state,
-    String why,
+    String reason,
     String performance,
     String action,
-    Map<String, Number> figures) {
+    Map<String, Number> metrics) {
   public ComponentStatus {
-    figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
+    metrics = Collections.unmodifiableMap(new LinkedHashMap<>(metrics));
   }
 
   /// Creates a status without metrics.
   public ComponentStatus(
-      String component, State state, String why, String performance, String action) {
-    this(component, state, why, performance, action, Map.of());
+      String component, State state, String reason, String performance, String action) {
+    this(component, state, reason, performance, action, Map.of());
   }
 
   /// The health of a component.
@@ -39,8 +41,26 @@ public record ComponentStatus(
     OFF;
 
     /// The name in tables and JSON.
-    public String word() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
+
+    /// @deprecated use [#label]
+    @Deprecated(since = "0.3.0")
+    public String word() {
+      return label();
+    }
+  }
+
+  /// @deprecated use [#reason]
+  @Deprecated(since = "0.3.0")
+  public String why() {
+    return reason;
+  }
+
+  /// @deprecated use [#metrics]
+  @Deprecated(since = "0.3.0")
+  public Map<String, Number> figures() {
+    return metrics;
   }
 }

@@ -3,9 +3,11 @@ package org.vexor.runtime.status;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apiguardian.api.API;
 import org.vexor.runtime.status.ComponentStatus.State;
 
 /// The status sources of a process, in the order of their addition. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class Components implements ComponentSource {
   private final List<ComponentSource> sources = new CopyOnWriteArrayList<>();
 
@@ -15,11 +17,17 @@ public final class Components implements ComponentSource {
   }
 
   /// Describes the first component whose state is worse than the given one, if any.
-  public Optional<String> worse(State than) {
+  public Optional<String> firstWorseThan(State than) {
     return status().stream()
         .filter(row -> row.state().compareTo(than) > 0)
-        .map(row -> row.component() + " " + row.state().word() + ": " + row.why())
+        .map(row -> row.component() + " " + row.state().label() + ": " + row.reason())
         .findFirst();
+  }
+
+  /// @deprecated use [#firstWorseThan]
+  @Deprecated(since = "0.3.0")
+  public Optional<String> worse(State than) {
+    return firstWorseThan(than);
   }
 
   @Override

@@ -2,10 +2,12 @@ package org.vexor.runtime.status;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.apiguardian.api.API;
 import org.vexor.base.text.Printable;
 
 /// Receives a node's log messages. Implementations must be thread-safe and should not block.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface NodeLog {
   /// Logs one record.
   ///

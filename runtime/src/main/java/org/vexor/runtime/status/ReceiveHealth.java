@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.DropReason;
 import org.vexor.turbine.tvu.IntakeCounters;
@@ -14,6 +15,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 /// valid shred.
 ///
 /// One thread calls [#tick] once a second; the other methods are thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class ReceiveHealth {
   /// A diagnosis.
   ///

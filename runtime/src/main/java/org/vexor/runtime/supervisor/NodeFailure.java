@@ -1,8 +1,10 @@
 package org.vexor.runtime.supervisor;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Why a running node stopped by itself. A restart is the remedy if it [#isRestartable].
+@API(status = API.Status.MAINTAINED)
 public final class NodeFailure extends RuntimeException {
   private final boolean isRestartable;
 

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -25,6 +26,7 @@ import org.vexor.runtime.status.NodeLog;
 
 /// Runs workers, each on its own thread or all on the caller's, and derives their health from their
 /// progress. Set up and closed by one thread at a time; status and failure are thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class Supervisor implements ComponentSource, AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
   private static final long ERROR_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -224,7 +226,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
         monitor.heartbeat.error(e, nowNs, log);
       }
     }
-    Optional<String> stall = obstacle().filter(_ -> !wasPaused);
+    Optional<String> stall = notReadyReason().filter(_ -> !wasPaused);
     if (!wasStalled) {
       stall.ifPresent(log::warn);
     }
@@ -243,7 +245,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
   }
 
   /// The failure or stall that makes the node not ready.
-  public Optional<String> obstacle() {
+  public Optional<String> notReadyReason() {
     long nowNs = clockNs.getAsLong();
     return failure.isDone()
         ? Optional.ofNullable(failure.join().getMessage())
@@ -253,12 +255,18 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
             .findFirst();
   }
 
+  /// @deprecated use [#notReadyReason]
+  @Deprecated(since = "0.3.0")
+  public Optional<String> obstacle() {
+    return notReadyReason();
+  }
+
   @Override
   public List<ComponentStatus> status() {
     long nowNs = clockNs.getAsLong();
     String problems =
         failure.isDone()
-            ? obstacle().orElse("")
+            ? notReadyReason().orElse("")
             : heartbeats.stream()
                 .flatMap(each -> each.problem(nowNs).stream())
                 .collect(Collectors.joining("; "));

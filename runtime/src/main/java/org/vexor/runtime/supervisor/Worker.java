@@ -5,12 +5,14 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.vexor.packet.PacketEngine;
 
 /// An agent, and how its thread waits for work.
 ///
 /// @param idle called after every duty cycle with its work count; may block for up to a second
 /// @param wakeup ends that wait, from any thread; the supervisor also unparks the thread
+@API(status = API.Status.MAINTAINED)
 public record Worker(Agent agent, IntConsumer idle, Runnable wakeup, Policy policy) {
   /// The longest that a worker should wait in `idle`.
   public static final long MAX_IDLE_NS = TimeUnit.SECONDS.toNanos(1);

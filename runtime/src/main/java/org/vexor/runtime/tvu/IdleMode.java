@@ -4,10 +4,12 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.apiguardian.api.API;
 import org.vexor.packet.ModeratedWait;
 import org.vexor.packet.PacketEngine;
 
 /// The idle strategy of the TVU's threads, which trades CPU time for latency.
+@API(status = API.Status.MAINTAINED)
 public enum IdleMode {
   /// Blocks until a packet arrives, with short pauses at high rates; see [ModeratedWait]. A thread
   /// that reads a queue backs off.
@@ -29,8 +31,14 @@ public enum IdleMode {
   }
 
   /// The value of `--idle` that selects this mode.
-  public String word() {
+  public String label() {
     return word;
+  }
+
+  /// @deprecated use [#label]
+  @Deprecated(since = "0.3.0")
+  public String word() {
+    return label();
   }
 
   /// The strategy for the thread that drives `engine`.

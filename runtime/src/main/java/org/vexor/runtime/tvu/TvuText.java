@@ -65,7 +65,7 @@ final class TvuText {
         + (lost.isEmpty()
             ? ""
             : "lost before that: " + totalWithParts(lost) + System.lineSeparator())
-        + receiver.standings().stream()
+        + receiver.sourceStatistics().stream()
             .map(each -> "source %s: %s%n".formatted(each.name(), SourceText.of(each)))
             .collect(Collectors.joining());
   }

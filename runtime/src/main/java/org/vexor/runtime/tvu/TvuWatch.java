@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.TrafficCounters;
@@ -17,6 +18,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Monitors a running receiver: samples its rates every second, logs them every ten seconds, and
 /// logs changes of backend. One thread calls [#tick]; [#status] is thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class TvuWatch {
   private static final long LOG_INTERVAL_NS = 10_000_000_000L;
 
@@ -51,8 +53,14 @@ public final class TvuWatch {
   }
 
   /// Whether usable shreds arrive, and if not, why. Thread-safe.
-  public ReceiveHealth hearing() {
+  public ReceiveHealth receiveHealth() {
     return hearing;
+  }
+
+  /// @deprecated use [#receiveHealth]
+  @Deprecated(since = "0.3.0")
+  public ReceiveHealth hearing() {
+    return receiveHealth();
   }
 
   /// The engine's current status. Thread-safe.
@@ -130,8 +138,14 @@ public final class TvuWatch {
   }
 
   /// Logs the shutdown summary, which accounts for every datagram.
-  public void printAccounts() {
+  public void logSummary() {
     print(TvuText.shutdownSummary(receiver));
+  }
+
+  /// @deprecated use [#logSummary]
+  @Deprecated(since = "0.3.0")
+  public void printAccounts() {
+    logSummary();
   }
 
   private void print(String lines) {

@@ -176,7 +176,7 @@ final class ClusterStartupTest {
               Optional.empty(),
               hasPublicAddress,
               proxy);
-      assertEquals(expected + ":0", plan.seen().toString());
+      assertEquals(expected + ":0", plan.publicAddress().toString());
     } catch (InterruptedException _) {
       assertTrue(reason.toString().contains(expected), reason.toString());
     }

@@ -27,7 +27,7 @@ final class ConsensusWatchTest {
 
   private static String row(ConsensusWatch watch) {
     ComponentStatus row = watch.status().getFirst();
-    return row.state().word() + ": " + row.why();
+    return row.state().label() + ": " + row.reason();
   }
 
   @Test
@@ -45,9 +45,9 @@ final class ConsensusWatchTest {
     watch.tick();
     assertEquals("ready: Alpenglow, detected from blocks", row(watch));
     assertEquals(1, lines.toString().lines().count());
-    assertFalse(watch.isWholeEpoch(), "this one may have begun with Tower");
+    assertFalse(watch.isAlpenglowEpoch(), "this one may have begun with Tower");
     newestAlpenglow = 864_000;
-    assertTrue(watch.isWholeEpoch());
+    assertTrue(watch.isAlpenglowEpoch());
   }
 
   @Test
@@ -61,7 +61,7 @@ final class ConsensusWatchTest {
       follower.follow();
       assertEquals("ready: Alpenglow since slot 70", row(watch));
       assertEquals("slots of 250 ms", watch.status().getFirst().performance());
-      assertTrue(watch.isWholeEpoch());
+      assertTrue(watch.isAlpenglowEpoch());
     }
   }
 }

@@ -66,25 +66,25 @@ final class EpochFollowerTest {
 
   @Test
   void slotsAreShorterFromTheEpochAfterTheirFeature() {
-    assertEquals(OptionalLong.empty(), follower.terms().slotMs());
+    assertEquals(OptionalLong.empty(), follower.clusterParameters().slotMs());
     rpc.slot(64);
     follower.follow();
-    assertEquals(OptionalLong.of(350), follower.terms().slotMs());
+    assertEquals(OptionalLong.of(350), follower.clusterParameters().slotMs());
     rpc.slot(128);
     follower.follow();
-    assertEquals(OptionalLong.of(250), follower.terms().slotMs());
+    assertEquals(OptionalLong.of(250), follower.clusterParameters().slotMs());
   }
 
   @Test
   void detectsTheMigrationToAlpenglow() {
-    assertEquals(new Consensus.Tower(), follower.terms().consensus());
+    assertEquals(new Consensus.Tower(), follower.clusterParameters().consensus());
     rpc.slot(80);
     follower.follow();
-    Consensus now = follower.terms().consensus();
+    Consensus now = follower.clusterParameters().consensus();
     assertEquals(new Consensus.Alpenglow(70), now);
     var epochs = new Epochs(StubRpc.SLOTS, false);
-    assertFalse(now.isWholeEpoch(127, epochs), "it began in the middle of this one");
-    assertTrue(now.isWholeEpoch(128, epochs));
+    assertFalse(now.isAlpenglowEpoch(127, epochs), "it began in the middle of this one");
+    assertTrue(now.isAlpenglowEpoch(128, epochs));
   }
 
   @Test
@@ -94,7 +94,7 @@ final class EpochFollowerTest {
     assertTrue(follower.leaders().leader(127, key));
     ComponentStatus row = new LeadersRow(follower).status().getFirst();
     assertEquals(ComponentStatus.State.DEGRADED, row.state());
-    assertTrue(row.why().contains("503"), row.why());
+    assertTrue(row.reason().contains("503"), row.reason());
     rpc.silent(false);
     follower.follow();
     assertEquals(ComponentStatus.State.READY, new LeadersRow(follower).status().getFirst().state());
@@ -108,7 +108,7 @@ final class EpochFollowerTest {
     assertFalse(follower.leaders().leader(191, key));
     ComponentStatus row = new LeadersRow(follower).status().getFirst();
     assertEquals(ComponentStatus.State.DEGRADED, row.state());
-    assertTrue(row.why().contains("is incomplete"), row.why());
+    assertTrue(row.reason().contains("is incomplete"), row.reason());
     rpc.assignedSlots(StubRpc.SLOTS);
     nowNs += TimeUnit.SECONDS.toNanos(1);
     follower.follow();
@@ -187,10 +187,10 @@ final class EpochFollowerTest {
   void theRowIsDegradedByLagAndByAStalledPoll() {
     ComponentStatus lagging = new LeadersRow(follower, () -> 510).status().getFirst();
     assertEquals(ComponentStatus.State.DEGRADED, lagging.state());
-    assertEquals(500L, lagging.figures().get("rpc_lag_slots"));
+    assertEquals(500L, lagging.metrics().get("rpc_lag_slots"));
     nowNs += TimeUnit.SECONDS.toNanos(31);
     assertTrue(
-        new LeadersRow(follower).status().getFirst().why().endsWith("no RPC response for 31 s"));
+        new LeadersRow(follower).status().getFirst().reason().endsWith("no RPC response for 31 s"));
   }
 
   @Test

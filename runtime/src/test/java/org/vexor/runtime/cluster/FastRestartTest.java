@@ -235,7 +235,7 @@ final class FastRestartTest {
     clockErrorMs = 10_000;
     Membership earlier = open(IDENTITY, GOSSIP.withPort(port), Optional.of(directory.resolve("c")));
     run(2);
-    List<CrdsValue> values = members.getFirst().node().toSave();
+    List<CrdsValue> values = members.getFirst().node().contactsToSave();
     clockErrorMs = 0;
     Membership node = restart(earlier);
     var out = new WireWriter(new byte[MessageReader.MAXIMUM_BYTES]);

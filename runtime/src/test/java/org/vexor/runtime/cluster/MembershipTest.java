@@ -68,7 +68,7 @@ final class MembershipTest {
     assertTrue(log.toString().contains("gossip: 1 peers"), log.toString());
     ComponentStatus row = new GossipRow(member).status().getFirst();
     assertEquals(ComponentStatus.State.READY, row.state());
-    assertEquals(1L, row.figures().get("staked_peers"));
+    assertEquals(1L, row.metrics().get("staked_peers"));
   }
 
   @Test
@@ -80,7 +80,7 @@ final class MembershipTest {
     await(() -> !entrypoint.node().contacts().isEmpty());
     join(identity, entrypoints, Map.of());
     assertTrue(ousted.await(60, TimeUnit.SECONDS), log.toString());
-    assertTrue(old.isOusted());
+    assertTrue(old.mustExit());
     assertTrue(log.toString().contains("duplicate instance"), log.toString());
   }
 

@@ -68,7 +68,7 @@ final class RecoveryTest {
       throws InterruptedException {
     for (int i = 0; !done.getAsBoolean(); i++) {
       assertTrue(i < 6_000, "timed out");
-      member.moved(SocketKey.TVU, LOCAL.anyLocal().withPort(9004));
+      member.updateAddress(SocketKey.TVU, LOCAL.anyLocal().withPort(9004));
       member.tick(i * MINUTE_NS);
       Thread.sleep(10);
     }
@@ -77,7 +77,7 @@ final class RecoveryTest {
   @Test
   void exitsAfterAClusterRestart() throws InterruptedException {
     try (Membership member = join(survey(List.of(), LOCAL, 8, VERSION, 8), false)) {
-      tickUntil(member, member::isOusted);
+      tickUntil(member, member::mustExit);
       assertEquals(1, exits.get());
     }
   }
@@ -85,7 +85,8 @@ final class RecoveryTest {
   @Test
   void onlyReportsARestartIfTheVersionIsPinned() throws InterruptedException {
     try (Membership member = join(survey(List.of(), LOCAL, 8), true)) {
-      tickUntil(member, () -> new GossipRow(member).status().getFirst().why().contains("7 to 8"));
+      tickUntil(
+          member, () -> new GossipRow(member).status().getFirst().reason().contains("7 to 8"));
       assertEquals(0, exits.get());
     }
   }

@@ -78,13 +78,13 @@ final class FinalityTrackerTest {
         new ChainListener() {
           @Override
           public void finalized(FinalBlock block) {
-            events.add(block.block().slot() + " " + block.how());
+            events.add(block.block().slot() + " " + block.evidence());
             verified.add(block);
           }
 
           @Override
           public void unverified(FinalBlock block) {
-            events.add(block.block().slot() + " " + block.how());
+            events.add(block.block().slot() + " " + block.evidence());
           }
 
           @Override
@@ -178,16 +178,16 @@ final class FinalityTrackerTest {
   }
 
   private ComponentStatus row() {
-    return new FinalityRow(tracker.figures(), source, () -> head).status().getFirst();
+    return new FinalityRow(tracker.metrics(), source, () -> head).status().getFirst();
   }
 
   @Test
   void towerBlocksHaveNoFinality() {
-    var row = new FinalityRow(tracker.figures(), source, () -> head);
-    assertEquals(Optional.of("no block is complete yet"), row.obstacle());
+    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    assertEquals(Optional.of("no block is complete yet"), row.notReadyReason());
     receive(block(7, new BlockComponent.Entries(1, 0)));
     assertEquals(List.of(), row.status());
-    assertEquals(Optional.empty(), row.obstacle());
+    assertEquals(Optional.empty(), row.notReadyReason());
   }
 
   @Test
@@ -216,7 +216,7 @@ final class FinalityTrackerTest {
     List<Long> claimed = new ArrayList<>();
     List<ChainProgress> progress = new ArrayList<>();
     tracker.onProgress(progress::add);
-    tracker.followClaims(9, () -> head, entry -> claimed.add(entry.lastSlot()));
+    tracker.followUnverified(9, () -> head, entry -> claimed.add(entry.lastSlot()));
     receive(14, 16);
     assertEquals(
         List.of(new ChainProgress.Hole(10, new BlockRef(13, id(13)))), progress.getLast().holes());
@@ -235,18 +235,18 @@ final class FinalityTrackerTest {
     receive(10, 12);
     knownRanks = Optional.empty();
     receive(13, 15);
-    FinalityFigures figures = tracker.figures();
+    FinalityFigures figures = tracker.metrics();
     assertEquals(14, figures.last().orElseThrow().block().slot());
     assertEquals(11, figures.lastVerified().orElseThrow().block().slot());
-    assertEquals(11L, row().figures().get("final_slot"));
-    assertEquals(4L, row().figures().get("behind_slots"));
+    assertEquals(11L, row().metrics().get("final_slot"));
+    assertEquals(4L, row().metrics().get("behind_slots"));
   }
 
   @Test
   void theVerifiedChainTakesOverFromTheClaims() {
     knownRanks = Optional.empty();
     List<Long> claimed = new ArrayList<>();
-    tracker.followClaims(-1, () -> head, entry -> claimed.add(entry.lastSlot()));
+    tracker.followUnverified(-1, () -> head, entry -> claimed.add(entry.lastSlot()));
     receive(10, 12);
     knownRanks = Optional.of(ranks);
     advanceMs(400);
@@ -259,7 +259,7 @@ final class FinalityTrackerTest {
   @Test
   void claimsRevealALostBlockAfterTheValidatorSetHasBecomeUnavailable() {
     List<ChainEntry> claimed = new ArrayList<>();
-    tracker.followClaims(-1, () -> head, claimed::add);
+    tracker.followUnverified(-1, () -> head, claimed::add);
     receive(10, 12);
     knownRanks = Optional.empty();
     receive(13, 14);
@@ -281,10 +281,10 @@ final class FinalityTrackerTest {
     assertEquals(List.of("10 FAST"), events);
     assertEquals(
         List.of(new ChainProgress.Hole(11, new BlockRef(12, id(12)))),
-        tracker.figures().progress().holes());
+        tracker.metrics().progress().holes());
     receive(12, 12);
     assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), events);
-    assertEquals(List.of(), tracker.figures().progress().holes());
+    assertEquals(List.of(), tracker.metrics().progress().holes());
   }
 
   @Test
@@ -292,7 +292,7 @@ final class FinalityTrackerTest {
     receive(10, 11);
     receive(13, 50);
     assertEquals(List.of("10 FAST"), events);
-    assertTrue(row().why().endsWith("waiting for slots 11 to 12"), row().why());
+    assertTrue(row().reason().endsWith("waiting for slots 11 to 12"), row().reason());
     assertTrue(row().action().contains("--repair-timeout"), row().action());
     receive(51, 70);
     assertEquals(List.of("10 FAST", "11-12 UNAVAILABLE", "13 FAST"), events.subList(0, 3));
@@ -346,7 +346,7 @@ final class FinalityTrackerTest {
                 new FinalCertificate(
                     11, id(11), votes(CertificateKind.FAST_FINALIZE, 10), Optional.empty()))));
     assertEquals(List.of(), events);
-    assertEquals(1, tracker.figures().refusals());
+    assertEquals(1, tracker.metrics().refusals());
     assertEquals(State.DEGRADED, row().state());
   }
 
@@ -356,9 +356,9 @@ final class FinalityTrackerTest {
     receive(block(10, Optional.empty()));
     receive(block(11, Optional.empty()));
     receive(12, 12);
-    assertEquals(List.of("10 NAMED", "11 NAMED"), events);
+    assertEquals(List.of("10 UNVERIFIED", "11 UNVERIFIED"), events);
     assertEquals(List.of(), verified);
-    assertEquals("no block is finalized yet; unverified: too old", row().why());
+    assertEquals("no block is finalized yet; unverified: too old", row().reason());
     knownRanks = Optional.of(ranks);
     advanceMs(1_000);
     assertEquals(List.of("10 ANCESTOR", "11 FAST"), events.subList(2, 4));
@@ -390,7 +390,7 @@ final class FinalityTrackerTest {
             new FinalBlock(
                 new BlockRef(11, id(11)),
                 10,
-                FinalBlock.How.FAST,
+                FinalBlock.Evidence.FAST,
                 1_000,
                 1_000,
                 OptionalLong.of(220_000_000),

@@ -34,7 +34,8 @@ final class FinalizedChainTest {
   private static final int OTHER = 1;
   private static final long SECOND_NS = 1_000_000_000;
   private static final ChainLimits LIMITS = new ChainLimits(true, 40, Duration.ofSeconds(3));
-  private static final Proof FAST = new Proof(FinalBlock.How.FAST, 8, 10, OptionalLong.empty());
+  private static final Proof FAST =
+      new Proof(FinalBlock.Evidence.FAST, 8, 10, OptionalLong.empty());
 
   @TempDir private Path directory;
   private final List<String> events = new ArrayList<>();

@@ -60,7 +60,7 @@ final class RouteBookTest {
         "leaders: 1 direct, 1 tunnelled, 0 unreachable; gossip tunnel by p:443", row.performance());
     decide(2, Optional.empty(), Reason.NOTHING_CAME_THROUGH);
     assertEquals(ComponentStatus.State.DEGRADED, book.status().getFirst().state());
-    assertEquals(1L, book.status().getFirst().figures().get("peers_unreached_now"));
+    assertEquals(1L, book.status().getFirst().metrics().get("peers_unreached_now"));
     assertTrue(
         lines.contains(
             "gossip is routed via tunnel by p:443, because direct requests get no response"));

@@ -78,7 +78,7 @@ final class FormatWatchTest {
             0L,
             "broken_root_chains",
             1L),
-        row.figures());
+        row.metrics());
     advanceSeconds(61);
     assertTrue(warnings.getLast().contains("slot 9"));
     assertEquals(State.READY, watch.status().getFirst().state());
@@ -90,7 +90,7 @@ final class FormatWatchTest {
     advanceSeconds(1);
     assertTrue(warnings.getFirst().matches(".*slot 8 .*not chained.*equivocation.*"));
     assertFalse(warnings.getFirst().contains("upgrade"));
-    assertEquals(0L, watch.status().getFirst().figures().get("unreadable_batches"));
+    assertEquals(0L, watch.status().getFirst().metrics().get("unreadable_batches"));
   }
 
   @Test

@@ -68,7 +68,7 @@ final class TvuRowTest {
   @Test
   void readyOnTheInitialBackend() {
     assertEquals(State.READY, currentRow().state());
-    assertEquals("port 10.0.0.2:9004 on AF_XDP", currentRow().why());
+    assertEquals("port 10.0.0.2:9004 on AF_XDP", currentRow().reason());
     assertEquals("10 packets/s, 0.0 Mbit/s, blocks complete 0", currentRow().performance());
   }
 
@@ -82,8 +82,8 @@ final class TvuRowTest {
             Attempt.inUse(Backend.IO_URING));
     assertEquals(State.DEGRADED, currentRow().state());
     assertTrue(
-        currentRow().why().endsWith("fell back from AF_XDP: interface v0 is down"),
-        currentRow().why());
+        currentRow().reason().endsWith("fell back from AF_XDP: interface v0 is down"),
+        currentRow().reason());
     assertEquals("ip link set dev v0 up", currentRow().action());
     now = status(0, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
     assertEquals(State.READY, currentRow().state());
@@ -93,6 +93,6 @@ final class TvuRowTest {
   void degradedWhileDatagramsAreLost() {
     now = status(2.5, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
     assertEquals(State.DEGRADED, currentRow().state());
-    assertTrue(currentRow().why().contains("2.5 datagrams/s lost"), currentRow().why());
+    assertTrue(currentRow().reason().contains("2.5 datagrams/s lost"), currentRow().reason());
   }
 }

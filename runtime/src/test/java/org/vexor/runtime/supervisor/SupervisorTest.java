@@ -24,10 +24,10 @@ final class SupervisorTest {
     List<Runnable> queue = new ArrayList<>();
     supervisor.watch("loop", queue::add);
     advanceSeconds(6);
-    assertEquals(Optional.of("thread loop has been stalled for 6 s"), supervisor.obstacle());
+    assertEquals(Optional.of("thread loop has been stalled for 6 s"), supervisor.notReadyReason());
     assertEquals(1, queue.size());
     queue.removeFirst().run();
-    assertEquals(Optional.empty(), supervisor.obstacle());
+    assertEquals(Optional.empty(), supervisor.notReadyReason());
   }
 
   @Test

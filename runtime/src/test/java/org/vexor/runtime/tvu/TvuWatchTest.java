@@ -100,7 +100,7 @@ final class TvuWatchTest {
     assertTrue(
         lines.getFirst().contains("(unknown_variant): their shred variant is unknown"),
         lines::toString);
-    assertTrue(watch.hearing().trouble().isPresent());
+    assertTrue(watch.receiveHealth().trouble().isPresent());
   }
 
   @Test
@@ -108,18 +108,23 @@ final class TvuWatchTest {
     for (int i = 0; i < 29; i++) {
       runOneSecond(0);
     }
-    assertTrue(watch.hearing().trouble().isEmpty(), "too early to tell");
+    assertTrue(watch.receiveHealth().trouble().isEmpty(), "too early to tell");
     runOneSecond(0);
-    assertTrue(watch.hearing().trouble().orElseThrow().action().contains("--entrypoint"));
-    watch.hearing().joined(new FakeGossip(3, Optional.empty()));
+    assertTrue(watch.receiveHealth().trouble().orElseThrow().action().contains("--entrypoint"));
+    watch.receiveHealth().joined(new FakeGossip(3, Optional.empty()));
     runOneSecond(0);
-    Trouble unreached = watch.hearing().trouble().orElseThrow();
+    Trouble unreached = watch.receiveHealth().trouble().orElseThrow();
     assertTrue(unreached.why().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
     assertTrue(unreached.action().contains("firewalls"), unreached::action);
-    watch.hearing().joined(new FakeGossip(3, Optional.of("Twin")));
+    watch.receiveHealth().joined(new FakeGossip(3, Optional.of("Twin")));
     runOneSecond(0);
     assertTrue(
-        watch.hearing().trouble().orElseThrow().why().contains("node Twin advertises the same"));
+        watch
+            .receiveHealth()
+            .trouble()
+            .orElseThrow()
+            .why()
+            .contains("node Twin advertises the same"));
   }
 
   private record FakeGossip(int peers, Optional<String> twin) implements ReceiveHealth.Company {

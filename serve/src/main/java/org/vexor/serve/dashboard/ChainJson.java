@@ -54,9 +54,9 @@ public final class ChainJson implements NodeListener {
             });
     for (ComponentStatus status : node.status()) {
       if (status.component().equals("repair")) {
-        json.put("repair", status.figures().getOrDefault("answered", 0).longValue());
+        json.put("repair", status.metrics().getOrDefault("answered", 0).longValue());
       } else if (status.component().equals("streams")) {
-        json.put("subscribers", status.figures().getOrDefault("subscribers", 0).longValue());
+        json.put("subscribers", status.metrics().getOrDefault("subscribers", 0).longValue());
       }
     }
     return json;

@@ -111,7 +111,7 @@ public final class MonitoringService implements Service {
   private MonitoringSources monitoringSources(NodeContext node, Components components)
       throws ConfigException {
     TvuReceiver receiver = node.receiver();
-    FinalityFigures finality = node.finality().figures();
+    FinalityFigures finality = node.finality().metrics();
     var metrics = new NodeMetrics(node::engineStatus, receiver);
     metrics.add(finality);
     var position = new ChainPosition(node);

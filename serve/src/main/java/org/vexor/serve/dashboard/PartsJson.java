@@ -27,8 +27,8 @@ public final class PartsJson {
       ObjectNode componentJson =
           json.addObject()
               .put("name", status.component())
-              .put("state", status.state().word())
-              .put("why", status.why())
+              .put("state", status.state().label())
+              .put("why", status.reason())
               .put("measured", status.performance())
               .put("action", status.action())
               .put(
@@ -37,7 +37,7 @@ public final class PartsJson {
                       || (status.state() == State.READY && !status.action().isEmpty()));
       if (COMPONENTS_WITH_METRICS.contains(status.component())) {
         ObjectNode metrics = componentJson.putObject("figures");
-        status.figures().forEach((name, value) -> metrics.put(name, value.longValue()));
+        status.metrics().forEach((name, value) -> metrics.put(name, value.longValue()));
       }
     }
     return json;

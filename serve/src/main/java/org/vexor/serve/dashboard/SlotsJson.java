@@ -73,7 +73,7 @@ public final class SlotsJson implements Supplier<JsonNode> {
           .add(slot.recovered())
           .add(slot.missing())
           .add(slot.state().ordinal())
-          .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()))
+          .add(TimeUnit.NANOSECONDS.toMillis(slot.durationNs()))
           .add(outcome(slot.slot(), chain));
     }
     Set<Long> previousSlots = knownSlots;

@@ -75,7 +75,7 @@ public record ContactRow(
         info.version().number(),
         info.version().clientName(),
         contact.stakeLamports(),
-        Math.max(0, nowMs - contact.heardMs()),
+        Math.max(0, nowMs - contact.lastUpdateMs()),
         sockets);
   }
 

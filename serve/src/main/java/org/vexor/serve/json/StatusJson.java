@@ -56,7 +56,7 @@ public final class StatusJson {
       deviceJson.put("driver", device.driver());
       ArrayNode queues = deviceJson.putArray("queues");
       device.queues().forEach(queues::add);
-      deviceJson.put("mode_asked", device.modeAsked());
+      deviceJson.put("mode_asked", device.requestedMode());
       deviceJson.put("mode_obtained", device.modeObtained());
     } else {
       json.putNull("device");
@@ -71,7 +71,7 @@ public final class StatusJson {
     }
     ArrayNode notes = json.putArray("notes");
     for (BackendReport.Note note : report.notes()) {
-      notes.addObject().put("what", note.what()).put("remedy", note.remedy());
+      notes.addObject().put("what", note.description()).put("remedy", note.remedy());
     }
     ObjectNode kernelCounters = json.putObject("kernel_counters");
     report.kernelCounters().forEach(kernelCounters::put);

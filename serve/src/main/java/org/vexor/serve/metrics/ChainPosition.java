@@ -8,7 +8,7 @@ import org.vexor.runtime.NodeContext;
 public record ChainPosition(NodeContext node) {
   /// The last slot with a verified finalization certificate, if any.
   public Optional<Long> finalizedSlot() {
-    return node.finality().figures().lastVerified().map(last -> last.block().slot());
+    return node.finality().metrics().lastVerified().map(last -> last.block().slot());
   }
 
   /// The number of slots by which [#finalizedSlot] is behind the newest received shred.

@@ -47,7 +47,8 @@ public final class ComponentMetrics {
     out.gauge("vexor_component_state", "1 for the current state of each component");
     rows.stream()
         .map(
-            row -> new TreeMap<>(Map.of("component", row.component(), "state", row.state().word())))
+            row ->
+                new TreeMap<>(Map.of("component", row.component(), "state", row.state().label())))
         .distinct()
         .forEach(labels -> out.sample("vexor_component_state", 1, labels));
     Map<String, Family> families = new TreeMap<>();
@@ -58,7 +59,7 @@ public final class ComponentMetrics {
               ? Map.of(kind, row.component().substring(kind.length()).strip())
               : Map.of();
       List<Metric> declarations = MetricCatalog.ofComponent(kind);
-      row.figures()
+      row.metrics()
           .forEach(
               (field, value) -> {
                 Metric metric = MetricCatalog.find(declarations, toIdentifier(field));

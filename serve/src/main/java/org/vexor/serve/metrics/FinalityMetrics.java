@@ -1,8 +1,7 @@
 package org.vexor.serve.metrics;
 
-import java.util.Locale;
 import java.util.Map;
-import org.vexor.runtime.finality.FinalBlock.How;
+import org.vexor.runtime.finality.FinalBlock.Evidence;
 import org.vexor.runtime.finality.FinalityFigures;
 
 /// Writes the Prometheus metrics on finalized blocks: counts, gaps and the time to finality.
@@ -22,11 +21,8 @@ final class FinalityMetrics implements MetricsSource {
     stats.lastVerified().ifPresent(last -> out.sample(slotMetric, last.block().slot(), Map.of()));
     String blocksMetric = "vexor_final_blocks_total";
     out.counter(blocksMetric, "Finalized blocks by kind of finality");
-    for (How kind : How.values()) {
-      out.sample(
-          blocksMetric,
-          stats.count(kind),
-          Map.of("finality", kind.name().toLowerCase(Locale.ROOT)));
+    for (Evidence kind : Evidence.values()) {
+      out.sample(blocksMetric, stats.count(kind), Map.of("finality", kind.label()));
     }
     String refusedMetric = "vexor_final_certificates_refused_total";
     out.counter(refusedMetric, "Certificates that failed verification")

@@ -67,8 +67,8 @@ public final class NodeMetrics implements Supplier<String> {
 
     writeEngine(out, engine.get());
     writeTvu(out, receiver.counters());
-    if (!receiver.standings().isEmpty()) {
-      writeSourceStats(out, receiver.standings());
+    if (!receiver.sourceStatistics().isEmpty()) {
+      writeSourceStats(out, receiver.sourceStatistics());
     }
     metricsSources.forEach(source -> source.write(out));
     return out.text();

@@ -109,7 +109,7 @@ public final class Sources implements Service {
         throw new ConfigException("--source " + urls.get(i) + ": " + e.getMessage(), e);
       }
     }
-    statsSupplier = node.receiver()::standings;
+    statsSupplier = node.receiver()::sourceStatistics;
   }
 
   private UdpFeed startUdpFeed(NodeContext node, SourceAddress.Udp address, ShredSource source) {

@@ -110,6 +110,6 @@ final class UdpFeed implements Feed, Agent {
 
   @Override
   public long droppedByKernel() {
-    return engine.counters().droppedInAll();
+    return engine.counters().totalDropped();
   }
 }

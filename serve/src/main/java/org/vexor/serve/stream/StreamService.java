@@ -85,7 +85,7 @@ public final class StreamService implements Service {
         new FinalitySource(
             node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)),
         () -> node.receiver().newestSlot(),
-        node.config().joins() ? Optional.of(() -> contacts(node)) : Optional.empty());
+        node.config().joinsGossip() ? Optional.of(() -> contacts(node)) : Optional.empty());
   }
 
   /// The contacts in the gossip table; none until the node has joined.
@@ -100,7 +100,7 @@ public final class StreamService implements Service {
     RankSource ranks = node.ranks();
     return ranks
         .failure()
-        .filter(_ -> node.finality().figures().newestSlot() >= 0 && ranks.apply(slot).isEmpty());
+        .filter(_ -> node.finality().metrics().newestSlot() >= 0 && ranks.apply(slot).isEmpty());
   }
 
   /// The bound gRPC address; empty before [#prepare] or if gRPC is disabled.

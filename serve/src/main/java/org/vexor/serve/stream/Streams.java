@@ -71,7 +71,8 @@ final class Streams implements ComponentSource, AutoCloseable {
       throws IOException {
     this.onFailure = onFailure;
     tables = inputs.tables();
-    tableFile = inputs.ledger().map(ledger -> new TableFile(ledger.folder(), shredVersion, tables));
+    tableFile =
+        inputs.ledger().map(ledger -> new TableFile(ledger.directory(), shredVersion, tables));
     tableFile.ifPresent(this::restoreTables);
     try {
       outputs =

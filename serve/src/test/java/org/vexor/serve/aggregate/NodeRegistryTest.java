@@ -41,6 +41,6 @@ final class NodeRegistryTest {
     assertEquals(List.of("node a connected", "node a stopped reporting"), logLines);
     assertEquals(
         "not reporting: a",
-        new NodeRegistry(file, (_, _) -> {}, () -> 0).status().getFirst().why());
+        new NodeRegistry(file, (_, _) -> {}, () -> 0).status().getFirst().reason());
   }
 }

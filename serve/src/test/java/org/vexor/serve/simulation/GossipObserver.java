@@ -46,7 +46,7 @@ final class GossipObserver {
     }
     pullRequests = sent;
     pulledNs = cluster.nanoTime();
-    String why = new GossipRow(membership).status().getFirst().why();
+    String why = new GossipRow(membership).status().getFirst().reason();
     assertEquals(cluster.clockOffsetMs > 0, why.contains("clock stepped 540 s forward"), why);
     assertEquals(cluster.clockOffsetMs < 0, why.contains("clock stepped 540 s backward"), why);
   }

@@ -41,11 +41,11 @@ final class UnverifiedFinalityTest {
           assertEquals(Optional.empty(), connection.poll(false));
         }
         connection.close();
-        assertTrue(node.context().finality().figures().last().isPresent(), "claims must arrive");
+        assertTrue(node.context().finality().metrics().last().isPresent(), "claims must arrive");
         var position = new ChainPosition(node.context());
         assertEquals(Optional.empty(), position.finalizedSlot());
         var metrics = new NodeMetrics(node.context()::engineStatus, node.context().receiver());
-        metrics.add(node.context().finality().figures());
+        metrics.add(node.context().finality().metrics());
         metrics.add(position);
         assertEquals(
             List.of(),

@@ -355,7 +355,7 @@ final class NatsTest {
         node.receiveAndFinalize(TestBlock.of(slot, slot - 1));
         awaitStream("final:" + slot);
         assertEquals(ComponentStatus.State.DEGRADED, node.componentStatus("nats").state());
-        assertTrue(node.componentStatus("nats").why().contains("CONSUMER.CREATE"));
+        assertTrue(node.componentStatus("nats").reason().contains("CONSUMER.CREATE"));
       }
     }
     awaitStream("final:10 gap:14 15");
@@ -390,7 +390,7 @@ final class NatsTest {
     startServer(
         "authorization { users: [{user: u, password: hidden, permissions: {publish: \"vexor.>\"}}] }");
     try (var node = startNode("node", config("u:hidden@", Optional.empty()), false)) {
-      await(() -> node.componentStatus("nats").why().contains("Permissions Violation"));
+      await(() -> node.componentStatus("nats").reason().contains("Permissions Violation"));
       assertTrue(node.componentStatus("nats").action().contains("permissions"));
       assertFalse(node.componentStatus("nats").toString().contains("hidden"));
     }

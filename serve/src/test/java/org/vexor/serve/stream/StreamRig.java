@@ -275,7 +275,7 @@ final class StreamRig implements AutoCloseable {
 
   /// Returns a metric of a component, or -1 if the component has no such metric.
   long metric(String component, String name) {
-    return componentStatus(component).figures().getOrDefault(name, -1).longValue();
+    return componentStatus(component).metrics().getOrDefault(name, -1).longValue();
   }
 
   ComponentStatus componentStatus(String component) {

@@ -2,10 +2,12 @@ package org.vexor.solana.bls;
 
 import java.util.Arrays;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Base58;
 import supranational.blst.P1_Affine;
 
 /// A validator's BLS public key, or an aggregate of such keys. Immutable.
+@API(status = API.Status.MAINTAINED)
 public final class BlsPublicKey implements Comparable<BlsPublicKey> {
   /// The length of the compressed encoding.
   public static final int LENGTH = 48;

@@ -2,6 +2,7 @@ package org.vexor.solana.bls;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import supranational.blst.P1;
@@ -9,6 +10,7 @@ import supranational.blst.P2;
 import supranational.blst.SecretKey;
 
 /// A validator's BLS secret key, which signs its votes. Immutable, and never printed.
+@API(status = API.Status.MAINTAINED)
 public final class BlsSecretKey {
   /// The length of a secret key in bytes.
   public static final int LENGTH = 32;

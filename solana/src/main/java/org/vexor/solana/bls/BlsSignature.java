@@ -3,6 +3,7 @@ package org.vexor.solana.bls;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import supranational.blst.P1_Affine;
 import supranational.blst.P2;
@@ -10,6 +11,7 @@ import supranational.blst.P2_Affine;
 import supranational.blst.Pairing;
 
 /// A BLS signature, or an aggregate of signatures. Immutable.
+@API(status = API.Status.MAINTAINED)
 public final class BlsSignature {
   /// The length of the compressed encoding, used in block footers.
   public static final int COMPRESSED_LENGTH = 96;

@@ -8,8 +8,6 @@
 /// Keys are in G1 and signatures in G2, with ZCash's encoding and the proof-of-possession
 /// ciphersuite of draft-irtf-cfrg-bls-signature. The arithmetic is done by blst, as in Agave.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.bls;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

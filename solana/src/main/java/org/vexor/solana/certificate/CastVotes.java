@@ -3,6 +3,7 @@ package org.vexor.solana.certificate;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// One validator's votes in one slot, with Alpenglow's rules against equivocation. Not thread-safe.
@@ -14,9 +15,14 @@ import org.vexor.solana.Hash;
 /// - finalize and any vote except notarize
 /// - notarize and notarize-fallback for the same block
 /// - skip and skip-fallback
+@API(status = API.Status.MAINTAINED)
 public final class CastVotes {
   /// The maximum number of notarize-fallback votes per slot.
-  public static final int MOST_FALLBACKS = 4;
+  public static final int MAX_FALLBACKS = 4;
+
+  /// @deprecated use [#MAX_FALLBACKS]
+  @Deprecated(since = "0.3.0")
+  public static final int MOST_FALLBACKS = MAX_FALLBACKS;
 
   private Optional<Hash> notarized = Optional.empty();
   private final Set<Hash> fallbacks = new HashSet<>();
@@ -76,7 +82,7 @@ public final class CastVotes {
     }
     if (finalized
         || notarized.filter(block::equals).isPresent()
-        || fallbacks.size() >= MOST_FALLBACKS) {
+        || fallbacks.size() >= MAX_FALLBACKS) {
       return Joining.CONTRADICTING;
     }
     fallbacks.add(block);

@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.bls.BlsSignature;
@@ -13,6 +14,7 @@ import org.vexor.solana.certificate.CertificateCheck.Verdict;
 /// unverified until [#check] succeeds.
 ///
 /// @param blockId present for the types that refer to a block
+@API(status = API.Status.MAINTAINED)
 public record Certificate(
     CertificateKind kind,
     long slot,

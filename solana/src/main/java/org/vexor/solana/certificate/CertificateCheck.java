@@ -1,8 +1,11 @@
 package org.vexor.solana.certificate;
 
+import org.apiguardian.api.API;
+
 /// The result of verifying a certificate.
 ///
 /// @param stake the signers' stake in lamports; 0 if the signer bitmap is invalid
+@API(status = API.Status.MAINTAINED)
 public record CertificateCheck(Verdict verdict, long stake) {
   /// Whether the certificate is valid, or why not.
   public enum Verdict {

@@ -2,8 +2,10 @@ package org.vexor.solana.certificate;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The Alpenglow certificate types, with their vote types and stake thresholds.
+@API(status = API.Status.MAINTAINED)
 public enum CertificateKind {
   /// Finalizes the slot's notarized block.
   FINALIZE(7, 60, VoteKind.FINALIZE),

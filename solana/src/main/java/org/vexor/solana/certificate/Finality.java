@@ -1,6 +1,7 @@
 package org.vexor.solana.certificate;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// A finalized block with its proof. Its ancestors are finalized too.
 ///
@@ -8,6 +9,7 @@ import java.util.List;
 /// @param stake the stake of the finalizing certificate, in lamports
 /// @param totalStake the stake of the whole validator set
 /// @param proof the fast-finalize certificate, or the finalize and notarize certificates
+@API(status = API.Status.MAINTAINED)
 public record Finality(
     BlockRef block, boolean isFast, long stake, long totalStake, List<Certificate> proof) {
   public Finality {

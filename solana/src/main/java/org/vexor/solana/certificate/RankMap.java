@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.bls.KeySum;
 
 /// An epoch's validator set in rank order, which certificate bitmaps index. Immutable.
+@API(status = API.Status.MAINTAINED)
 public final class RankMap {
   private static final int MAX_VALIDATORS = 0xffff;
   private static final int MAX_ADMITTED = 2_000;

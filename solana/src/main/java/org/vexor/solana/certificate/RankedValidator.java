@@ -1,5 +1,6 @@
 package org.vexor.solana.certificate;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 
@@ -7,6 +8,7 @@ import org.vexor.solana.bls.BlsPublicKey;
 ///
 /// @param identity its node identity
 /// @param stake in lamports; positive
+@API(status = API.Status.MAINTAINED)
 public record RankedValidator(Pubkey voteAccount, Pubkey identity, BlsPublicKey key, long stake) {
   /// @throws IllegalArgumentException if the stake is not positive
   public RankedValidator {

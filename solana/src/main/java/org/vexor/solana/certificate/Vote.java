@@ -1,12 +1,14 @@
 package org.vexor.solana.certificate;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.codec.WireWriter;
 
 /// An unsigned Alpenglow vote. A validator signs its [#payload].
 ///
 /// @param blockId present for the types that refer to a block
+@API(status = API.Status.MAINTAINED)
 public record Vote(VoteKind kind, long slot, Optional<Hash> blockId) {
   private static final int SLOT_PAYLOAD = 1 + Long.BYTES + Short.BYTES;
 

@@ -1,8 +1,10 @@
 package org.vexor.solana.certificate;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The Alpenglow vote types. The tag is part of both the signed payload and the wire message.
+@API(status = API.Status.MAINTAINED)
 public enum VoteKind {
   /// The initial vote for a block.
   NOTARIZE(1, true),

@@ -14,8 +14,6 @@
 ///
 /// All types except [CastVotes] are immutable. The transport is in `org.vexor.votor`.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.certificate;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Computes the genesis hash that identifies a cluster: the SHA-256 of its serialized genesis
 /// configuration.
+@API(status = API.Status.MAINTAINED)
 public final class GenesisHash {
   private static final int CHUNK_BYTES = 64 * 1024;
 

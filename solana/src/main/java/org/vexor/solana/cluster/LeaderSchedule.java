@@ -7,12 +7,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedIndex;
 
 /// The leader of each slot in a range, usually an epoch. Immutable.
+@API(status = API.Status.MAINTAINED)
 public final class LeaderSchedule {
   private static final int NO_LEADER = 0;
 

@@ -4,10 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Computes the shred version, which identifies a cluster in every shred and contact info (agave
 /// sdk shred-version).
+@API(status = API.Status.MAINTAINED)
 public final class ShredVersion {
   private ShredVersion() {}
 

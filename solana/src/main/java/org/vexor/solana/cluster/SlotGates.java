@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 
 /// The activation slots of the feature gates that shorten the slot duration. Immutable.
 ///
 /// @param activeSince each active feature's activation slot, by its slot duration in milliseconds
+@API(status = API.Status.MAINTAINED)
 public record SlotGates(Map<Long, Long> activeSince) {
   /// The feature accounts, in the order that [#parse] expects (agave feature-set).
   public static final List<String> ACCOUNTS =

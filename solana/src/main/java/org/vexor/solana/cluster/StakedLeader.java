@@ -1,5 +1,6 @@
 package org.vexor.solana.cluster;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// An input entry of the leader schedule computation.
@@ -8,4 +9,5 @@ import org.vexor.solana.Pubkey;
 /// @param orderKey breaks ties between equal stakes: the vote account since SIMD-0180, previously
 ///   the identity
 /// @param lamports the stake, unsigned
+@API(status = API.Status.MAINTAINED)
 public record StakedLeader(Pubkey identity, Pubkey orderKey, long lamports) {}

@@ -3,8 +3,6 @@
 ///
 /// Schedules are immutable, and their lookups do not allocate. All public types are thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.cluster;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

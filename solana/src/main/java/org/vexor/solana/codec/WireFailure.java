@@ -1,6 +1,9 @@
 package org.vexor.solana.codec;
 
+import org.apiguardian.api.API;
+
 /// The reason why a [WireReader] or [WireWriter] failed.
+@API(status = API.Status.MAINTAINED)
 public enum WireFailure {
   /// Nothing failed.
   NONE,

@@ -3,6 +3,7 @@ package org.vexor.solana.codec;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Objects;
+import org.apiguardian.api.API;
 
 /// Reads bincode with fixed-width integers, ShortVec and varints from a memory range, without
 /// allocating.
@@ -10,6 +11,7 @@ import java.util.Objects;
 /// Malformed input never throws. The reader records its first failure and returns zero from then
 /// on, so a parser can read straight through and check [#ok] once before using the values. It
 /// borrows the memory until the next [#wrap]. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class WireReader extends WireCursor {
   /// Creates an empty reader, for use with [#wrap].
   public WireReader() {}

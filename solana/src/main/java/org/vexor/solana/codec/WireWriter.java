@@ -3,6 +3,7 @@ package org.vexor.solana.codec;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Objects;
+import org.apiguardian.api.API;
 
 /// Writes bincode with fixed-width integers, ShortVec and varints to a memory range, without
 /// allocating.
@@ -10,6 +11,7 @@ import java.util.Objects;
 /// A write past the end fails the writer with [WireFailure#PAST_END] and later writes do nothing,
 /// so the caller checks [#ok] once at the end. A value that cannot be encoded throws. Not
 /// thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class WireWriter extends WireCursor {
   /// Creates a writer without space, for use with [#wrap].
   public WireWriter() {}

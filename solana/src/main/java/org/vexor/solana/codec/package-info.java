@@ -5,8 +5,6 @@
 /// malformed input. They record the first [WireFailure], which the caller checks once at the end.
 /// Neither is thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.codec;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,9 @@
 package org.vexor.solana.crypto;
 
+import org.apiguardian.api.API;
+
 /// Describes the Ed25519 implementation in use.
+@API(status = API.Status.MAINTAINED)
 public final class Ed25519 {
   private Ed25519() {}
 
@@ -13,7 +16,6 @@ public final class Ed25519 {
   ///
   /// @deprecated signatures are always verified one at a time
   @Deprecated(since = "0.3.0")
-  @SuppressWarnings("InlineMeSuggester") // the annotation would be a new dependency
   public static boolean judgesSeveralAtOnce() {
     return false;
   }

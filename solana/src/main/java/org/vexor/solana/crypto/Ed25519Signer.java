@@ -3,10 +3,12 @@ package org.vexor.solana.crypto;
 import java.security.InvalidKeyException;
 import java.security.SignatureException;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// A reusable signer for one keypair. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class Ed25519Signer {
   private final java.security.Signature engine;
   private final Pubkey publicKey;

@@ -7,6 +7,7 @@ import java.security.InvalidKeyException;
 import java.security.SignatureException;
 import java.util.Map;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -17,6 +18,7 @@ import org.vexor.solana.Signature;
 /// Preparing a key allocates about 3 kB, plus native memory with Corretto. A node sees the same few
 /// thousand keys, so they are kept in an LRU cache. With a cached key, verification allocates only
 /// what the provider does, which is nothing with Corretto.
+@API(status = API.Status.MAINTAINED)
 public final class Ed25519Verifier implements SignatureVerifier {
   /// Enough for all staked nodes of mainnet.
   public static final int DEFAULT_CACHED_KEYS = 2048;

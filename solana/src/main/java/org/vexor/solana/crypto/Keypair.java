@@ -6,6 +6,7 @@ import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import javax.security.auth.Destroyable;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
@@ -13,6 +14,7 @@ import org.vexor.solana.Signature;
 ///
 /// The seed never appears in `toString` or in messages. [#destroy] overwrites it, but not the
 /// copies in signers and private keys created earlier.
+@API(status = API.Status.STABLE)
 public final class Keypair implements Destroyable {
   /// The seed length in bytes.
   public static final int SEED_LENGTH = Ed25519Provider.KEY_LENGTH;

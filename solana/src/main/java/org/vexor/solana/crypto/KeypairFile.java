@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Base58;
@@ -15,6 +16,7 @@ import org.vexor.solana.Pubkey;
 
 /// The Solana CLI's keypair file: a JSON array of the 32 seed bytes and the 32 public key bytes.
 /// The base58 form that wallets export is also read. Error messages never contain the secret.
+@API(status = API.Status.STABLE)
 public final class KeypairFile {
   private static final int NUMBERS = Keypair.SEED_LENGTH + Pubkey.LENGTH;
   private static final String BASE58 = "[1-9A-HJ-NP-Za-km-z]{40,90}";

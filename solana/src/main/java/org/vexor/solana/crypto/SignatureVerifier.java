@@ -2,10 +2,12 @@ package org.vexor.solana.crypto;
 
 import java.util.BitSet;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// Verifies signatures. [Ed25519Verifier] applies the cluster's rules. Implementations need not be
 /// thread-safe.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface SignatureVerifier {
   /// Verifies the 64-byte signature at `signatureOffset` against the message and the 32-byte key at
   /// `keyOffset`.

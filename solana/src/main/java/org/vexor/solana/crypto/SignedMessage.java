@@ -1,11 +1,13 @@
 package org.vexor.solana.crypto;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// A message, signature and public key to verify, as ranges of one or more arrays. The arrays are
 /// not copied, and must not change while this is in use.
 @SuppressWarnings("ArrayRecordComponent") // only passed to a verifier, never compared
+@API(status = API.Status.MAINTAINED)
 public record SignedMessage(
     byte[] message,
     int messageOffset,

@@ -7,8 +7,6 @@
 ///
 /// Private keys never appear in messages or `toString`. Verifiers and signers are not thread-safe.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.solana.crypto;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package org.vexor.solana.entry;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// One component of a block, ending at a data-complete shred: a batch of entries, or a marker with
@@ -9,6 +10,7 @@ import org.vexor.solana.Hash;
 /// An Alpenglow block consists of a header, entries, a footer and one tick. It may contain one
 /// [UpdateParent], and the cluster's first such block has the [GenesisCertificate]. A Tower block
 /// has only entries. See agave entry/src/block_component.rs.
+@API(status = API.Status.MAINTAINED)
 public sealed interface BlockComponent {
   /// A batch of entries, read by [EntryBatchReader].
   ///

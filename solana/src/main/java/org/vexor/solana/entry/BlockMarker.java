@@ -1,11 +1,13 @@
 package org.vexor.solana.entry;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// An earlier, incomplete model of block markers.
 ///
 /// @deprecated it omits a header's parent and a footer's certificates; use [BlockComponent]
 @Deprecated
+@API(status = API.Status.DEPRECATED)
 public sealed interface BlockMarker {
   /// A block footer; `producerTimeNs` is Unix time in nanoseconds.
   record Footer(int version, long producerTimeNs, String agent) implements BlockMarker {}

@@ -1,6 +1,9 @@
 package org.vexor.solana.entry;
 
+import org.apiguardian.api.API;
+
 /// The reason why an entry batch is invalid.
+@API(status = API.Status.MAINTAINED)
 public enum EntryRefusal {
   /// Valid.
   NONE,

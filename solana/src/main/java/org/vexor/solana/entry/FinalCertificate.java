@@ -1,6 +1,7 @@
 package org.vexor.solana.entry;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// The finality proof in a block footer, for the highest finalized block that the leader knew.
@@ -10,6 +11,7 @@ import org.vexor.solana.Hash;
 /// @param finalized the fast-finalize aggregate or, if `notarized` is present, the finalize
 ///   aggregate
 /// @param notarized the notarize aggregate, if finalization took two rounds
+@API(status = API.Status.MAINTAINED)
 public record FinalCertificate(
     long slot, Hash blockId, BlsAggregate finalized, Optional<BlsAggregate> notarized) {
   /// Returns whether the block was finalized in one round.

@@ -1,11 +1,13 @@
 package org.vexor.solana.entry;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Verifies proof of history entry by entry.
 ///
 /// It always continues from the hash that an entry claims, so one invalid entry does not affect the
 /// later verdicts. Does not allocate. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class PohVerifier {
   private final Poh poh = new Poh(Hash.ZERO);
   private final SignatureMixin mixin = new SignatureMixin();

@@ -3,6 +3,7 @@ package org.vexor.solana.entry;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
@@ -13,6 +14,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// A leaf is `sha256(0 ‖ signature)` and a node is `sha256(1 ‖ left ‖ right)`. An odd node is
 /// paired with itself, and an empty tree is 32 zero bytes. The buffer grows to the largest entry
 /// seen. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class SignatureMixin {
   private static final byte LEAF = 0;
   private static final byte NODE = 1;

@@ -7,8 +7,6 @@
 /// Readers stay within their range and never throw on malformed input. Readers and hashers are not
 /// thread-safe; the records are immutable.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.entry;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

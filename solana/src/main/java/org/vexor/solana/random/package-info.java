@@ -4,8 +4,6 @@
 /// Weights are unsigned 64-bit values, and sampling does not allocate. Not for generating secrets.
 /// Only [WeightedIndex] and [Uniform] are thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.random;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,10 +6,12 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.AddressSpace;
 
 /// A node from `getClusterNodes`. An address that is absent or malformed is empty.
+@API(status = API.Status.MAINTAINED)
 public record ClusterNode(
     Pubkey identity,
     Optional<InetSocketAddress> gossip,

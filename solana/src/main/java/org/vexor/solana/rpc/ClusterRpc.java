@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -22,6 +23,7 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Typed wrappers for the JSON-RPC methods that Vexor uses (solana.com/docs/rpc/http). Thread-safe.
 /// Each call blocks as [RpcClient#call] does.
+@API(status = API.Status.STABLE)
 public final class ClusterRpc {
   /// The limit of one `getSignatureStatuses` call.
   private static final int MAX_SIGNATURES = 256;
@@ -251,7 +253,6 @@ public final class ClusterRpc {
   ///
   /// @deprecated renamed to [#simulateTransaction]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public Optional<JsonNode> trial(byte[] transaction) throws RpcException {
     return simulateTransaction(transaction);
   }

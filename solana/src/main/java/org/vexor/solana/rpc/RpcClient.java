@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 import org.vexor.base.net.Connector;
 
 /// A JSON-RPC client with failover between URLs. They are tried in the given order, except that a
 /// node that has just failed or that lags behind another comes last. Thread-safe. A call blocks for
 /// at most the timeout of each URL, plus rate limit pauses and a second of retries.
+@API(status = API.Status.MAINTAINED)
 public final class RpcClient implements AutoCloseable {
   /// The longest total time that a call waits out rate limits.
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -287,8 +289,14 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /// Describes the failure or lag of each node that has one.
-  public List<String> troubles() {
+  public List<String> problems() {
     return failover.troubles();
+  }
+
+  /// @deprecated use [#problems]
+  @Deprecated(since = "0.3.0")
+  public List<String> troubles() {
+    return problems();
   }
 
   private static <T> T read(

@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 
 /// Creates clients that share one rate limit and one `Retry-After` pause per URL, because a server
 /// counts all requests from an IP address together. Each client is closed on its own. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class RpcClients {
   /// What the clients share about one URL.
   ///

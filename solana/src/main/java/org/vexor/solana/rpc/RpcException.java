@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON-RPC error, an invalid response, or a failure to reach the node.
+@API(status = API.Status.MAINTAINED)
 public final class RpcException extends IOException {
   private static final long serialVersionUID = 2L;
 

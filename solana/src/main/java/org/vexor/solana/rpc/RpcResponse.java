@@ -2,8 +2,10 @@ package org.vexor.solana.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.InputStream;
+import org.apiguardian.api.API;
 
 /// The response to a call that a proxy forwards; see [RpcClient#forward].
+@API(status = API.Status.MAINTAINED)
 public sealed interface RpcResponse {
   /// A short, successful response.
   ///

@@ -13,11 +13,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.base.net.Target;
 import org.vexor.base.net.WebSocketServer;
 
 /// The URL of a JSON-RPC endpoint. It may contain API keys: [#toString] redacts them and is safe to
 /// log, while [#uri] and [#authorization] are only for requests.
+@API(status = API.Status.MAINTAINED)
 public final class RpcUrl {
   /// The cluster monikers of `solana config set --url`.
   private static final Map<String, String> CLUSTERS =
@@ -90,10 +92,11 @@ public final class RpcUrl {
     String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
     if (!(scheme.equals(plainScheme) || scheme.equals(tlsScheme))) {
       throw new IllegalArgumentException(
-          kind + shown(url) + " must use " + plainScheme + " or " + tlsScheme);
+          kind + redact(url) + " must use " + plainScheme + " or " + tlsScheme);
     }
     if (url.getHost() == null) {
-      throw new IllegalArgumentException(kind + shown(url) + " " + Target.describeInvalidHost(url));
+      throw new IllegalArgumentException(
+          kind + redact(url) + " " + Target.describeInvalidHost(url));
     }
     Optional<String> authorization =
         Optional.ofNullable(url.getUserInfo())
@@ -109,7 +112,7 @@ public final class RpcUrl {
     RpcUrl parsed = of(url, "WebSocket URL ", "ws", "wss");
     if (url.getRawFragment() != null) { // RFC 6455 §3
       throw new IllegalArgumentException(
-          "WebSocket URL " + shown(url) + " must not have a fragment; write # as %23");
+          "WebSocket URL " + redact(url) + " must not have a fragment; write # as %23");
     }
     return parsed;
   }
@@ -205,7 +208,7 @@ public final class RpcUrl {
     RpcUrl secrets = webSocket.orElse(this);
     URI url = webSocket();
     return new WebSocketServer(
-        url, shown(url), secrets.authorization, secrets::redact, precondition);
+        url, redact(url), secrets.authorization, secrets::redact, precondition);
   }
 
   /// @throws IllegalArgumentException if `url` is not a valid `ws` or `wss` URL
@@ -217,7 +220,7 @@ public final class RpcUrl {
 
   /// Formats a URL for display, without user, password, query values, and path segments that may be
   /// keys.
-  public static String shown(URI url) {
+  public static String redact(URI url) {
     if (url.getHost() == null) {
       return url.getScheme() == null ? REDACTED : url.getScheme() + ":" + REDACTED;
     }
@@ -237,6 +240,12 @@ public final class RpcUrl {
     return url.getScheme() + "://" + url.getHost() + port(url) + path + query;
   }
 
+  /// @deprecated use [#redact]
+  @Deprecated(since = "0.3.0")
+  public static String shown(URI url) {
+    return redact(url);
+  }
+
   private static boolean isKey(String part) {
     return part.length() >= MIN_KEY_LENGTH;
   }
@@ -244,6 +253,6 @@ public final class RpcUrl {
   /// Returns the URL without secrets.
   @Override
   public String toString() {
-    return shown(uri);
+    return redact(uri);
   }
 }

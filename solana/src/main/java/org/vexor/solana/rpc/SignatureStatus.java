@@ -2,6 +2,7 @@ package org.vexor.solana.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The status of a transaction that is in a block.
 ///
@@ -9,6 +10,7 @@ import java.util.Optional;
 /// @param error the transaction's error as JSON; empty if it succeeded
 /// @param commitment `processed`, `confirmed` or `finalized`
 /// @param confirmations the number of blocks on top of it; 0 once it is finalized
+@API(status = API.Status.MAINTAINED)
 public record SignatureStatus(
     long slot, Optional<String> error, String commitment, long confirmations) {
   static Optional<SignatureStatus> parse(JsonNode node) {

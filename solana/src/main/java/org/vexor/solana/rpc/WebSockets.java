@@ -12,6 +12,7 @@ import org.vexor.base.net.Connector;
 import org.vexor.base.net.WebSocketServer;
 
 /// Opens WebSockets, with proxy authentication. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class WebSockets {
   private WebSockets() {}
 

@@ -1,8 +1,10 @@
 package org.vexor.solana.transaction;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// An account of an instruction, with its signer and writable flags.
+@API(status = API.Status.MAINTAINED)
 public record AccountMeta(Pubkey pubkey, boolean signer, boolean writable) {
   /// Returns a writable signer account.
   public static AccountMeta writableSigner(Pubkey pubkey) {

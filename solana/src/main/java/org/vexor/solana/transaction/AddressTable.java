@@ -3,11 +3,13 @@ package org.vexor.solana.transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The content of an address lookup table, for building version 0 messages.
 ///
 /// @param addresses at most 256, since an index is one byte
+@API(status = API.Status.MAINTAINED)
 public record AddressTable(Pubkey key, List<Pubkey> addresses) {
   private static final int ADDRESSES_OFFSET = 56;
 

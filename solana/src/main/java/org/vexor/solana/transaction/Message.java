@@ -1,6 +1,7 @@
 package org.vexor.solana.transaction;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
@@ -14,6 +15,7 @@ import org.vexor.solana.codec.WireWriter;
 /// @param readonlyUnsigned the number of read-only non-signers, which are the last accounts
 /// @param lookups empty except in version 0
 /// @param config [TransactionConfig#NONE] except in version 1
+@API(status = API.Status.STABLE)
 public record Message(
     int version,
     int requiredSignatures,

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
@@ -12,6 +13,7 @@ import org.vexor.solana.Pubkey;
 /// read-only signers, writable and read-only non-signers, and by first use within each group.
 ///
 /// The signer and writable flags of a repeated account are merged. Not thread-safe.
+@API(status = API.Status.STABLE)
 public final class MessageBuilder {
   private final Map<Pubkey, AccountMeta> metas = new LinkedHashMap<>();
   private final List<Instruction> instructions = new ArrayList<>();
@@ -34,7 +36,6 @@ public final class MessageBuilder {
   ///
   /// @deprecated renamed to [#addLookupTable]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public MessageBuilder lookUpIn(AddressTable table) {
     return addLookupTable(table);
   }

@@ -2,8 +2,10 @@ package org.vexor.solana.transaction;
 
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.apiguardian.api.API;
 
 /// An immutable byte string, such as instruction data or account indexes.
+@API(status = API.Status.MAINTAINED)
 public final class Octets {
   /// The empty byte string.
   public static final Octets EMPTY = new Octets(new byte[0]);

@@ -1,10 +1,12 @@
 package org.vexor.solana.transaction;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
 /// Instructions of the System Program, in solana-sdk's bincode layout.
+@API(status = API.Status.STABLE)
 public final class SystemProgram {
   private static final int TRANSFER = 2;
   private static final byte ADVANCE_NONCE = 4;

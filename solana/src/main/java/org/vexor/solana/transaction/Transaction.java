@@ -2,12 +2,14 @@ package org.vexor.solana.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.codec.WireWriter;
 
 /// A message and its signatures, immutable. Signature `i` is by account `i`.
+@API(status = API.Status.STABLE)
 public record Transaction(List<Signature> signatures, Message message) {
   /// Copies the list.
   ///

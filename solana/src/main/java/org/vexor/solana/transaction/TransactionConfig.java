@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 
 /// The configuration of a version 1 message (SIMD-0385): one 32-bit word for each set bit of a
 /// mask, lowest bit first.
 ///
 /// @param mask which words are present
 /// @param words one per set bit
+@API(status = API.Status.MAINTAINED)
 public record TransactionConfig(int mask, List<Integer> words) {
   /// The empty configuration.
   public static final TransactionConfig NONE = new TransactionConfig(0, List.of());

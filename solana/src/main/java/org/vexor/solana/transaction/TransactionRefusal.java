@@ -1,6 +1,9 @@
 package org.vexor.solana.transaction;
 
+import org.apiguardian.api.API;
+
 /// The reason why a transaction failed [TransactionView#parse] or [TransactionView#sanitize].
+@API(status = API.Status.MAINTAINED)
 public enum TransactionRefusal {
   /// Success.
   NONE,

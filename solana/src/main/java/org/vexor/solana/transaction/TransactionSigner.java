@@ -1,11 +1,13 @@
 package org.vexor.solana.transaction;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
 /// Signs for one account, with a local or remote key.
+@API(status = API.Status.STABLE)
 public interface TransactionSigner {
   /// The account it signs for.
   Pubkey pubkey();

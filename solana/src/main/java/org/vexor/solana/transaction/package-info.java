@@ -12,8 +12,6 @@
 /// [TransactionRefusal], never an exception. Lengths must be canonical, so each transaction has one
 /// encoding.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.solana.transaction;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

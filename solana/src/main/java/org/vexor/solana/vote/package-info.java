@@ -3,8 +3,6 @@
 /// Malformed input yields a [VoteRefusal], never an exception. Parsing and serializing a vote
 /// reproduces its bytes. The package contains no consensus logic.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.solana.vote;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -110,11 +110,11 @@ final class FailoverTest {
     assertEquals(4_000, rpc.pollSlot(1_001));
     try (RpcClient other = clients.open()) {
       assertEquals(4_000, new ClusterRpc(other).slot());
-      assertTrue(other.troubles().getFirst().contains("3,000 slots behind"));
+      assertTrue(other.problems().getFirst().contains("3,000 slots behind"));
       first.slot = 3_990;
       assertEquals(3_990, rpc.pollSlot(4_001));
       assertEquals(3_990, new ClusterRpc(other).slot());
-      assertEquals(List.of(), other.troubles());
+      assertEquals(List.of(), other.problems());
     }
   }
 
@@ -139,7 +139,7 @@ final class FailoverTest {
     first.error = -32600;
     second.error = -32602;
     assertEquals(-32600, assertThrows(RpcException.class, rpc::slot).code());
-    assertEquals(List.of(), rpc.client().troubles());
+    assertEquals(List.of(), rpc.client().problems());
   }
 
   @Test

@@ -96,7 +96,7 @@ final class MisbehavingNodesTest {
       RpcException e = assertThrows(RpcException.class, () -> client.call("getSlot"));
       assertEquals("Minimum context slot has not been reached", e.said());
       assertEquals("{\"contextSlot\":5}", e.data().orElseThrow());
-      assertTrue(client.troubles().isEmpty(), "an error is an answer");
+      assertTrue(client.problems().isEmpty(), "an error is an answer");
     }
   }
 }

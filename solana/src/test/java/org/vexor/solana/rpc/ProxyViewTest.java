@@ -89,7 +89,7 @@ final class ProxyViewTest {
     RpcClient impatient = proxyBase.forProxy(Duration.ofMillis(50));
     RpcException timeout = assertThrows(RpcException.class, () -> impatient.call("getBlock"));
     assertTrue(timeout.said().contains("timeout after 0 s"), timeout.said());
-    assertEquals(List.of(), impatient.troubles());
+    assertEquals(List.of(), impatient.problems());
   }
 
   @Test
@@ -115,6 +115,6 @@ final class ProxyViewTest {
   void demotesAUrlThatRefusesConnections() throws RpcException {
     first.server.stop(0);
     assertEquals("second", proxy.call("getSlot").asText());
-    assertEquals(1, proxy.troubles().size());
+    assertEquals(1, proxy.problems().size());
   }
 }

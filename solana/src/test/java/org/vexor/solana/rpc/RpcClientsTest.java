@@ -61,7 +61,7 @@ final class RpcClientsTest {
             });
     try (var client = new RpcClient(List.of(stalled, answering(7)), Duration.ofSeconds(3))) {
       assertEquals(7, client.call("getSlot").asInt());
-      assertTrue(client.troubles().getFirst().contains("timeout after 3 s"));
+      assertTrue(client.problems().getFirst().contains("timeout after 3 s"));
     }
   }
 
@@ -97,7 +97,7 @@ final class RpcClientsTest {
                 InstantSource.system())
             .open()) {
       assertEquals(Hash.ZERO.toString(), client.call("getIdentity").asText());
-      assertTrue(client.troubles().getFirst().contains("another cluster"));
+      assertTrue(client.problems().getFirst().contains("another cluster"));
     }
   }
 

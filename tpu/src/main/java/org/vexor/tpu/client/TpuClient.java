@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionHistory;
@@ -19,6 +20,7 @@ import org.vexor.tpu.send.TransactionSender;
 /// Sends transactions to the current leaders until they land (are included in a block) or expire,
 /// and records their history. The caller reports inclusions and expiry. Thread-safe, except for
 /// [#doWork].
+@API(status = API.Status.MAINTAINED)
 public final class TpuClient {
   private final TransactionSender sender;
   private final LeaderTracker tracker;
@@ -135,7 +137,7 @@ public final class TpuClient {
   /// Stops sending a transaction whose outcome cannot be determined, and records `reason` in the
   /// history.
   public void giveUp(Signature signature, String reason) {
-    history.givenUp(signature, reason);
+    history.abandoned(signature, reason);
     boolean _ = sender.cancel(signature);
   }
 

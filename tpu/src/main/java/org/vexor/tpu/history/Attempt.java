@@ -2,6 +2,7 @@ package org.vexor.tpu.history;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 import org.vexor.tpu.send.TpuTarget;
 
 /// One attempt to deliver a transaction to one leader. Times are monotonic nanoseconds.
@@ -11,6 +12,7 @@ import org.vexor.tpu.send.TpuTarget;
 /// @param sentNs when the transaction was written to a QUIC stream, if it was
 /// @param acknowledgedNs when the leader acknowledged it, if it did
 /// @param lost the reason why the attempt failed, if it did
+@API(status = API.Status.MAINTAINED)
 public record Attempt(
     TpuTarget target,
     long slot,

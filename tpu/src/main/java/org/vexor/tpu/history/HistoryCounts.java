@@ -1,6 +1,7 @@
 package org.vexor.tpu.history;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// The counters of a [TransactionHistory].
 ///
@@ -9,6 +10,7 @@ import java.util.Map;
 /// @param kept the number of transactions in the history
 /// @param forgotten the number of transactions evicted from the history
 /// @param forgottenOpen the number of transactions evicted while still pending
+@API(status = API.Status.MAINTAINED)
 public record HistoryCounts(
     Map<HistoryListener.Step, Long> steps,
     long open,

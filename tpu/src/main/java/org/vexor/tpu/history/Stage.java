@@ -1,7 +1,10 @@
 package org.vexor.tpu.history;
 
+import org.apiguardian.api.API;
+
 /// The delivery state of a transaction. While it is being sent, this is the furthest stage that any
 /// of its attempts has reached.
+@API(status = API.Status.MAINTAINED)
 public enum Stage {
   /// Refused at submission; see [TransactionStory#reason].
   REFUSED,
@@ -21,10 +24,16 @@ public enum Stage {
   ENDED;
 
   /// Whether the transaction is no longer being sent. It may still be seen in a block afterwards.
-  public boolean isOver() {
+  public boolean isTerminal() {
     return switch (this) {
       case REFUSED, SEEN, EXPIRED, ENDED -> true;
       case ACCEPTED, QUEUED, SENT, ACKNOWLEDGED -> false;
     };
+  }
+
+  /// @deprecated use [#isTerminal]
+  @Deprecated(since = "0.3.0")
+  public boolean isOver() {
+    return isTerminal();
   }
 }

@@ -11,6 +11,7 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.HistoryListener.Step;
@@ -22,10 +23,15 @@ import org.vexor.tpu.send.TpuTarget;
 /// Records the delivery and outcome of recent transactions. Pass it to the sender as its listener,
 /// call [#accepted] before each submission, and report inclusions with [#seen]. Thread-safe, with
 /// striped locks.
+@API(status = API.Status.MAINTAINED)
 public final class TransactionHistory implements SendListener {
   /// The default capacity in transactions. It needs about 40 MB, and covers eight minutes at 128
   /// transactions/s.
-  public static final int DEFAULT_STORIES = 1 << 16;
+  public static final int DEFAULT_CAPACITY = 1 << 16;
+
+  /// @deprecated use [#DEFAULT_CAPACITY]
+  @Deprecated(since = "0.3.0")
+  public static final int DEFAULT_STORIES = DEFAULT_CAPACITY;
 
   /// The maximum number of leaders with statistics. It equals the default capacity of a sender's
   /// connection cache.
@@ -231,8 +237,14 @@ public final class TransactionHistory implements SendListener {
   }
 
   /// Records that a transaction is abandoned with an unknown outcome.
-  public void givenUp(Signature signature, String reason) {
+  public void abandoned(Signature signature, String reason) {
     end(signature, Stage.ENDED, Step.ENDED, reason);
+  }
+
+  /// @deprecated use [#abandoned]
+  @Deprecated(since = "0.3.0")
+  public void givenUp(Signature signature, String reason) {
+    abandoned(signature, reason);
   }
 
   private void recordStep(

@@ -1,5 +1,6 @@
 package org.vexor.tpu.history;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.rpc.SignatureStatus;
 
 /// The result of sending a transaction.
@@ -11,6 +12,7 @@ import org.vexor.solana.rpc.SignatureStatus;
 /// | [Expired] | no | yes |
 /// | [Rejected] | not through this submission | only if it was never sent before |
 /// | [Unknown] | possibly, also later | no: submit the same bytes again, or query its status |
+@API(status = API.Status.STABLE)
 public sealed interface TransactionOutcome {
   /// The transaction was executed without an error.
   ///

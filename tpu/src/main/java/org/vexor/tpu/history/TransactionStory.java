@@ -2,6 +2,7 @@ package org.vexor.tpu.history;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.send.Submission;
@@ -15,6 +16,7 @@ import org.vexor.tpu.send.Submission;
 /// @param commitment the commitment level of the including block, as reported by an RPC node:
 ///   `processed`, `confirmed` or `finalized`. If it is empty, the execution result is unknown.
 /// @param dropped the slots of dead forks that included the transaction
+@API(status = API.Status.MAINTAINED)
 public record TransactionStory(
     Signature signature,
     Stage stage,

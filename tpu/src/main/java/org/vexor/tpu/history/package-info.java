@@ -10,8 +10,6 @@
 /// The history is bounded: the oldest entries are evicted and counted. Each event is reported once,
 /// in the order in which it became known. Entry type: [TransactionHistory].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.history;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

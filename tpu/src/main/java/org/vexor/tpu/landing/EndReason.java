@@ -1,7 +1,10 @@
 package org.vexor.tpu.landing;
 
+import org.apiguardian.api.API;
+
 /// Why a [SendTransactionService] stopped tracking a transaction, or never began. Every submission
 /// is counted once, except the duplicate of a tracked or recently finalized transaction.
+@API(status = API.Status.MAINTAINED)
 public enum EndReason {
   /// It was finalized without an execution error.
   SUCCEEDED,

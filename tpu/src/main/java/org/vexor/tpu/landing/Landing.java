@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -43,6 +44,7 @@ import org.vexor.tpu.send.Submission;
 /// expire. It runs a [SendTransactionService], and supplies it with cluster state from an RPC node
 /// and, optionally, a [ClusterFeed]. It uses the daemon threads `landing`, `landing-rpc` and
 /// `tpu-client`. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class Landing implements AutoCloseable {
   /// The slot subscription is opened after this delay, or with the first transaction if that comes
   /// earlier, so that opening it does not slow down startup.
@@ -50,7 +52,7 @@ public final class Landing implements AutoCloseable {
 
   /// The size above which `landedEarlier` drops the signatures that the history has evicted. It is
   /// twice the history's capacity, so that each scan removes at least half of the entries.
-  private static final int MAX_LANDED_EARLIER = 2 * TransactionHistory.DEFAULT_STORIES;
+  private static final int MAX_LANDED_EARLIER = 2 * TransactionHistory.DEFAULT_CAPACITY;
 
   private final Optional<ClusterFeed> feed;
   private final SlotClock slotClock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
@@ -168,14 +170,19 @@ public final class Landing implements AutoCloseable {
   ///
   /// @deprecated renamed to [#subscribeSlots(URI)]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public void hearSlots(URI webSocket) {
     subscribeSlots(webSocket);
   }
 
   /// The number of slot notifications received over the WebSocket.
-  public long slotsHeard() {
+  public long slotNotifications() {
     return slotFeed.map(SlotFeed::heard).orElse(0L);
+  }
+
+  /// @deprecated use [#slotNotifications]
+  @Deprecated(since = "0.3.0")
+  public long slotsHeard() {
+    return slotNotifications();
   }
 
   /// Starts the feed and the threads.
@@ -217,7 +224,7 @@ public final class Landing implements AutoCloseable {
     if (estimate.isPresent() && scheduleKeeper.doWork(estimate.get().slot(), nowNs) > 0) {
       driver.refresh();
     }
-    rpcClient.troubles().stream().map(Trouble.NoAnswer::new).forEach(troubles::add);
+    rpcClient.problems().stream().map(Trouble.NoAnswer::new).forEach(troubles::add);
     slotFeed.flatMap(SlotFeed::trouble).map(Trouble.NoFeed::new).ifPresent(troubles::add);
   }
 
@@ -263,7 +270,6 @@ public final class Landing implements AutoCloseable {
   ///
   /// @deprecated renamed to [#hadAlreadyLanded]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public boolean wasBefore(Signature signature) {
     return hadAlreadyLanded(signature);
   }
@@ -319,15 +325,20 @@ public final class Landing implements AutoCloseable {
   ///
   /// @deprecated renamed to [#unconfirmedCount]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public int open() {
     return unconfirmedCount();
   }
 
   /// Returns why the slot, the leader addresses, a leader schedule or the signature statuses cannot
   /// be fetched from the RPC node; empty if there is no such failure.
+  public Optional<String> rpcFailure() {
+    return driver.rpcFailure().or(scheduleKeeper::failure);
+  }
+
+  /// @deprecated use [#rpcFailure]
+  @Deprecated(since = "0.3.0")
   public Optional<String> rpcTrouble() {
-    return driver.rpcFailure().or(scheduleKeeper::trouble);
+    return rpcFailure();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.vexor.tpu.landing;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderFilter;
 
@@ -14,6 +15,7 @@ import org.vexor.tpu.leader.LeaderFilter;
 /// @param limitsNonceRetries whether a durable-nonce transaction is resent for only 150 blocks, as
 ///   an RPC node would do. Otherwise it is resent until its nonce is used, for up to seven days.
 /// @param leaderFilter selects the leaders that may receive transactions
+@API(status = API.Status.MAINTAINED)
 public record LandingRules(
     FanOut fanOut,
     boolean strictKeys,

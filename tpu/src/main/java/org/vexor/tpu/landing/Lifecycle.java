@@ -51,7 +51,10 @@ final class Lifecycle {
   /// Whether a request has the first signature of a pending transaction, and invalid signatures.
   /// Anyone can submit such bytes, so they must not displace a copy that is being sent once.
   boolean isInvalidDuplicate(SendRequest request) {
-    return history.find(request.signature()).filter(story -> !story.stage().isOver()).isPresent()
+    return history
+            .find(request.signature())
+            .filter(story -> !story.stage().isTerminal())
+            .isPresent()
         && !PooledTransaction.hasValidSignatures(request.transaction());
   }
 
@@ -186,7 +189,7 @@ final class Lifecycle {
 
   /// Tells the caller to stop waiting. The transaction stays tracked, and is resent if it can land.
   void reportUnknown(PooledTransaction entry, String reason) {
-    history.givenUp(entry.signature, "UNKNOWN: " + reason);
+    history.abandoned(entry.signature, "UNKNOWN: " + reason);
     outcomes.report(entry, new TransactionOutcome.Unknown(reason));
   }
 

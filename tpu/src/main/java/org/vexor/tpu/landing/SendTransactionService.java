@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -40,6 +41,7 @@ import org.vexor.tpu.send.TransactionSender;
 /// The service has no threads, and does not fetch slots, leader schedules or leader addresses. Its
 /// owner supplies them, and calls [#doWork] and [#poll]; [Landing] is such an owner. Thread-safe,
 /// except that each of those two methods must be called by one thread at a time.
+@API(status = API.Status.MAINTAINED)
 public final class SendTransactionService implements AutoCloseable {
   /// The maximum number of transactions in the retry pool. While the pool is full, new transactions
   /// are sent only once.
@@ -164,7 +166,7 @@ public final class SendTransactionService implements AutoCloseable {
         senderFactory.start(
             SenderOptions.DEFAULT
                 .withPending(2 * capacity)
-                .withGiveUpAfter(Duration.ofNanos(Long.MAX_VALUE))
+                .withTransactionTimeout(Duration.ofNanos(Long.MAX_VALUE))
                 .withLeaderFilter(rules.leaderFilter())
                 .withAnyCertificate(_ -> !rules.strictKeys()),
             TpuClient.leaders(tracker, clockNs),
@@ -288,7 +290,7 @@ public final class SendTransactionService implements AutoCloseable {
         .find(signature)
         .map(
             story ->
-                story.stage().isOver()
+                story.stage().isTerminal()
                     ? story.outcome(commitment)
                     : new TransactionOutcome.Unknown("it is sent once, and not tracked"))
         .orElseGet(() -> new TransactionOutcome.Unknown("it is not in the history"));

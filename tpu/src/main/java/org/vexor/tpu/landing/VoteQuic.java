@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.LeaderPaths;
@@ -19,6 +20,7 @@ import org.vexor.tpu.vote.VoteStreams;
 
 /// Sends votes to the leaders' QUIC vote ports, which accept only staked clients. A vote is not
 /// retried, since the next one replaces it. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class VoteQuic implements VoteStreams, AutoCloseable {
   private final QuicSender sender;
 
@@ -33,7 +35,7 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
         QuicSender.start(
             paths,
             SenderOptions.DEFAULT
-                .withResendEvery(Duration.ZERO)
+                .withRetryInterval(Duration.ZERO)
                 .withAnyCertificate(_ -> !strictKeys),
             List::of,
             new DeliveryLog(resultListener),

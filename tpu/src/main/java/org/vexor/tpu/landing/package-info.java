@@ -13,8 +13,6 @@
 ///
 /// Entry types: [Landing], and [SendTransactionService] for a node that has its own cluster state.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.landing;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -2,26 +2,28 @@ package org.vexor.tpu.leader;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The leaders to send to at one instant.
 ///
 /// @param estimate the current slot; empty if it is unknown
 /// @param targets the distinct leaders to send to, starting with the one most likely to be current
 /// @param warm upcoming leaders to connect to in advance
-/// @param troubles problems, such as a missing schedule or address, that may explain why there are
+/// @param problems problems, such as a missing schedule or address, that may explain why there are
 ///   too few targets
+@API(status = API.Status.MAINTAINED)
 public record LeaderPlan(
     Optional<SlotEstimate> estimate,
     List<PlannedLeader> targets,
     List<PlannedLeader> warm,
-    List<Trouble> troubles) {
+    List<Trouble> problems) {
   static final String NONE_ALLOWED =
       "the leader list allows none of the reachable upcoming leaders";
 
   public LeaderPlan {
     targets = List.copyOf(targets);
     warm = List.copyOf(warm);
-    troubles = List.copyOf(troubles);
+    problems = List.copyOf(problems);
   }
 
   /// Explains why there are no targets; empty if there are some.
@@ -31,8 +33,14 @@ public record LeaderPlan(
     }
     // Once the slot is known, only the leader filter removes a leader without a trouble.
     return Optional.of(
-        estimate.isPresent() && troubles.isEmpty()
+        estimate.isPresent() && problems.isEmpty()
             ? NONE_ALLOWED
-            : "no leader is known: " + troubles);
+            : "no leader is known: " + problems);
+  }
+
+  /// @deprecated use [#problems]
+  @Deprecated(since = "0.3.0")
+  public List<Trouble> troubles() {
+    return problems;
   }
 }

@@ -11,15 +11,17 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongFunction;
+import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 
 /// Selects the leaders to send to, from the current slot, the leader schedule and the known leader
 /// addresses. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class LeaderTracker {
   /// The maximum number of leader windows (a leader's consecutive slots) that are searched for
   /// reachable leaders.
-  private static final int MAX_WINDOWS = 2 * FanOut.MOST_LEADERS;
+  private static final int MAX_WINDOWS = 2 * FanOut.MAX_LEADERS;
 
   /// A slot that stands still for longer than this is reported. Skipped slots explain less.
   private static final long STALL_NS = 10_000_000_000L;
@@ -201,7 +203,7 @@ public final class LeaderTracker {
     }
 
     void addTarget(long slot) {
-      if (targets.size() < FanOut.MOST_LEADERS) {
+      if (targets.size() < FanOut.MAX_LEADERS) {
         add(targets, slot);
       }
       if (leaderOfSlot.apply(slot).filter(targets::containsKey).isPresent()) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
@@ -15,6 +16,7 @@ import org.vexor.solana.rpc.RpcException;
 /// Polls an RPC node for the current slot and for the addresses ("contacts") of the cluster's
 /// nodes. It keeps the last known contacts during an outage. Thread-safe, except for [#doWork],
 /// which can block for up to the RPC timeout per request.
+@API(status = API.Status.MAINTAINED)
 public final class RpcFollower implements LeaderContacts {
   private static final long CONTACTS_POLL_INTERVAL_NS = 30_000_000_000L;
 
@@ -74,9 +76,15 @@ public final class RpcFollower implements LeaderContacts {
 
   /// Reports that another source, such as a slot subscription, has just delivered a slot. For the
   /// next 2 s, the slot is polled only together with another request that is due.
-  public void told(long nowNs) {
+  public void onSlotNotification(long nowNs) {
     lastSlotNotificationNs = nowNs;
     hasSlotNotification = true;
+  }
+
+  /// @deprecated use [#onSlotNotification]
+  @Deprecated(since = "0.3.0")
+  public void told(long nowNs) {
+    onSlotNotification(nowNs);
   }
 
   /// Makes the requests that are due.
@@ -147,7 +155,7 @@ public final class RpcFollower implements LeaderContacts {
   private long pollSlot(long nowNs) throws RpcException {
     boolean isStuck = lastSlot >= 0 && nowNs - lastAdvanceNs > STUCK_NS;
     boolean isRecheckDue =
-        nowNs - lastComparisonNs > STUCK_NS && !rpc.client().troubles().isEmpty();
+        nowNs - lastComparisonNs > STUCK_NS && !rpc.client().problems().isEmpty();
     long slot;
     if (isStuck || isRecheckDue) {
       lastComparisonNs = nowNs;
@@ -196,7 +204,13 @@ public final class RpcFollower implements LeaderContacts {
   }
 
   /// Returns why the latest poll of the slot or the contacts failed; empty if it succeeded.
-  public Optional<String> trouble() {
+  public Optional<String> failure() {
     return trouble;
+  }
+
+  /// @deprecated use [#failure]
+  @Deprecated(since = "0.3.0")
+  public Optional<String> trouble() {
+    return failure();
   }
 }

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.tpu.leader.internal.ScheduleLoader;
 
 /// Loads the leader schedule of the current epoch, and that of the next epoch before it begins. Not
 /// thread-safe. [#doWork] blocks while the [ScheduleSource] fetches a schedule.
+@API(status = API.Status.MAINTAINED)
 public final class ScheduleKeeper {
   /// How many slots before the end of an epoch the next schedule is loaded, but never earlier than
   /// the middle of the epoch. Validators know each schedule one epoch in advance.
@@ -93,7 +95,13 @@ public final class ScheduleKeeper {
 
   /// Returns why a needed schedule is missing or incomplete; empty if there is no such failure. The
   /// current epoch's failure takes precedence over the next epoch's. Thread-safe.
-  public Optional<String> trouble() {
+  public Optional<String> failure() {
     return lastFailure;
+  }
+
+  /// @deprecated use [#failure]
+  @Deprecated(since = "0.3.0")
+  public Optional<String> trouble() {
+    return failure();
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.solana.cluster.LeaderScheduleJson;
@@ -12,6 +13,7 @@ import org.vexor.solana.rpc.ClusterRpc;
 
 /// A source of leader schedules. May block.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface ScheduleSource {
   /// The schedule of an epoch.
   ///

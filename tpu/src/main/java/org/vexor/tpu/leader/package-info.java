@@ -12,8 +12,6 @@
 /// opening a [LeaderList] block. A [LeaderFilter] restricts the leaders. Entry type:
 /// [LeaderTracker].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.leader;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -2,6 +2,7 @@ package org.vexor.tpu.send;
 
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.LongAdder;
+import org.apiguardian.api.API;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
@@ -13,6 +14,7 @@ import org.vexor.packet.PortOptions;
 /// does not acknowledge.
 ///
 /// [#offer] is thread-safe. [#doWork] must be called by the thread that polls the [PacketEngine].
+@API(status = API.Status.MAINTAINED)
 public final class DatagramVotes {
   /// The largest datagram that a vote port accepts (`PACKET_DATA_SIZE` of solana-packet).
   public static final int MAX_BYTES = 1_232;

@@ -1,6 +1,9 @@
 package org.vexor.tpu.send;
 
+import org.apiguardian.api.API;
+
 /// Why a sender stopped sending a transaction. Each accepted transaction ends exactly once.
+@API(status = API.Status.MAINTAINED)
 public enum Ending {
   /// The transaction was reported as included in a block, with [TransactionSender#landed].
   LANDED,
@@ -8,7 +11,7 @@ public enum Ending {
   /// The transaction's last valid slot passed, or [TransactionSender#expire] was called for it.
   EXPIRED,
 
-  /// The transaction was pending for longer than [SenderOptions#giveUpAfter].
+  /// The transaction was pending for longer than [SenderOptions#transactionTimeout].
   TIMED_OUT,
 
   /// The transaction was sent without retries, and at least one leader acknowledged it.

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.random.RandomGenerator;
+import org.apiguardian.api.API;
 import org.vexor.quic.KeepAlive;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.quic.cache.ConnectionCache;
@@ -17,6 +18,7 @@ import org.vexor.quic.path.Timer;
 import org.vexor.solana.Signature;
 
 /// A [TransactionSender] over the QUIC connections that a [Connector] opens. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class QuicSender implements TransactionSender {
   /// The interval of timeout and resend checks.
   private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
@@ -148,10 +150,10 @@ public final class QuicSender implements TransactionSender {
   /// the last.
   private void sendRound(PendingTransaction pending, List<TpuTarget> targets, long nowNs) {
     startAttempts(pending, targets, nowNs);
-    boolean isLastRound = pending.isOneShot() || options.resendEvery().isZero();
+    boolean isLastRound = pending.isOneShot() || options.retryInterval().isZero();
     pending.onRoundStarted(isLastRound).ifPresent(ending -> pendingTable.end(pending, ending));
     if (!isLastRound) {
-      resends.add(new Resend(pending, nowNs + options.resendEvery().toNanos()));
+      resends.add(new Resend(pending, nowNs + options.retryInterval().toNanos()));
     }
   }
 
@@ -227,7 +229,7 @@ public final class QuicSender implements TransactionSender {
   /// Ends a transaction if it has timed out. Returns whether it has ended, for whatever reason.
   private boolean endIfTimedOut(PendingTransaction pending, long nowNs) {
     long ageNs = nowNs - pending.submittedNs();
-    if (ageNs >= options.giveUpAfter().toNanos()
+    if (ageNs >= options.transactionTimeout().toNanos()
         || (pending.isOneShot() && ageNs >= MAX_ONE_SHOT_HOLD.toNanos())) {
       boolean _ = pendingTable.end(pending, Ending.TIMED_OUT);
     }

@@ -1,6 +1,7 @@
 package org.vexor.tpu.send;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 
 /// A transaction to send.
@@ -12,6 +13,7 @@ import org.vexor.solana.Signature;
 /// @param targets the leaders for the first send; empty to use the sender's [LeaderSource]
 /// @param retries the maximum number of automatic retries, or [#ANY]
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
+@API(status = API.Status.MAINTAINED)
 public record SendRequest(
     Signature signature,
     byte[] transaction,

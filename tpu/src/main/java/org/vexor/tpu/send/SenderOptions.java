@@ -2,6 +2,7 @@ package org.vexor.tpu.send;
 
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 import org.vexor.quic.cache.CacheOptions;
 import org.vexor.tpu.leader.LeaderFilter;
 
@@ -9,10 +10,11 @@ import org.vexor.tpu.leader.LeaderFilter;
 ///
 /// @param pending the maximum number of pending transactions
 /// @param waiting the queue capacity per target
-/// @param underWay the maximum number of in-flight (unacknowledged) transactions per target
-/// @param resendEvery the retry interval; zero disables retries
-/// @param giveUpAfter the timeout of a transaction, regardless of its last valid slot
-/// @param patience the unreachable timeout: how long a queued transaction waits for a connection
+/// @param maxInFlight the maximum number of in-flight (unacknowledged) transactions per target
+/// @param retryInterval the retry interval; zero disables retries
+/// @param transactionTimeout the timeout of a transaction, regardless of its last valid slot
+/// @param unreachableTimeout the unreachable timeout: how long a queued transaction waits for a
+///   connection
 /// @param silence the acknowledgement timeout: a connection with unacknowledged transactions is
 ///   closed if no packet arrives for this long
 /// @param anyCertificate selects the targets whose TLS key need not be their identity key.
@@ -21,13 +23,14 @@ import org.vexor.tpu.leader.LeaderFilter;
 /// @param leaderFilter selects the targets that may receive transactions. It is checked immediately
 ///   before a stream is written, so it also applies to queued attempts and to a request's own
 ///   targets.
+@API(status = API.Status.MAINTAINED)
 public record SenderOptions(
     int pending,
     int waiting,
-    int underWay,
-    Duration resendEvery,
-    Duration giveUpAfter,
-    Duration patience,
+    int maxInFlight,
+    Duration retryInterval,
+    Duration transactionTimeout,
+    Duration unreachableTimeout,
     Duration silence,
     Predicate<TpuTarget> anyCertificate,
     CacheOptions cache,
@@ -56,14 +59,14 @@ public record SenderOptions(
               Duration.ofSeconds(1)));
 
   public SenderOptions {
-    if (pending < 1 || waiting < 1 || underWay < 1) {
+    if (pending < 1 || waiting < 1 || maxInFlight < 1) {
       throw new IllegalArgumentException(
           "the pending, waiting and in-flight limits must be at least 1");
     }
-    if (resendEvery.isNegative()
-        || giveUpAfter.isNegative()
-        || giveUpAfter.isZero()
-        || patience.isNegative()
+    if (retryInterval.isNegative()
+        || transactionTimeout.isNegative()
+        || transactionTimeout.isZero()
+        || unreachableTimeout.isNegative()
         || silence.isNegative()
         || silence.isZero()) {
       throw new IllegalArgumentException(
@@ -75,20 +78,20 @@ public record SenderOptions(
   public SenderOptions(
       int pending,
       int waiting,
-      int underWay,
-      Duration resendEvery,
-      Duration giveUpAfter,
-      Duration patience,
+      int maxInFlight,
+      Duration retryInterval,
+      Duration transactionTimeout,
+      Duration unreachableTimeout,
       Duration silence,
       Predicate<TpuTarget> anyCertificate,
       CacheOptions cache) {
     this(
         pending,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cache,
@@ -100,10 +103,10 @@ public record SenderOptions(
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cache,
@@ -115,10 +118,10 @@ public record SenderOptions(
     return new SenderOptions(
         maxTransactions,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cache,
@@ -130,10 +133,10 @@ public record SenderOptions(
     return new SenderOptions(
         pending,
         maxTransactions,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cache,
@@ -141,40 +144,51 @@ public record SenderOptions(
   }
 
   /// Returns a copy with this retry interval; zero disables retries.
-  public SenderOptions withResendEvery(Duration interval) {
+  public SenderOptions withRetryInterval(Duration interval) {
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
+        maxInFlight,
         interval,
-        giveUpAfter,
-        patience,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cache,
         leaderFilter);
   }
 
+  /// @deprecated use [#withRetryInterval]
+  @Deprecated(since = "0.3.0")
+  public SenderOptions withResendEvery(Duration interval) {
+    return withRetryInterval(interval);
+  }
+
   /// Returns a copy with this transaction timeout.
-  public SenderOptions withGiveUpAfter(Duration timeout) {
+  public SenderOptions withTransactionTimeout(Duration timeout) {
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
-        resendEvery,
+        maxInFlight,
+        retryInterval,
         timeout,
-        patience,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cache,
         leaderFilter);
+  }
+
+  /// @deprecated use [#withTransactionTimeout]
+  @Deprecated(since = "0.3.0")
+  public SenderOptions withGiveUpAfter(Duration timeout) {
+    return withTransactionTimeout(timeout);
   }
 
   /// Calls [#withUnreachableTimeout].
   ///
   /// @deprecated renamed to [#withUnreachableTimeout]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public SenderOptions withPatience(Duration timeout) {
     return withUnreachableTimeout(timeout);
   }
@@ -184,9 +198,9 @@ public record SenderOptions(
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
         timeout,
         silence,
         anyCertificate,
@@ -198,7 +212,6 @@ public record SenderOptions(
   ///
   /// @deprecated renamed to [#withAckTimeout]
   @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester")
   public SenderOptions withSilence(Duration timeout) {
     return withAckTimeout(timeout);
   }
@@ -208,10 +221,10 @@ public record SenderOptions(
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         timeout,
         anyCertificate,
         cache,
@@ -223,10 +236,10 @@ public record SenderOptions(
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         predicate,
         cache,
@@ -237,13 +250,37 @@ public record SenderOptions(
     return new SenderOptions(
         pending,
         waiting,
-        underWay,
-        resendEvery,
-        giveUpAfter,
-        patience,
+        maxInFlight,
+        retryInterval,
+        transactionTimeout,
+        unreachableTimeout,
         silence,
         anyCertificate,
         cacheOptions,
         leaderFilter);
+  }
+
+  /// @deprecated use [#maxInFlight]
+  @Deprecated(since = "0.3.0")
+  public int underWay() {
+    return maxInFlight;
+  }
+
+  /// @deprecated use [#retryInterval]
+  @Deprecated(since = "0.3.0")
+  public Duration resendEvery() {
+    return retryInterval;
+  }
+
+  /// @deprecated use [#transactionTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration giveUpAfter() {
+    return transactionTimeout;
+  }
+
+  /// @deprecated use [#unreachableTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration patience() {
+    return unreachableTimeout;
   }
 }

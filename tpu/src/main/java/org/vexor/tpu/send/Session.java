@@ -75,7 +75,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   @Override
   public void opened(QuicConnection newConnection) {
     connection = Optional.of(newConnection);
-    sender = Optional.of(newConnection.messages(queue.options().underWay(), this));
+    sender = Optional.of(newConnection.messages(queue.options().maxInFlight(), this));
     lastReceivedNs = System.nanoTime();
     newConnection.onTurn(this::onPackets);
     updatePacer();
@@ -135,12 +135,12 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       return;
     }
     MessageSender<Attempt> messageSender = sender.get();
-    messageSender.settle();
+    messageSender.pollOutcomes();
     offerQueuedAttempts(messageSender);
-    if (messageSender.underWay() > 0 && !awaitsAck) {
+    if (messageSender.inFlight() > 0 && !awaitsAck) {
       lastReceivedNs = System.nanoTime();
     }
-    awaitsAck = messageSender.underWay() > 0;
+    awaitsAck = messageSender.inFlight() > 0;
   }
 
   /// Returns whether the pacer allows another transaction now. If not, sending resumes on a timer.
@@ -263,7 +263,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (sender.isPresent()) {
       MessageSender<Attempt> closedSender = sender.get();
       sender = Optional.empty();
-      while (closedSender.underWay() > 0) {
+      while (closedSender.inFlight() > 0) {
         requeueOrFail(closedSender.abandon(), reason, code, nowNs);
       }
     }

@@ -129,7 +129,7 @@ final class TargetQueue {
       return;
     }
     touch(cache, nowNs);
-    long cutoffNs = nowNs - options.patience().toNanos();
+    long cutoffNs = nowNs - options.unreachableTimeout().toNanos();
     Attempt timedOut = waiting.pollOlder(cutoffNs);
     while (timedOut != null) {
       table.onLost(timedOut, LossReason.NO_CONNECTION, lastFailure);

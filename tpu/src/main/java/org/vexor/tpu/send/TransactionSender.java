@@ -1,11 +1,13 @@
 package org.vexor.tpu.send;
 
 import java.util.Collection;
+import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 
 /// Sends transactions to leaders, and retries them until they land (are included in a block) or
 /// expire. A transaction is pending from its acceptance until it ends with an [Ending].
 /// Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public interface TransactionSender extends AutoCloseable {
   /// The maximum transaction size, which is that of a version 1 transaction (SIMD-0385). Other
   /// versions are limited to 1,232 bytes.

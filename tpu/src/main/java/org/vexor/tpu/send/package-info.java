@@ -14,8 +14,6 @@
 /// client-initiated unidirectional stream without a response (Agave's streamer and
 /// tpu-client-next). Entry type: [TransactionSender].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.send;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

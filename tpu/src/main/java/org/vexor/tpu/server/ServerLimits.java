@@ -1,6 +1,7 @@
 package org.vexor.tpu.server;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.admission.RetryPolicy;
 
@@ -25,9 +26,10 @@ import org.vexor.quic.admission.RetryPolicy;
 ///   the largest stakes. Clients with less stake are restrained by the rate limits instead.
 /// @param transactionBytes the maximum transaction size: 1,232, or 4,096 with version 1
 ///   transactions
-/// @param patience the stream timeout: the maximum time between the first and the last byte of a
-///   transaction
+/// @param streamTimeout the stream timeout: the maximum time between the first and the last byte of
+///   a transaction
 /// @param idleTimeout the QUIC idle timeout
+@API(status = API.Status.MAINTAINED)
 public record ServerLimits(
     int stakedConnections,
     int unstakedConnections,
@@ -39,7 +41,7 @@ public record ServerLimits(
     int unstakedPerSecond,
     int streams,
     int transactionBytes,
-    Duration patience,
+    Duration streamTimeout,
     Duration idleTimeout) {
   public static final ServerLimits DEFAULT =
       new ServerLimits(
@@ -86,7 +88,7 @@ public record ServerLimits(
         unstakedPerSecond,
         streams,
         transactionBytes,
-        patience,
+        streamTimeout,
         idleTimeout);
   }
 
@@ -94,7 +96,7 @@ public record ServerLimits(
   ///
   /// @param identity the maximum number of connections of one staked identity
   /// @param address the maximum number of unstaked connections from one IP address
-  public ServerLimits withConnectionsOfOne(int identity, int address) {
+  public ServerLimits withConnectionsPerPeer(int identity, int address) {
     return new ServerLimits(
         stakedConnections,
         unstakedConnections,
@@ -106,8 +108,14 @@ public record ServerLimits(
         unstakedPerSecond,
         streams,
         transactionBytes,
-        patience,
+        streamTimeout,
         idleTimeout);
+  }
+
+  /// @deprecated use [#withConnectionsPerPeer]
+  @Deprecated(since = "0.3.0")
+  public ServerLimits withConnectionsOfOne(int identity, int address) {
+    return withConnectionsPerPeer(identity, address);
   }
 
   /// Returns a copy with these handshake rate limits: per minute for one IP address, and per second
@@ -124,7 +132,7 @@ public record ServerLimits(
         unstakedPerSecond,
         streams,
         transactionBytes,
-        patience,
+        streamTimeout,
         idleTimeout);
   }
 
@@ -142,7 +150,7 @@ public record ServerLimits(
         perUnstakedConnection,
         streams,
         transactionBytes,
-        patience,
+        streamTimeout,
         idleTimeout);
   }
 
@@ -159,7 +167,7 @@ public record ServerLimits(
         unstakedPerSecond,
         streams,
         maxBytes,
-        patience,
+        streamTimeout,
         idleTimeout);
   }
 
@@ -176,7 +184,7 @@ public record ServerLimits(
         unstakedPerSecond,
         maxStreams,
         transactionBytes,
-        patience,
+        streamTimeout,
         idleTimeout);
   }
 
@@ -189,5 +197,11 @@ public record ServerLimits(
         .withHandshakes(newPerSecond, newPerSecond)
         .withRates(newPerMinutePerAddress, newPerSecond)
         .withRetry(RetryPolicy.UNDER_LOAD);
+  }
+
+  /// @deprecated use [#streamTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration patience() {
+    return streamTimeout;
   }
 }

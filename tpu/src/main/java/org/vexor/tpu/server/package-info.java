@@ -6,8 +6,6 @@
 /// by reason. A slow [TransactionReceiver] causes no loss; it applies backpressure to the clients.
 /// See agave streamer/src/nonblocking/{quic,swqos,stream_throttle}.rs and quic.rs.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.server;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

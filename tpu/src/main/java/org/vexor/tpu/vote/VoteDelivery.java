@@ -1,22 +1,36 @@
 package org.vexor.tpu.vote;
 
 import java.net.InetSocketAddress;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The transmission of a vote to one leader over one transport.
 ///
 /// @param leader the leader's identity
 /// @param slot the slot for which that leader was selected
-/// @param way the transport used
-/// @param taken whether the transport accepted the vote for sending; false if, for example, its
+/// @param transport the transport used
+/// @param accepted whether the transport accepted the vote for sending; false if, for example, its
 ///   queue was full
+@API(status = API.Status.MAINTAINED)
 public record VoteDelivery(
-    Pubkey leader, long slot, Way way, InetSocketAddress address, boolean taken) {
+    Pubkey leader, long slot, Way transport, InetSocketAddress address, boolean accepted) {
   /// The transport.
   public enum Way {
     /// A datagram to `tpu_vote`.
     UDP,
     /// A stream to `tpu_vote_quic`.
     QUIC
+  }
+
+  /// @deprecated use [#transport]
+  @Deprecated(since = "0.3.0")
+  public Way way() {
+    return transport;
+  }
+
+  /// @deprecated use [#accepted]
+  @Deprecated(since = "0.3.0")
+  public boolean taken() {
+    return accepted;
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -18,6 +19,7 @@ import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.vote.VoteDelivery.Way;
 
 /// Signs Tower BFT votes and sends them over the configured transports. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class VoteSender {
   private final Voter voter;
   private final VoteGate guard;
@@ -52,7 +54,7 @@ public final class VoteSender {
       throws IOException {
     LeaderPlan plan = leaders.apply(nowNs);
     if (transports.gossip().isEmpty() && plan.targets().stream().noneMatch(transports::canReach)) {
-      return new VoteOutcome.NobodyKnown(plan.troubles());
+      return new VoteOutcome.NobodyKnown(plan.problems());
     }
     Transaction transaction = sign(vote, recentBlockhash);
     byte[] bytes = transaction.toByteArray();

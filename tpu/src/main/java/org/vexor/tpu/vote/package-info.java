@@ -11,8 +11,6 @@
 /// [VoteGuard], no vote is sent before its slot is on disk, and a recorded slot is never voted for
 /// again, even after a crash. Entry types: [VoteSender], [VoteGuard].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.vote;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -73,7 +73,7 @@ final class LeaderChangesTest {
   private final QuicSender sender =
       QuicSender.start(
           paths,
-          SenderOptions.DEFAULT.withResendEvery(Duration.ofMillis(200)),
+          SenderOptions.DEFAULT.withRetryInterval(Duration.ofMillis(200)),
           TpuClient.leaders(tracker, nowNs::get),
           history,
           paths.timer(),

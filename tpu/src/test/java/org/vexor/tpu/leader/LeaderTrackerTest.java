@@ -72,7 +72,7 @@ final class LeaderTrackerTest {
   private LeaderPlan planAtSlot(long slot) {
     clock.observe(SlotSource.SHREDS, slot, slot * SLOT_NS);
     LeaderPlan plan = tracker.plan(slot * SLOT_NS);
-    troubleLog.update(plan.troubles());
+    troubleLog.update(plan.problems());
     return plan;
   }
 
@@ -86,7 +86,7 @@ final class LeaderTrackerTest {
     LeaderPlan plan = planAtSlot(8);
     assertEquals(List.of(leaderKey(2), leaderKey(3)), identities(plan.targets()));
     assertEquals(List.of(leaderKey(4), leaderKey(5), leaderKey(6)), identities(plan.warm()));
-    assertTrue(plan.troubles().isEmpty());
+    assertTrue(plan.problems().isEmpty());
   }
 
   @Test
@@ -108,7 +108,7 @@ final class LeaderTrackerTest {
     contacts.remove(leaderKey(3));
     LeaderPlan plan = planAtSlot(8);
     assertEquals(List.of(leaderKey(2), leaderKey(4)), identities(plan.targets()));
-    assertEquals(List.of(new Trouble.NoAddress(leaderKey(3), 12)), plan.troubles());
+    assertEquals(List.of(new Trouble.NoAddress(leaderKey(3), 12)), plan.problems());
     setTpuPort(3, 9_000);
     planAtSlot(9);
     assertEquals(2, loggedMessages.size(), loggedMessages.toString());
@@ -135,7 +135,7 @@ final class LeaderTrackerTest {
         List.of(leaderKey(15), leaderKey(14)),
         identities(plan.targets()),
         "leader 15 has the windows on both sides of the boundary, and must be listed once");
-    assertEquals(List.of(), plan.troubles());
+    assertEquals(List.of(), plan.problems());
   }
 
   @Test
@@ -144,10 +144,10 @@ final class LeaderTrackerTest {
         new ScheduleKeeper(
             scheduleBook, epoch -> epoch == 0 ? Optional.of(schedule(0)) : Optional.empty());
     keeper.doWork(40, 0);
-    assertTrue(keeper.trouble().orElseThrow().contains("epoch 1"));
+    assertTrue(keeper.failure().orElseThrow().contains("epoch 1"));
     LeaderPlan plan = planAtSlot(61);
     assertEquals(List.of(leaderKey(15)), identities(plan.targets()));
-    assertEquals(List.of(new Trouble.NoSchedule(64)), plan.troubles());
+    assertEquals(List.of(new Trouble.NoSchedule(64)), plan.problems());
   }
 
   @Test
@@ -163,10 +163,10 @@ final class LeaderTrackerTest {
               return Optional.of(schedule(epoch));
             });
     assertEquals(0, keeper.doWork(10, 0));
-    assertTrue(keeper.trouble().orElseThrow().contains("connection refused"));
+    assertTrue(keeper.failure().orElseThrow().contains("connection refused"));
     assertEquals(0, keeper.doWork(10, 500_000_000L));
     assertEquals(1, keeper.doWork(10, 1_000_000_000L));
-    assertTrue(keeper.trouble().isEmpty());
+    assertTrue(keeper.failure().isEmpty());
   }
 
   @Test
@@ -174,12 +174,12 @@ final class LeaderTrackerTest {
     scheduleBook.add(schedule(0));
     clock.observe(SlotSource.RPC, 8, 8 * SLOT_NS);
     LeaderPlan laterPlan = tracker.plan(28 * SLOT_NS);
-    troubleLog.update(laterPlan.troubles());
+    troubleLog.update(laterPlan.problems());
     assertEquals(leaderKey(7), identities(laterPlan.targets()).getFirst());
     assertEquals(1, loggedMessages.size());
     assertTrue(loggedMessages.getFirst().contains("no new slot"), loggedMessages.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
-    troubleLog.update(tracker.plan(29 * SLOT_NS).troubles());
+    troubleLog.update(tracker.plan(29 * SLOT_NS).problems());
     assertEquals(2, loggedMessages.size(), "the recovery must be logged");
   }
 
@@ -202,7 +202,7 @@ final class LeaderTrackerTest {
     clock.observe(SlotSource.RPC, 8, 400 * SLOT_NS);
     LeaderPlan plan = tracker.plan(400 * SLOT_NS);
     assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
-    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.troubles());
+    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.problems());
   }
 
   private LeaderTracker filteredTracker(LeaderFilter filter) {
@@ -221,7 +221,7 @@ final class LeaderTrackerTest {
     LeaderPlan plan = filteredTracker(LeaderFilter.ALL).plan(400 * SLOT_NS);
     assertEquals(408, plan.estimate().orElseThrow().slot());
     assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
-    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.troubles());
+    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.problems());
   }
 
   @Test
@@ -231,7 +231,7 @@ final class LeaderTrackerTest {
             .plan(0);
     assertEquals(List.of(leaderKey(3), leaderKey(4)), identities(plan.targets()));
     assertEquals(List.of(leaderKey(6), leaderKey(7)), identities(plan.warm()));
-    assertEquals(List.of(), plan.troubles());
+    assertEquals(List.of(), plan.problems());
   }
 
   @Test
@@ -282,7 +282,7 @@ final class LeaderTrackerTest {
 
   @Test
   void hasNoTargetsWithoutASlot() {
-    assertEquals(List.of(new Trouble.NoSlot()), tracker.plan(0).troubles());
+    assertEquals(List.of(new Trouble.NoSlot()), tracker.plan(0).problems());
   }
 
   @Test
@@ -295,7 +295,7 @@ final class LeaderTrackerTest {
         new ScheduleKeeper(scheduleBook, epoch -> Optional.of(responses.removeFirst()));
     assertEquals(1, keeper.doWork(1, 0));
     assertEquals(Optional.of(leaderKey(1)), scheduleBook.leader(1));
-    assertTrue(keeper.trouble().orElseThrow().contains("incomplete"));
+    assertTrue(keeper.failure().orElseThrow().contains("incomplete"));
     assertEquals(0, keeper.doWork(1, 500_000_000L));
     assertEquals(1, keeper.doWork(1, 2_000_000_000L));
     assertEquals(Optional.of(leaderKey(3)), scheduleBook.leader(12));
@@ -312,10 +312,10 @@ final class LeaderTrackerTest {
         new ScheduleKeeper(
             scheduleBook, epoch -> Optional.of(epoch == 0 ? responses.removeFirst() : schedule(1)));
     assertEquals(2, keeper.doWork(40, 0));
-    assertTrue(keeper.trouble().orElseThrow().contains("epoch 0 is incomplete"));
+    assertTrue(keeper.failure().orElseThrow().contains("epoch 0 is incomplete"));
     assertEquals(0, keeper.doWork(40, 500_000_000L));
     assertEquals(1, keeper.doWork(40, 1_000_000_000L));
     assertEquals(Optional.of(leaderKey(10)), scheduleBook.leader(40));
-    assertEquals(Optional.empty(), keeper.trouble());
+    assertEquals(Optional.empty(), keeper.failure());
   }
 }

@@ -95,7 +95,7 @@ final class RpcFollowerTest {
         follower.doWork(() -> nowNs);
       }
       assertEquals(1_100, clock.estimate(nowNs).orElseThrow().slot());
-      assertEquals(1, both.troubles().size());
+      assertEquals(1, both.problems().size());
 
       // Notifications suspend the polls. The demoted node passes the last polled slot, but lags.
       for (int slot = 1_101; slot <= 1_400; slot++) {
@@ -103,9 +103,9 @@ final class RpcFollowerTest {
         healthy.slot(slot);
         nowNs += SlotClock.DEFAULT_SLOT_NS;
         boolean _ = clock.observe(SlotSource.RPC, slot, nowNs);
-        follower.told(nowNs);
+        follower.onSlotNotification(nowNs);
         follower.doWork(() -> nowNs);
-        assertEquals(1, both.troubles().size());
+        assertEquals(1, both.problems().size());
       }
 
       for (int slot = 1_401; slot <= 1_430; slot++) {
@@ -114,7 +114,7 @@ final class RpcFollowerTest {
         nowNs += SlotClock.DEFAULT_SLOT_NS;
         follower.doWork(() -> nowNs);
       }
-      assertEquals(List.of(), both.troubles());
+      assertEquals(List.of(), both.problems());
     }
   }
 
@@ -127,7 +127,7 @@ final class RpcFollowerTest {
         requestedMethods,
         "the first poll must fetch only the slot and the leader addresses");
     nowNs += SlotClock.DEFAULT_SLOT_NS;
-    follower.told(nowNs);
+    follower.onSlotNotification(nowNs);
     follower.doWork(() -> nowNs);
     assertEquals("getMultipleAccounts", requestedMethods.getLast());
     assertEquals(300_000_000, clock.slotNs(nowNs));

@@ -18,7 +18,7 @@ import org.vexor.tpu.server.TpuServer;
 /// Tests what a leader receives from a sender that excludes leaders.
 final class LeaderFilteringTest {
   private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
+      SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO);
 
   private final TpuLab lab = new TpuLab();
 

@@ -22,7 +22,7 @@ import org.vexor.tpu.server.TpuServer;
 
 final class QuicSenderTest {
   private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
+      SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO);
 
   private final TpuLab lab = new TpuLab();
 
@@ -107,7 +107,7 @@ final class QuicSenderTest {
     TpuServer server = lab.server();
     QuicSender sender =
         lab.sender(
-            SenderOptions.DEFAULT.withResendEvery(Duration.ofMillis(100)),
+            SenderOptions.DEFAULT.withRetryInterval(Duration.ofMillis(100)),
             () -> List.of(lab.target(server)));
     SendRequest request = lab.transfer();
     assertEquals(Submission.ACCEPTED, sender.submit(request));

@@ -63,7 +63,7 @@ final class RouteChangeTest {
             QuicSender.start(
                 new SwitchingConnector(paths),
                 SenderOptions.DEFAULT
-                    .withResendEvery(Duration.ZERO)
+                    .withRetryInterval(Duration.ZERO)
                     .withCache(CacheOptions.DEFAULT.withKeepAliveInterval(KEEP_ALIVE_INTERVAL)),
                 LeaderSource.NONE,
                 lab.events,

@@ -19,7 +19,7 @@ import org.vexor.tpu.send.Submission;
 
 final class TpuServerTest {
   private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
+      SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO);
 
   private final TpuLab lab = new TpuLab();
 
@@ -56,7 +56,7 @@ final class TpuServerTest {
 
   @Test
   void limitsConnectionsPerAddress() {
-    TpuServer server = server(ServerLimits.DEFAULT.withConnectionsOfOne(1, 1), false);
+    TpuServer server = server(ServerLimits.DEFAULT.withConnectionsPerPeer(1, 1), false);
     QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     firstSender.warm(List.of(lab.target(server)));
     TpuLab.await("the server to admit the connection", () -> server.connections() == 1);

@@ -1,5 +1,6 @@
 package org.vexor.turbine.block;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.entry.EntryRefusal;
 
 /// A summary of one entry batch.
@@ -11,5 +12,6 @@ import org.vexor.solana.entry.EntryRefusal;
 /// @param transactions the number of transactions
 /// @param refusal the parse error found at offset `consumed`, or [EntryRefusal#NONE] if the batch
 ///   is well-formed
+@API(status = API.Status.MAINTAINED)
 public record BatchSummary(
     int lastIndex, int bytes, int consumed, int entries, int transactions, EntryRefusal refusal) {}

@@ -1,11 +1,13 @@
 package org.vexor.turbine.block;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 
 /// Receives the outcome of each slot, on the thread of the [BlockAssembler]. For each slot of which
 /// a shred was accepted, one of [#finished], [#abandoned], [#aborted] and [#lost] is called once.
 /// If consensus later certifies another block for the slot and that block is fetched, [#replaced]
 /// and [#finished] follow.
+@API(status = API.Status.MAINTAINED)
 public interface BlockListener {
   /// Called when all data shreds of a block are present.
   void finished(BlockSummary block);

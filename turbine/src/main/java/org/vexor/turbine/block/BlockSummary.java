@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.entry.BlockComponent;
@@ -29,6 +30,7 @@ import org.vexor.turbine.fec.ShredFate;
 /// @param blockId the id of a complete block in votes, certificates and repair: a Merkle root over
 ///   its FEC sets and parent, or under Tower the root of its last FEC set
 /// @param parentBlockId the parent's block id, if known
+@API(status = API.Status.STABLE)
 public record BlockSummary(
     long slot,
     int shredVersion,

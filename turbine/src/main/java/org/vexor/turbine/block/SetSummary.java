@@ -1,6 +1,7 @@
 package org.vexor.turbine.block;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// A summary of one FEC set.
@@ -13,6 +14,7 @@ import org.vexor.solana.Hash;
 /// @param resigned whether the set's shreds end with a retransmitter signature
 /// @param discarded whether the set was discarded because the recovered shreds were invalid or did
 ///   not match the Merkle root
+@API(status = API.Status.MAINTAINED)
 public record SetSummary(
     int fecSetIndex,
     Hash merkleRoot,

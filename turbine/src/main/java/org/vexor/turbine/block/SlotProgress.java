@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.apiguardian.api.API;
 
 /// The progress of recent slots, for monitoring. Only the assembler's thread writes, and other
 /// threads may read concurrently. A reader may therefore see counts of an open slot that are
 /// inconsistent by one shred.
+@API(status = API.Status.MAINTAINED)
 public final class SlotProgress {
   /// The number of slots that are tracked, a power of two.
   public static final int SLOTS = 128;
@@ -50,9 +52,16 @@ public final class SlotProgress {
   /// @param received the number of data shreds received
   /// @param recovered the number of data shreds recovered
   /// @param missing the number of data shreds missing, up to the highest known index
-  /// @param tookNs the time from the first shred until the slot was closed; 0 while it is open
+  /// @param durationNs the time from the first shred until the slot was closed; 0 while it is open
   public record Slot(
-      long slot, int received, int recovered, int missing, State state, long tookNs) {}
+      long slot, int received, int recovered, int missing, State state, long durationNs) {
+
+    /// @deprecated use [#durationNs]
+    @Deprecated(since = "0.3.0")
+    public long tookNs() {
+      return durationNs;
+    }
+  }
 
   void update(SlotAssembler slot) {
     write(slot, State.FILLING, 0, -1, false);

@@ -1,10 +1,12 @@
 package org.vexor.turbine.block;
 
+import org.apiguardian.api.API;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Receives the transactions of a block in order, on the assembler's thread, just before
 /// [BlockListener] is notified of that block. Blocks are never interleaved.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface TransactionVisitor {
   /// Handles a transaction.
   ///

@@ -14,8 +14,6 @@
 /// [DecodeQueue], the package is single-threaded. It does no I/O, and does not verify shred
 /// signatures.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.turbine.block;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

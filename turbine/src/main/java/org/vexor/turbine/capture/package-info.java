@@ -4,8 +4,6 @@
 /// with a reason per format. A truncated pcap is read up to its last complete record. Shreds are
 /// not validated. This is not a hot path, so it allocates freely.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.capture;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

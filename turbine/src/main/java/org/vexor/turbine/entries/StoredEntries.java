@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.entry.EntryBatchReader;
@@ -19,6 +20,7 @@ import org.vexor.turbine.store.StoreContent;
 
 /// Reads the entries of a block from the ledger. It checks that the stored shreds form one block,
 /// which normally costs the Merkle root of one shred per FEC set.
+@API(status = API.Status.INTERNAL)
 public final class StoredEntries {
   private StoredEntries() {}
 
@@ -59,7 +61,7 @@ public final class StoredEntries {
   public static List<byte[]> shreds(StoreContent store, long slot) throws IOException {
     var view = new ShredView();
     NavigableMap<Integer, byte[]> shreds = new TreeMap<>();
-    for (byte[] shred : store.standing(slot)) {
+    for (byte[] shred : store.currentShreds(slot)) {
       if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE
           && view.isData()
           && !view.isLegacy()) {

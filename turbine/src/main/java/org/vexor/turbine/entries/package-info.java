@@ -10,8 +10,6 @@
 /// from the ledger later, or reported as a gap. Both the number of open slots and their memory are
 /// bounded.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.entries;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -11,8 +11,6 @@
 /// Only `VectorKernel` needs the module `jdk.incubator.vector`, and it is loaded only if that
 /// module is available. Instances are not thread-safe.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.erasure;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,11 @@
 package org.vexor.turbine.fec;
 
+import org.apiguardian.api.API;
+
 /// Receives complete shreds for forwarding or storage. A recovered shred is indistinguishable from
 /// a received one.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface ShredSink {
   /// A sink that discards everything.
   ShredSink NONE = (bytes, offset, length) -> {};

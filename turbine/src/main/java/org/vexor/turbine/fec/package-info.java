@@ -11,8 +11,6 @@
 /// A complete set holds all its data shreds exactly as the leader signed them. A recovered shred is
 /// emitted only after the set's root has been verified. Nothing is allocated in the steady state.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.fec;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,7 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.turbine.shred.ShredView;
 
 /// A cache of the verified Merkle nodes of one FEC set with 32 data and 32 coding shreds, which
@@ -17,6 +18,7 @@ import org.vexor.turbine.shred.ShredView;
 ///
 /// Nodes are stored in heap order: 1 is the root, and the children of n are 2n and 2n+1. Reusable;
 /// not thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class KnownNodes {
   private static final int LEAVES = 1 << SET_PROOF_ENTRIES;
 

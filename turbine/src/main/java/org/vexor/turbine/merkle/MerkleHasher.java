@@ -9,10 +9,12 @@ import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.turbine.shred.ShredView;
 
 /// Computes the leaf, node and root hashes of the Merkle tree over an FEC set's shreds. Each method
 /// writes its hash to `out` at `outOffset`. Not thread-safe. Does not allocate.
+@API(status = API.Status.INTERNAL)
 public final class MerkleHasher {
   private static final byte[] LEAF_PREFIX =
       "\0SOLANA_MERKLE_SHREDS_LEAF".getBytes(StandardCharsets.US_ASCII);

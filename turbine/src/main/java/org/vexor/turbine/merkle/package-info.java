@@ -15,8 +15,6 @@
 ///
 /// The classes are not thread-safe, and do not allocate after construction.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.merkle;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
@@ -28,6 +29,7 @@ import org.vexor.turbine.store.internal.IdentifiedBlock;
 /// authenticates the block's content, so no leader schedule is needed.
 ///
 /// Run this agent on a thread that may block on disk I/O. The counters are thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class LedgerRepair implements Agent {
   private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
 
@@ -103,7 +105,7 @@ public final class LedgerRepair implements Agent {
     nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     if (nowNs - nextPollNs >= 0) {
       nextPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
-      content.suspects().takeRequest(content.folder());
+      content.suspects().takeRequest(content.directory());
     }
     committedByNs.values().removeIf(deadlineNs -> nowNs - deadlineNs >= 0);
     desk.ifPresent(repairDesk -> storeFetched(repairDesk, nowNs));

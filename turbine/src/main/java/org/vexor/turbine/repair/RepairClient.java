@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.TokenBucket;
 import org.vexor.packet.Datagram;
@@ -28,6 +29,7 @@ import org.vexor.solana.crypto.SignatureVerifier;
 /// Requests missing shreds from peers, within rate limits, and passes the responses to the shred
 /// receiver through a [RepairDesk]. This agent polls and closes the packet engine that it is given.
 /// The counters are thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class RepairClient implements Agent {
   /// The total request rate limit, which is six times the rate of data shreds on mainnet.
   private static final int REQUESTS_PER_SECOND = 16_000;
@@ -352,13 +354,25 @@ public final class RepairClient implements Agent {
   }
 
   /// Returns the number of requests sent. Thread-safe.
-  public long asked() {
+  public long requestsSent() {
     return asked.get();
   }
 
+  /// @deprecated use [#requestsSent]
+  @Deprecated(since = "0.3.0")
+  public long asked() {
+    return requestsSent();
+  }
+
   /// Returns the number of shreds received and passed to the receiver. Thread-safe.
-  public long answered() {
+  public long shredsReceived() {
     return answered.get();
+  }
+
+  /// @deprecated use [#shredsReceived]
+  @Deprecated(since = "0.3.0")
+  public long answered() {
+    return shredsReceived();
   }
 
   /// Describes the old slots on which repair has made no progress for 5 s, if any. Thread-safe.

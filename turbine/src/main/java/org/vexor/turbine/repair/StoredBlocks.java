@@ -131,7 +131,7 @@ final class StoredBlocks {
   private Cached read(long slot, int shredCount, Optional<ChainEntry.Block> finalized, long now)
       throws IOException {
     StoredBlock block = new StoredBlock(slot);
-    content.standing(slot).forEach(block::add);
+    content.currentShreds(slot).forEach(block::add);
     Cached read = new Cached(block, shredCount, finalized, now);
     Cached previous = cache.put(slot, read);
     cachedBytes += block.bytes() - (previous == null ? 0 : previous.block().bytes());

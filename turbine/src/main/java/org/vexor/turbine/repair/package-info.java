@@ -16,8 +16,6 @@
 /// - An address that has not answered a ping is sent only a ping, which is smaller than the
 ///   request.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.repair;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

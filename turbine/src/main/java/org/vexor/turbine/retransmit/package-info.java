@@ -9,8 +9,6 @@
 /// rate limit. Shreds obtained through repair requests are not. [Discretion] withholds shreds from
 /// sources that forbid forwarding. The thread that verifies shreds never blocks on the queue.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.retransmit;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

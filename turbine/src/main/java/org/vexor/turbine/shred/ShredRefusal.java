@@ -1,8 +1,11 @@
 package org.vexor.turbine.shred;
 
+import org.apiguardian.api.API;
+
 /// The reason why a datagram is rejected as a shred. Each constant states whether it comes from the
 /// parser, [ShredView], or from the filter, [ShredFilter#check]. The root is the latest finalized
 /// slot.
+@API(status = API.Status.MAINTAINED)
 public enum ShredRefusal {
   /// The shred is accepted.
   NONE,

@@ -6,8 +6,6 @@
 /// most 89 bytes), and do not allocate. After a successful parse, every offset that the view
 /// returns is within the shred.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.shred;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -11,8 +11,6 @@
 /// The shreds of each set also carry the Merkle root of the previous set. The output is
 /// deterministic.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.shredder;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

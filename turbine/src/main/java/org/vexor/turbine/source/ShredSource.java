@@ -3,11 +3,13 @@ package org.vexor.turbine.source;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apiguardian.api.API;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameQueue;
 
 /// An additional source of shreds, besides Turbine and repair. It is a queue: one application
 /// thread offers unvalidated datagrams, and the thread that verifies shreds consumes them.
+@API(status = API.Status.MAINTAINED)
 public final class ShredSource {
   /// The size of the queue. It holds 3,000 shreds, which is a third of a second of mainnet.
   private static final int RING_BYTES = 4 << 20;

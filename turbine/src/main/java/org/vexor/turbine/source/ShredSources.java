@@ -3,6 +3,7 @@ package org.vexor.turbine.source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.packet.frame.FrameQueue;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
@@ -11,10 +12,15 @@ import org.vexor.turbine.shred.ShredView;
 
 /// The shred sources of a receiver: Turbine, repair and any additional [ShredSource]s. It keeps
 /// statistics for each source, and applies the forwarding policy. Only the thread that verifies
-/// shreds may use it, except that [#standings] is thread-safe.
+/// shreds may use it, except that [#allStatistics] is thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class ShredSources {
   /// The maximum number of additional sources.
-  public static final int MOST = 16;
+  public static final int MAX_SOURCES = 16;
+
+  /// @deprecated use [#MAX_SOURCES]
+  @Deprecated(since = "0.3.0")
+  public static final int MOST = MAX_SOURCES;
 
   /// The maximum number of datagrams that one call of [#drain] passes on.
   private static final int DRAIN_LIMIT = 64;
@@ -31,9 +37,9 @@ public final class ShredSources {
   /// @param retransmit receives the recovered shreds that may be forwarded; the receiver passes
   ///   received shreds to it directly
   public ShredSources(List<ShredSource> sources, ShredSink forward, ShredSink retransmit) {
-    if (sources.size() > MOST) {
+    if (sources.size() > MAX_SOURCES) {
       throw new IllegalArgumentException(
-          "%d shred sources, but the maximum is %d".formatted(sources.size(), MOST));
+          "%d shred sources, but the maximum is %d".formatted(sources.size(), MAX_SOURCES));
     }
     this.sources = List.copyOf(sources);
     standings.add(new Standing("turbine", 0, () -> 0));
@@ -78,14 +84,26 @@ public final class ShredSources {
   }
 
   /// Returns the statistics of an additional source.
-  public Standing standing(int index) {
+  public Standing statistics(int index) {
     return standings.get(2 + index);
+  }
+
+  /// @deprecated use [#statistics]
+  @Deprecated(since = "0.3.0")
+  public Standing standing(int index) {
+    return statistics(index);
   }
 
   /// Returns the statistics of Turbine, repair and each additional source. Empty without additional
   /// sources, because nothing is tracked then.
-  public List<Standing> standings() {
+  public List<Standing> allStatistics() {
     return sources.isEmpty() ? List.of() : List.copyOf(standings);
+  }
+
+  /// @deprecated use [#allStatistics]
+  @Deprecated(since = "0.3.0")
+  public List<Standing> standings() {
+    return allStatistics();
   }
 
   /// Must be called before a verified shred is offered to the block assembler.

@@ -5,8 +5,6 @@
 /// drains. Neither thread blocks, and nothing is allocated per shred. The first valid copy of a
 /// shred is used, whatever its source.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.source;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

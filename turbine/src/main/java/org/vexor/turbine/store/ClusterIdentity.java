@@ -33,7 +33,7 @@ record ClusterIdentity(OptionalInt shredVersion, Optional<Hash> genesisHash) {
           "has shred version %d, but the cluster has %d"
               .formatted(versions.iterator().next(), shredVersion.getAsInt()));
     }
-    Optional<Hash> recorded = readGenesisHash(content.folder());
+    Optional<Hash> recorded = readGenesisHash(content.directory());
     return recorded.isEmpty() || genesisHash.isEmpty() || recorded.equals(genesisHash)
         ? Optional.empty()
         : Optional.of(

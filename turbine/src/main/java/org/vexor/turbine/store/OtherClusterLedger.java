@@ -124,7 +124,7 @@ final class OtherClusterLedger {
   /// @param firstKept the sequence number of the first segment that stays
   /// @param reason completes the warning that starts with "the ledger"
   void moveHere(StoreContent content, long firstKept, String reason) throws IOException {
-    IndexFile marker = moveMarker(content.folder());
+    IndexFile marker = moveMarker(content.directory());
     DurableFile.createDirectories(directory);
     if (!isMoving) {
       while (purgeOldest()) {}
@@ -136,7 +136,7 @@ final class OtherClusterLedger {
     mayHaveFinalityLog = true;
     content.finality().moveTo(directory);
     for (String name : INDEX_FILES) {
-      new IndexFile(content.folder(), name).moveTo(directory);
+      new IndexFile(content.directory(), name).moveTo(directory);
     }
     content.checkpoint().reset();
     for (Segment segment : content.table().all()) {
@@ -151,7 +151,7 @@ final class OtherClusterLedger {
     }
     content.nextGeneration();
     DurableFile.syncDirectory(directory);
-    DurableFile.syncDirectory(content.folder());
+    DurableFile.syncDirectory(content.directory());
     marker.delete();
     isMoving = false;
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);

@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
+import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.LockedFile;
 import org.vexor.solana.Hash;
@@ -28,6 +29,7 @@ import org.vexor.turbine.shred.ShredLayout;
 ///
 /// [#append] only fills a buffer. Committed shreds survive a process crash. A full segment file is
 /// sealed (indexed and synced), and then also survives a power failure.
+@API(status = API.Status.MAINTAINED)
 public final class ShredStore implements Closeable {
   private static final System.Logger LOG = System.getLogger(ShredStore.class.getName());
   private static final int BUFFER_BYTES = 1 << 20;

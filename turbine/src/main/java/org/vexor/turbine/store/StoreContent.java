@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -29,6 +30,7 @@ import org.vexor.turbine.store.internal.SignedRoots;
 /// Queries read from disk. An `IOException` means that the data is unreadable, perhaps only for a
 /// moment; an empty result means that it is absent. Failures are also reported through
 /// [#takeReadFailure].
+@API(status = API.Status.MAINTAINED)
 public final class StoreContent {
   /// How many of the newest chain entries [#shredVersions] searches for a complete block.
   private static final int MAX_VERSION_LOOKBACK = 128;
@@ -157,7 +159,7 @@ public final class StoreContent {
     var view = new ShredView();
     int count = 0;
     int last = Integer.MAX_VALUE;
-    for (byte[] shred : standing(slot)) {
+    for (byte[] shred : currentShreds(slot)) {
       if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE && view.isData()) {
         count++;
         last = view.isLastInSlot() ? view.index() : last;
@@ -167,8 +169,14 @@ public final class StoreContent {
   }
 
   /// Returns the ledger directory.
-  public Path folder() {
+  public Path directory() {
     return directory;
+  }
+
+  /// @deprecated use [#directory]
+  @Deprecated(since = "0.3.0")
+  public Path folder() {
+    return directory();
   }
 
   /// Returns the number of shreds of each stored slot from `first` to `last`, inclusive. The result
@@ -324,7 +332,7 @@ public final class StoreContent {
 
   /// Returns the current shreds of a slot, without duplicates: those of its finalized block if that
   /// is recorded and complete, and otherwise the shred of each index that was stored last.
-  public List<byte[]> standing(long slot) throws IOException {
+  public List<byte[]> currentShreds(long slot) throws IOException {
     List<byte[]> shreds = readAll(slot);
     Optional<IdentifiedBlock> finalized =
         finality.blockAt(slot).flatMap(entry -> IdentifiedBlock.find(entry.block(), shreds));
@@ -334,6 +342,12 @@ public final class StoreContent {
     var latest = new LatestShreds();
     shreds.forEach(latest::add);
     return latest.all();
+  }
+
+  /// @deprecated use [#currentShreds]
+  @Deprecated(since = "0.3.0")
+  public List<byte[]> standing(long slot) throws IOException {
+    return currentShreds(slot);
   }
 
   private List<byte[]> readAll(long slot) throws IOException {

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
@@ -23,6 +24,7 @@ import org.vexor.turbine.fec.ShredSink;
 /// the shred into a ring buffer without locking or allocating, or drops and counts the shred if the
 /// ring is full. As an agent, this class writes the ring's content to disk, so run it on a thread
 /// that may block.
+@API(status = API.Status.MAINTAINED)
 public final class StoreRecorder implements ShredSink, Agent {
   /// The size of the ring, which holds two seconds of mainnet shreds.
   private static final int RING_BYTES = 16 << 20;

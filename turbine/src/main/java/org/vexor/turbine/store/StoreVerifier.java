@@ -69,7 +69,7 @@ final class StoreVerifier {
         .forEach(problem -> problems.add(problem + "; restart the node to rebuild the log"));
     if (content.checkpoint().isLogLost()) {
       problems.add(
-          content.folder().resolve(FinalityLog.FILE)
+          content.directory().resolve(FinalityLog.FILE)
               + ": all records are lost; restart the node to begin a new log");
     }
     List<Segment> segments = content.table().all();
@@ -113,7 +113,8 @@ final class StoreVerifier {
     OptionalLong next = content.lowestSlotFrom(firstSlot);
     while (next.isPresent() && next.getAsLong() <= lastSlot) {
       long slot = next.getAsLong();
-      if (finality.blockAt(slot).isEmpty() && !SignedRoots.areConsistent(content.standing(slot))) {
+      if (finality.blockAt(slot).isEmpty()
+          && !SignedRoots.areConsistent(content.currentShreds(slot))) {
         altered.add(slot);
       }
       next = slot == lastSlot ? OptionalLong.empty() : content.lowestSlotFrom(slot + 1);

@@ -7,10 +7,12 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apiguardian.api.API;
 
 /// The set of a ledger's slots that may have lost shreds, and so need to be checked. A slot is
 /// added if a read finds corrupt records, if it may not have been synced to disk, or if another
 /// process requests its repair. Bounded and thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class SuspectSlots {
   private static final int CAPACITY = 65_536;
 

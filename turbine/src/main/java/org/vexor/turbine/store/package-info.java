@@ -15,8 +15,6 @@
 /// readers see only intact records. The heap holds one summary per segment and one per 256
 /// finalized blocks, rather than an entry per slot.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.store;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -9,8 +9,6 @@
 /// independently. Nodes with more stake tend to be nearer the root. A node whose list of nodes
 /// differs from that of the others sends some shreds to the wrong peers.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.tree;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

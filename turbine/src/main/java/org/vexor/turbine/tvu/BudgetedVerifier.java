@@ -110,7 +110,7 @@ final class BudgetedVerifier {
   }
 
   private void recordRejectedSource(long source) {
-    boolean isAddress = source < REPAIR || source >= ShredSources.MOST;
+    boolean isAddress = source < REPAIR || source >= ShredSources.MAX_SOURCES;
     if (isAddress) {
       counters.recordRejectedSource(source);
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.overload.TopSources;
 import org.vexor.turbine.block.BlockAssembler;
@@ -16,6 +17,7 @@ import org.vexor.turbine.verify.VerifyOutcome;
 
 /// Counts the outcome of every datagram that a [TvuReceiver] receives. Each of its threads writes
 /// to its own instance, and the public methods return the totals. Those methods are thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class IntakeCounters {
   private static final ShredRefusal[] REFUSALS = ShredRefusal.values();
   private static final VerifyOutcome[] OUTCOMES = VerifyOutcome.values();

@@ -1,9 +1,11 @@
 package org.vexor.turbine.tvu;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The reason why a well-formed shred was dropped under overload (load shedding). FEC recovery and
 /// repair make up for the loss.
+@API(status = API.Status.MAINTAINED)
 public enum ShedReason {
   /// The verification queue was full.
   VERIFY_QUEUE_FULL,

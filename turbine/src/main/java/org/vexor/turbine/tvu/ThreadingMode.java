@@ -1,7 +1,10 @@
 package org.vexor.turbine.tvu;
 
+import org.apiguardian.api.API;
+
 /// How the stages of a [TvuReceiver] are assigned to threads. The constants are named after the
 /// threading modes of the Aeron messaging library.
+@API(status = API.Status.MAINTAINED)
 public enum ThreadingMode {
   /// All stages run on one thread.
   SHARED,

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
+import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -28,6 +29,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 ///
 /// The receiver owns its packet engine, so it also polls any other port that is open on that
 /// engine.
+@API(status = API.Status.MAINTAINED)
 public final class TvuReceiver implements Agent {
   /// The number of receive buffers. With AF_XDP, half of them hold the packets that arrive during a
   /// GC pause, and the engine adds more if the host has the memory. The [Backlog] covers longer
@@ -55,6 +57,7 @@ public final class TvuReceiver implements Agent {
   ///   and from private sources. It may get duplicates, and may not get a shred that was already
   ///   passed to `recovered`
   /// @param sources additional shred sources; from now on only the receiver may drain them
+  @API(status = API.Status.INTERNAL)
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -156,6 +159,7 @@ public final class TvuReceiver implements Agent {
   /// Opens the port, with all stages on one thread.
   ///
   /// @throws org.vexor.packet.PortException if the port cannot be bound
+  @API(status = API.Status.INTERNAL)
   public TvuReceiver(Wiring wiring) {
     this(wiring, ThreadingMode.SHARED);
   }
@@ -163,6 +167,7 @@ public final class TvuReceiver implements Agent {
   /// Opens the port.
   ///
   /// @throws org.vexor.packet.PortException if the port cannot be bound
+  @API(status = API.Status.INTERNAL)
   public TvuReceiver(Wiring wiring, ThreadingMode threading) {
     this(wiring, threading, Parallelism.NONE);
   }
@@ -172,6 +177,7 @@ public final class TvuReceiver implements Agent {
   ///
   /// @param threading applies only if `parallelism` has no verifiers
   /// @throws org.vexor.packet.PortException if the port cannot be bound
+  @API(status = API.Status.INTERNAL)
   public TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism) {
     this(wiring, threading, parallelism, MemoryBudget.SHRED_BACKLOG.bytes());
   }
@@ -214,6 +220,7 @@ public final class TvuReceiver implements Agent {
 
   /// Returns the agents of the stages in pipeline order; the first drives the engine. Run each on
   /// one thread instead of running the receiver, and close them in this order.
+  @API(status = API.Status.INTERNAL)
   public List<Agent> stages() {
     return List.copyOf(stages);
   }
@@ -260,8 +267,15 @@ public final class TvuReceiver implements Agent {
   }
 
   /// Returns the statistics of each shred source. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public List<Standing> sourceStatistics() {
+    return sources.allStatistics();
+  }
+
+  /// @deprecated use [#sourceStatistics]
+  @Deprecated(since = "0.3.0")
   public List<Standing> standings() {
-    return sources.standings();
+    return sourceStatistics();
   }
 
   /// Returns the datagram counters. Thread-safe.
@@ -288,6 +302,7 @@ public final class TvuReceiver implements Agent {
 
   /// Passes the progress of the finalized chain to the receiver, which uses it to choose the slots
   /// that it accepts and the blocks that it repairs. Thread-safe.
+  @API(status = API.Status.INTERNAL)
   public void follow(ChainProgress progress) {
     window.follow(progress);
   }

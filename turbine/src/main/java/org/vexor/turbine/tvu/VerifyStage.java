@@ -103,7 +103,7 @@ final class VerifyStage {
         switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();
           case BudgetedVerifier.REPAIR -> sources.repair();
-          default -> sources.standing(origin);
+          default -> sources.statistics(origin);
         };
     sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, sourceStats, receivedNs);
     return isNew;

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -29,6 +30,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// network. A receiver that verifies its first shreds in the interpreter loses most of a burst.
 ///
 /// It does no network I/O and shares nothing with a running receiver. Run it on its own thread.
+@API(status = API.Status.INTERNAL)
 public final class WarmUp {
   /// The rounds process about 10,000 valid shreds in total, which is enough for HotSpot's
   /// optimizing compiler to compile the hot path.

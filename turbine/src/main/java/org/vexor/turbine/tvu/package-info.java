@@ -18,8 +18,6 @@
 /// Every datagram is counted exactly once in [IntakeCounters]: as rejected by the parser or filter,
 /// dropped under overload, failing verification, or under its outcome in the block assembler.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.tvu;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

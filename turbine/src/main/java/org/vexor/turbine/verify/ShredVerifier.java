@@ -4,6 +4,7 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 
 import java.util.Arrays;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.merkle.MerkleHasher;
@@ -12,6 +13,7 @@ import org.vexor.turbine.shred.ShredView;
 /// Verifies the leader's signature on shreds. It caches recently verified FEC sets and recently
 /// rejected signatures, so that neither costs a second Ed25519 check. Not thread-safe. Verification
 /// does not allocate, unless the [SignatureVerifier] does.
+@API(status = API.Status.MAINTAINED)
 public final class ShredVerifier {
   /// The default number of verified FEC sets to cache. It covers about 25 mainnet slots of 40 sets
   /// each, and takes about 3 MB.

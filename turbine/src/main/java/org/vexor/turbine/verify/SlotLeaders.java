@@ -1,11 +1,13 @@
 package org.vexor.turbine.verify;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 
 /// A leader schedule lookup.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface SlotLeaders {
   /// Writes the 32-byte public key of the slot's leader to the start of `target`.
   ///

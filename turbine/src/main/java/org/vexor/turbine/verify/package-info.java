@@ -9,8 +9,6 @@
 /// Every shred is hashed, but each distinct (leader, root, signature) costs one Ed25519 check while
 /// it is cached. The retransmitter signature is ignored.
 @NullMarked
-@API(status = API.Status.STABLE)
 package org.vexor.turbine.verify;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -87,7 +87,7 @@ final class BlockAssemblerTest {
     assertEquals(SlotProgress.State.COMPLETE, complete.state());
     assertEquals(1, complete.recovered());
     assertEquals(0, complete.missing());
-    assertEquals(7, complete.tookNs());
+    assertEquals(7, complete.durationNs());
   }
 
   @Test

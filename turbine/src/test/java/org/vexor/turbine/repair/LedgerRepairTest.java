@@ -161,7 +161,7 @@ final class LedgerRepairTest {
   void isBeingRepairedOnlyWhileARepairIsInProgress() throws IOException {
     zeroPage(segment(2), 8_192);
     StoreContent content = StoreContent.open(directory);
-    var _ = content.standing(103);
+    var _ = content.currentShreds(103);
     assertFalse(content.isBeingRepaired(103), "nothing repairs this store");
     var repair = new LedgerRepair(content, ShredSink.NONE, Optional.of(desk), () -> nowNs);
     for (int second = 0; second <= 60; second++, nowNs += 1_000_000_000) {
@@ -196,9 +196,9 @@ final class LedgerRepairTest {
   void readsAndOtherProcessesReportSuspects() throws IOException {
     zeroPage(segment(2), 8_192);
     StoreContent content = StoreContent.open(directory);
-    var _ = content.standing(104);
+    var _ = content.currentShreds(104);
     assertTrue(content.suspects().last().isEmpty());
-    var _ = content.standing(103);
+    var _ = content.currentShreds(103);
     assertEquals(103, content.suspects().last().orElseThrow());
     SuspectSlots.request(directory, List.of(107L));
     content.suspects().takeRequest(directory);

@@ -132,8 +132,8 @@ final class RepairClientTest {
       step.run();
       assertEquals(Optional.empty(), client.stallReason());
     }
-    assertEquals(200, finished.size(), "asked " + client.asked());
-    assertTrue(client.asked() < 200 * 96 * 3 / 2, "asked " + client.asked());
+    assertEquals(200, finished.size(), "asked " + client.requestsSent());
+    assertTrue(client.requestsSent() < 200 * 96 * 3 / 2, "asked " + client.requestsSent());
     assertEquals(3, client.responsivePeers());
 
     receiver.follow(
@@ -250,14 +250,14 @@ final class RepairClientTest {
     assertEquals(
         blocks.keySet().stream().toList(),
         finished.stream().sorted().toList(),
-        "asked " + client.asked());
-    assertTrue(client.answered() > 100);
-    assertTrue(client.asked() < 2_000 * (nowNs[0] / 1_000_000_000 + 1), "budget");
+        "asked " + client.requestsSent());
+    assertTrue(client.shredsReceived() > 100);
+    assertTrue(client.requestsSent() < 2_000 * (nowNs[0] / 1_000_000_000 + 1), "budget");
     assertEquals(0, servers.stream().mapToLong(server -> server.server.refused()).sum());
     assertTrue(servers.getFirst().server.answered() > 0);
     assertEquals(0, servers.getLast().server.answered(), "has nothing");
     assertEquals(0, receiver.counters().unaccounted());
-    assertEquals(client.answered(), receiver.counters().repairedShreds());
+    assertEquals(client.shredsReceived(), receiver.counters().repairedShreds());
     receiver.onClose();
     client.onClose();
     turbineEngine.close();

@@ -160,7 +160,7 @@ final class ShredSourcesTest {
   }
 
   private Standing statistics(String name) {
-    return receiver.standings().stream()
+    return receiver.sourceStatistics().stream()
         .filter(element -> element.name().equals(name))
         .findFirst()
         .orElseThrow();

@@ -45,7 +45,8 @@ final class ReleasedLedgersTest {
     assertEquals(SLOTS, List.copyOf(content.shredCounts(0, 1_000).keySet()));
     List<ChainEntry> chain = new ArrayList<>();
     for (long slot : SLOTS) {
-      IdentifiedBlock stored = IdentifiedBlock.findAll(slot, content.standing(slot)).getFirst();
+      IdentifiedBlock stored =
+          IdentifiedBlock.findAll(slot, content.currentShreds(slot)).getFirst();
       assertEquals(SHREDS_PER_BLOCK, stored.shreds().size());
       chain.add(new ChainEntry.Block(stored.block(), stored.parent().slot()));
     }

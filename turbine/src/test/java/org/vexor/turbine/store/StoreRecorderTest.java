@@ -81,7 +81,7 @@ final class StoreRecorderTest {
     assertArrayEquals(
         block.shreds().toArray(), content.readBlock(block.entry().block()).orElseThrow().toArray());
     assertArrayEquals(
-        block.shreds().toArray(), content.standing(block.entry().lastSlot()).toArray());
+        block.shreds().toArray(), content.currentShreds(block.entry().lastSlot()).toArray());
   }
 
   private void failReads(String suffix) {

@@ -104,7 +104,7 @@ final class StoreRecoveryTest {
     long shreds = content.verify().shreds();
     assertTrue(shreds >= 1);
     for (long slot : content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).keySet()) {
-      assertTrue(content.standing(slot).size() <= shreds);
+      assertTrue(content.currentShreds(slot).size() <= shreds);
     }
     Files.delete(path);
   }

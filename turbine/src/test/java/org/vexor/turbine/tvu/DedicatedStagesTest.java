@@ -27,9 +27,9 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.packet.uring.UringEngine;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
@@ -228,7 +228,7 @@ final class DedicatedStagesTest {
   private static TvuReceiver receiverOn(VirtualHosts.Host host) {
     Selection selection =
         Selection.automatic(at(host, 9004))
-            .withWanted(Wanted.AF_XDP)
+            .withPreference(BackendPreference.AF_XDP)
             .withEngine(TvuReceiver.engineOptions(ThreadingMode.DEDICATED));
     return in(host, () -> receiver(PacketEngines.open(selection), selection.bind()));
   }

@@ -9,8 +9,6 @@
 /// finalized slot is discarded. If a validator casts conflicting votes, only the first counts. Not
 /// thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.votor.pool;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

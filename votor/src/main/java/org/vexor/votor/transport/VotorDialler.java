@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.quic.Application;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectRequest;
@@ -25,6 +26,7 @@ import org.vexor.solana.crypto.Keypair;
 /// The Votor client: keeps an outbound QUIC connection to each peer and sends datagrams on it. As a
 /// keep-alive, a connection repeats its last datagram after two idle seconds. A connection that has
 /// sent nothing yet may time out, and is then reopened. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class VotorDialler implements AutoCloseable {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
 
@@ -151,12 +153,12 @@ public final class VotorDialler implements AutoCloseable {
     }
 
     private void queueConnect() {
-      handshakePermits.take(this::connect);
+      handshakePermits.acquire(this::connect);
     }
 
     private void connect() {
       if (closed || links.get(peer) != this) {
-        handshakePermits.end();
+        handshakePermits.release();
         return;
       }
       var _ =
@@ -166,7 +168,7 @@ public final class VotorDialler implements AutoCloseable {
                       address, Ed25519Key.of(peer.bytes()), Application.sendOnly()))
               .whenComplete(
                   (established, failure) -> {
-                    handshakePermits.end();
+                    handshakePermits.release();
                     if (failure == null) {
                       failures = 0;
                       open(established);

@@ -6,8 +6,6 @@
 /// second. It closes a connection that keeps exceeding the limit with [VotorClose#FLOODING]. The
 /// dialler and the server are thread-safe, and run their callbacks on event loops.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.votor.transport;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.CastVotes;
 import org.vexor.solana.certificate.Vote;
 
 /// Records the votes of one vote account, to prevent equivocation across restarts. Not thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class VoteHistory implements AutoCloseable {
   /// When the root advances, the file is compacted if it has more than this many vote records.
   private static final int COMPACTION_THRESHOLD = 512;

@@ -5,8 +5,6 @@
 /// crash can cause equivocation. The rules are those of the Alpenglow white paper 1.1, with the
 /// timeouts of Agave 4.5 (votor/src/event_handler.rs). Not thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.votor.voter;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

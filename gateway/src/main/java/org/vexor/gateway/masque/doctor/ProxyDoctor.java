@@ -157,7 +157,7 @@ public final class ProxyDoctor implements AutoCloseable {
   }
 
   private Dialer dialer(HttpVersion version) {
-    var handshake = options.times().handshake();
+    var handshake = options.timeouts().handshake();
     return switch (version) {
       case HTTP_3 -> new Http3Dialer(proxy, endpoints::of, options.http3(), handshake);
       case HTTP_2, HTTP_1_1 ->

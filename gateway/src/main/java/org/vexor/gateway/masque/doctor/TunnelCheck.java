@@ -107,7 +107,7 @@ final class TunnelCheck {
 
   private boolean granted(TunnelProbe probe, Answer.Answered answered, Optional<Integer> pathBytes)
       throws InterruptedException {
-    Optional<String> obstacle = answered.head().capsuleObstacle();
+    Optional<String> obstacle = answered.head().capsuleProtocolError();
     if (obstacle.isPresent()) {
       report(
           "tunnel",

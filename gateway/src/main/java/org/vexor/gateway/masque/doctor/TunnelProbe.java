@@ -165,7 +165,7 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
     var opened = new UdpFlow(stream, this, new FlowCounters());
-    if (head.isSuccess() && head.capsuleObstacle().isEmpty()) {
+    if (head.isSuccess() && head.capsuleProtocolError().isEmpty()) {
       opened.open();
       flow = Optional.of(opened);
     } else {

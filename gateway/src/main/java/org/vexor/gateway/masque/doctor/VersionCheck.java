@@ -73,7 +73,7 @@ final class VersionCheck {
       }
     } else if (!isRelayed) {
       ReachabilityProbe.Result reach =
-          ReachabilityProbe.overTcp(addresses, port, options.times().handshake());
+          ReachabilityProbe.overTcp(addresses, port, options.timeouts().handshake());
       if (!reach.isReachable()) {
         findings.accept(tcpFinding(reach, port));
         return false;
@@ -136,7 +136,11 @@ final class VersionCheck {
     long startNs = System.nanoTime();
     // The timeout applies to the handshake and to SETTINGS, for each address.
     Duration timeout =
-        options.times().handshake().multipliedBy(2L * Math.max(2, addresses.size())).plusSeconds(1);
+        options
+            .timeouts()
+            .handshake()
+            .multipliedBy(2L * Math.max(2, addresses.size()))
+            .plusSeconds(1);
     try {
       ProxyLink link =
           dialer.dial().toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.gateway.proxy.LoopbackTestProxy;
 import org.vexor.masque.client.ClientOptions;
-import org.vexor.masque.client.ClientTimes;
+import org.vexor.masque.client.ClientTimeouts;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.MasqueProxy;
@@ -130,9 +130,10 @@ final class ProxyDoctorTest {
   }
 
   private static ProxyDiagnosis examineWithShortTimeouts(int port) throws Exception {
-    ClientTimes times =
-        ClientTimes.DEFAULT.withRace(Duration.ofMillis(300), Duration.ZERO, Duration.ofSeconds(5));
-    return examine(ProxyAccess.of("localhost:" + port).options().withTimes(times));
+    ClientTimeouts timeouts =
+        ClientTimeouts.DEFAULT.withRace(
+            Duration.ofMillis(300), Duration.ZERO, Duration.ofSeconds(5));
+    return examine(ProxyAccess.of("localhost:" + port).options().withTimeouts(timeouts));
   }
 
   @Test

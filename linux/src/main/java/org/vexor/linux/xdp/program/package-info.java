@@ -5,8 +5,6 @@
 /// open ports, and counts them in [FilterDrops]. Tests compare it with a Java model for every port
 /// and for mutated frames.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.linux.xdp.program;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

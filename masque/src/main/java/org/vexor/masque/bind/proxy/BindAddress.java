@@ -3,12 +3,14 @@ package org.vexor.masque.bind.proxy;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import org.apiguardian.api.API;
 
 /// An address on which the proxy binds public UDP ports for its clients.
 ///
 /// @param local the address of the host's interface
 /// @param announced the public address that is advertised to clients; it differs from `local`
 ///   behind a one-to-one NAT
+@API(status = API.Status.MAINTAINED)
 public record BindAddress(InetAddress local, InetAddress announced) {
   /// Parses `ADDRESS`, or `LOCAL=PUBLIC` for a host behind a NAT.
   ///

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.RequestHead;
@@ -32,6 +33,7 @@ import org.vexor.packet.PortException;
 
 /// The proxy's service for bound UDP requests, with which a client obtains a public UDP port. It
 /// allocates the ports and tracks those that are open. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class BindDesk implements TunnelService {
   /// The maximum number of ports that are tried for one request. Binding can fail because other
   /// processes hold ports of the configured range.
@@ -62,7 +64,7 @@ public final class BindDesk implements TunnelService {
   /// instead.
   @Override
   public boolean takes(RequestHead head) {
-    return BoundRequest.isOne(head)
+    return BoundRequest.isBindRequest(head)
         && targetHostAndPort(head.path())
             .filter(values -> values.contains(BoundRequest.ANY))
             .isPresent();

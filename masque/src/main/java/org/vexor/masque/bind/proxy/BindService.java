@@ -1,6 +1,7 @@
 package org.vexor.masque.bind.proxy;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The configuration of bound UDP, with which a proxy gives its clients public UDP ports.
 ///
@@ -9,6 +10,7 @@ import java.util.List;
 /// @param minPort the start of the port range, inclusive; set both `minPort` and `maxPort` to 0 to
 ///   use ephemeral ports
 /// @param maxPort the end of the port range, exclusive
+@API(status = API.Status.MAINTAINED)
 public record BindService(List<BindAddress> addresses, int minPort, int maxPort) {
   public BindService {
     addresses = List.copyOf(addresses);

@@ -125,7 +125,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   @Override
   public boolean wantsCapsule(long type) {
-    return BindCapsule.isOne(type);
+    return BindCapsule.isBindType(type);
   }
 
   @Override

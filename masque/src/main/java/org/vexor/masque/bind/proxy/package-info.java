@@ -10,8 +10,6 @@
 /// client has registered the uncompressed context, or a compressed context for that peer. All ports
 /// of a client share one address. The entry point is [BindDesk].
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.bind.proxy;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -92,7 +92,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     flow = Optional.of(newFlow);
     Optional<String> failureReason =
         head.isSuccess()
-            ? head.capsuleObstacle()
+            ? head.capsuleProtocolError()
             : Optional.of("the proxy answered " + describeRefusal(head));
     if (failureReason.isPresent()) {
       newFlow.packets().abort(StreamError.CANCELLED, failureReason.get());
@@ -101,7 +101,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     outboundQueue = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
     newFlow.packets().open();
     tunnel.onOpen(this);
-    var ipv6 = new Ipv6Room(newFlow.packets(), Ipv6Room.PATH_KNOWN, this::configure);
+    var ipv6 = new Ipv6Room(newFlow.packets(), Ipv6Room.PATH_MTU_TIMEOUT, this::configure);
     ipv6MtuTracker = Optional.of(ipv6);
     ipv6.pathChanged();
     var _ =
@@ -202,7 +202,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// starts once there are both addresses and routes.
   private void configure() {
     rules =
-        ipv6MtuTracker.isEmpty() || ipv6MtuTracker.get().isThere()
+        ipv6MtuTracker.isEmpty() || ipv6MtuTracker.get().isMtuSufficient()
             ? advertisedRules
             : advertisedRules.withoutIpv6();
     isConfigured |= !rules.sources().isEmpty() && !rules.routes().isEmpty();
@@ -214,10 +214,10 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   private int mtu() {
     int maxPayloadBytes =
-        flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6Room.LEAST_BYTES);
+        flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6Room.MIN_MTU_BYTES);
     boolean ipv6 =
         rules.sources().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
-    return Math.clamp(maxPayloadBytes, ipv6 ? Ipv6Room.LEAST_BYTES : MIN_IPV4_MTU, MAX_MTU);
+    return Math.clamp(maxPayloadBytes, ipv6 ? Ipv6Room.MIN_MTU_BYTES : MIN_IPV4_MTU, MAX_MTU);
   }
 
   @Override
@@ -269,7 +269,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       tunnel.dropped.increment();
       return;
     }
-    switch (rules.judge(header)) {
+    switch (rules.check(header)) {
       case BAD_SOURCE -> sendIcmpError(packet, IcmpError.BAD_SOURCE, 0);
       case NO_ROUTE -> sendIcmpError(packet, IcmpError.NO_ROUTE, 0);
       case ALLOWED -> {

@@ -5,8 +5,6 @@
 /// interface. In both directions, only packets between the assigned addresses and the advertised
 /// routes are relayed.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.client;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

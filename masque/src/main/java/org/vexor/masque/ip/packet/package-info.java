@@ -4,8 +4,6 @@
 /// No input makes the parser throw or read out of bounds. [IpHeader] and [ErrorLimit] are not
 /// thread-safe; the other types are stateless.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.ip.packet;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -5,8 +5,6 @@
 /// [PacketQueue] hands each packet to its tunnel's event loop. The queue copies the packet once
 /// into pooled memory, or drops and counts it if the queue is full.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.port;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
@@ -31,6 +32,7 @@ import org.vexor.packet.EngineThread;
 
 /// The proxy's CONNECT-IP service. It accepts requests, leases addresses to clients, and routes
 /// each inbound packet to the tunnel that holds its destination address. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class IpDesk implements TunnelService, AutoCloseable {
   private final Gatekeeper gatekeeper;
   private final IpService service;
@@ -156,7 +158,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// Leases addresses to a session. Returns empty if the pool or the client's quota is exhausted.
   synchronized Optional<IpPool.Lease> assign(IpSession session) {
     Optional<IpPool.Lease> lease =
-        isAtQuota(session.owner()) ? Optional.empty() : service.pool().lend(session.owner());
+        isAtQuota(session.owner()) ? Optional.empty() : service.pool().lease(session.owner());
     if (lease.isPresent()) {
       sessions.set(lease.get().number(), Optional.of(session));
       leaseCountByClient.merge(session.owner(), 1, Integer::sum);
@@ -182,7 +184,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     Optional<IpPool.Lease> lease =
         idleSession.isPresent()
             ? Optional.of(service.pool().lease(leaseNumber))
-            : service.pool().lend(session.owner(), requested.high(), requested.low());
+            : service.pool().lease(session.owner(), requested.high(), requested.low());
     if (lease.isPresent()) {
       sessions.set(leaseNumber, Optional.of(session));
       sessions.set(currentLease.number(), Optional.empty());
@@ -203,7 +205,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         session.owner(), (_, count) -> count == 1 ? null : count - 1);
     if (holds(session, lease)) {
       sessions.set(lease.number(), Optional.empty());
-      service.pool().giveBack(lease, session.owner());
+      service.pool().release(lease, session.owner());
     }
   }
 

@@ -1,8 +1,10 @@
 package org.vexor.masque.ip.proxy;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// Why the proxy dropped an IP packet.
+@API(status = API.Status.MAINTAINED)
 public enum IpDrop {
   /// The data is not a valid IP packet.
   MALFORMED,
@@ -27,7 +29,13 @@ public enum IpDrop {
   UNANSWERED;
 
   /// Returns the label of this reason in metrics, which is its name in lower case.
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// @deprecated use [#label]
+  @Deprecated(since = "0.3.0")
+  public String word() {
+    return label();
   }
 }

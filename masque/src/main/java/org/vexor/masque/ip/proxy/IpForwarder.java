@@ -67,7 +67,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     } else if (LinkEcho.isAsked(packet, header)) {
       sendEchoReply(packet, nowNs);
     } else {
-      switch (rules.judge(header)) {
+      switch (rules.check(header)) {
         case BAD_SOURCE ->
             dropWithIcmpError(packet, IpDrop.BAD_SOURCE, IcmpError.BAD_SOURCE, nowNs);
         case NO_ROUTE -> dropWithIcmpError(packet, IpDrop.NO_ROUTE, IcmpError.NO_ROUTE, nowNs);
@@ -128,7 +128,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// Clients may ping that address regardless of access control.
   private boolean isIcmpToProxy() {
     return header.isIcmp()
-        && ipDesk.service().pool().own().stream()
+        && ipDesk.service().pool().proxyAddresses().stream()
             .anyMatch(address -> address.contains(header.targetHigh(), header.targetLow()));
   }
 
@@ -154,7 +154,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// Returns the proxy's own tunnel address for the IP version of the current packet, or empty if
   /// it has none.
   private Optional<Network> proxyAddress() {
-    return ipDesk.service().pool().own().stream()
+    return ipDesk.service().pool().proxyAddresses().stream()
         .filter(address -> Endpoint.isIpv4(address.high(), address.low()) == header.isIpv4())
         .findFirst();
   }

@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
@@ -15,6 +16,7 @@ import org.vexor.packet.Endpoint;
 /// at the same offset from the start of the network; this offset is the lease number. The addresses
 /// at offset 1 belong to the proxy. A released lease stays reserved for its client until the pool
 /// has no other addresses left.
+@API(status = API.Status.MAINTAINED)
 public final class IpPool {
   /// The maximum number of addresses that are used from a network, because the proxy allocates a
   /// table with one entry per lease number.
@@ -99,7 +101,7 @@ public final class IpPool {
   ///
   /// @param client the client's name or address, which must be stable across reconnects
   /// @return the lease, or empty if the pool is exhausted
-  public synchronized Optional<Lease> lend(String client) {
+  public synchronized Optional<Lease> lease(String client) {
     Optional<ReleasedLease> previous =
         releasedLeases.stream()
             .filter(released -> released.lastClient.equals(client))
@@ -118,12 +120,18 @@ public final class IpPool {
     return oldest == null ? Optional.empty() : Optional.of(lease(oldest.number()));
   }
 
+  /// @deprecated use [#lease]
+  @Deprecated(since = "0.3.0")
+  public Optional<Lease> lend(String client) {
+    return lease(client);
+  }
+
   /// Leases the specific address that a client requests, such as the one it held before the proxy
   /// restarted.
   ///
   /// @return the lease, or empty if the address is outside the pool, in use, or reserved for
   ///   another client
-  synchronized Optional<Lease> lend(String client, long high, long low) {
+  synchronized Optional<Lease> lease(String client, long high, long low) {
     int number = number(high, low);
     if (number == 0
         || (allocated.get(number) && !releasedLeases.remove(new ReleasedLease(number, client)))) {
@@ -157,13 +165,25 @@ public final class IpPool {
   }
 
   /// Releases a lease, and reserves it for `client` in case it reconnects.
-  public synchronized void giveBack(Lease lease, String client) {
+  public synchronized void release(Lease lease, String client) {
     releasedLeases.add(new ReleasedLease(lease.number(), client));
   }
 
+  /// @deprecated use [#release]
+  @Deprecated(since = "0.3.0")
+  public void giveBack(Lease lease, String client) {
+    release(lease, client);
+  }
+
   /// Returns the proxy's own address in each of the pool's networks.
-  public List<Network> own() {
+  public List<Network> proxyAddresses() {
     return addressesAt(1);
+  }
+
+  /// @deprecated use [#proxyAddresses]
+  @Deprecated(since = "0.3.0")
+  public List<Network> own() {
+    return proxyAddresses();
   }
 
   /// The pool's networks.

@@ -2,6 +2,7 @@ package org.vexor.masque.ip.proxy;
 
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.Ipv6Room;
 import org.vexor.masque.ip.port.IpPort;
@@ -14,21 +15,29 @@ import org.vexor.masque.uri.UriTemplate;
 /// @param routes the routes that are advertised to clients
 /// @param port the interface through which the clients' packets leave and replies arrive; it is
 ///   closed with the proxy
-/// @param pathKnown the time allowed for path MTU discovery, after which a tunnel whose MTU is too
-///   small for IPv6 loses its IPv6 address
+/// @param pathMtuTimeout the time allowed for path MTU discovery, after which a tunnel whose MTU is
+///   too small for IPv6 loses its IPv6 address
+@API(status = API.Status.MAINTAINED)
 public record IpService(
     List<UriTemplate> templates,
     IpPool pool,
     List<IpRange> routes,
     IpPort port,
-    Duration pathKnown) {
+    Duration pathMtuTimeout) {
   public IpService {
     templates = List.copyOf(templates);
     routes = List.copyOf(routes);
   }
 
-  /// Creates a configuration with the default time for path MTU discovery, [Ipv6Room#PATH_KNOWN].
+  /// Creates a configuration with the default time for path MTU discovery,
+  /// [Ipv6Room#PATH_MTU_TIMEOUT].
   public IpService(List<UriTemplate> templates, IpPool pool, List<IpRange> routes, IpPort port) {
-    this(templates, pool, routes, port, Ipv6Room.PATH_KNOWN);
+    this(templates, pool, routes, port, Ipv6Room.PATH_MTU_TIMEOUT);
+  }
+
+  /// @deprecated use [#pathMtuTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration pathKnown() {
+    return pathMtuTimeout;
   }
 }

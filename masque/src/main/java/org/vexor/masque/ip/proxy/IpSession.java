@@ -60,7 +60,8 @@ final class IpSession implements IpFlowHandler {
     owner = session.owner();
     flow = new IpFlow(stream, this, new FlowCounters());
     forwarder = new IpForwarder(ipDesk, flow, session);
-    ipv6MtuTracker = new Ipv6Room(flow.packets(), ipDesk.service().pathKnown(), this::onMtuChanged);
+    ipv6MtuTracker =
+        new Ipv6Room(flow.packets(), ipDesk.service().pathMtuTimeout(), this::onMtuChanged);
     queueToClient =
         new PacketQueue(stream.eventLoop(), forwarder, ipDesk.counters().drops(IpDrop.QUEUE_FULL));
   }
@@ -141,7 +142,7 @@ final class IpSession implements IpFlowHandler {
   /// it.
   private IpRules rules() {
     var all = new IpRules(lease.map(IpPool.Lease::addresses).orElse(List.of()), routes);
-    return ipv6MtuTracker.isThere() ? all : all.withoutIpv6();
+    return ipv6MtuTracker.isMtuSufficient() ? all : all.withoutIpv6();
   }
 
   private static boolean isIpv4(Network network) {

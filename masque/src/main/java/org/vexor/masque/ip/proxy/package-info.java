@@ -5,8 +5,6 @@
 /// client, subject to the same access control as CONNECT-UDP. An address is leased to one tunnel at
 /// a time, and is released whenever that tunnel ends.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.proxy;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

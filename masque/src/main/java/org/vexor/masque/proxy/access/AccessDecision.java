@@ -1,6 +1,9 @@
 package org.vexor.masque.proxy.access;
 
+import org.apiguardian.api.API;
+
 /// The result of authenticating a client.
+@API(status = API.Status.MAINTAINED)
 public sealed interface AccessDecision {
   /// The client is authenticated, or authentication is disabled.
   ///

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
 /// The credentials that a proxy accepts. Immutable.
+@API(status = API.Status.MAINTAINED)
 public final class AccessList {
   /// The header fields that can carry credentials, in order of precedence.
   static final List<String> FIELDS = List.of("proxy-authorization", "authorization");
@@ -41,8 +43,14 @@ public final class AccessList {
 
   /// Returns a list that admits every client without authentication. Use it only for a proxy that
   /// listens on loopback.
-  public static AccessList everybody() {
+  public static AccessList allowAll() {
     return new AccessList(true, false, List.of());
+  }
+
+  /// @deprecated use [#allowAll]
+  @Deprecated(since = "0.3.0")
+  public static AccessList everybody() {
+    return allowAll();
   }
 
   /// Parses the lines of a credentials file, each of the form `KIND NAME SECRET` (see
@@ -82,7 +90,7 @@ public final class AccessList {
 
   /// Authenticates a request by the client's TLS certificate or, failing that, by its header
   /// fields.
-  public AccessDecision judge(FieldLines fields, PeerIdentity peer) {
+  public AccessDecision authenticate(FieldLines fields, PeerIdentity peer) {
     if (authenticationDisabled) {
       return new AccessDecision.Granted("");
     }
@@ -106,6 +114,12 @@ public final class AccessList {
       }
     }
     return new AccessDecision.Missing();
+  }
+
+  /// @deprecated use [#authenticate]
+  @Deprecated(since = "0.3.0")
+  public AccessDecision judge(FieldLines fields, PeerIdentity peer) {
+    return authenticate(fields, peer);
   }
 
   private Optional<String> authenticateField(List<String> values) {

@@ -1,12 +1,14 @@
 package org.vexor.masque.proxy.access;
 
 import java.util.List;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
 /// The credentials that a client presented with a request. They are kept so that the client can be
 /// authenticated again when the access list is reloaded. Contains secrets, and must never be
 /// logged.
+@API(status = API.Status.INTERNAL)
 public final class Proof {
   private final FieldLines credentials;
   private final PeerIdentity peer;
@@ -28,7 +30,13 @@ public final class Proof {
   }
 
   /// Returns whether the given access list accepts these credentials.
+  public boolean isAcceptedBy(AccessList accessList) {
+    return accessList.authenticate(credentials, peer) instanceof AccessDecision.Granted;
+  }
+
+  /// @deprecated use [#isAcceptedBy]
+  @Deprecated(since = "0.3.0")
   public boolean holds(AccessList accessList) {
-    return accessList.judge(credentials, peer) instanceof AccessDecision.Granted;
+    return isAcceptedBy(accessList);
   }
 }

@@ -11,8 +11,6 @@
 ///
 /// Secrets are stored as digests, compared in constant time, and never appear in messages.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.access;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

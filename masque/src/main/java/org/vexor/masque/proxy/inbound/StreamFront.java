@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http1.Http1Connection;
@@ -41,6 +42,7 @@ import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
 /// The proxy's TCP listener, for HTTP/2 and HTTP/1.1 over TLS. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;
@@ -219,7 +221,7 @@ public final class StreamFront implements AutoCloseable {
           Http2Connection.server(
               channel, Http2Options.SERVER.withStreams(limits.streamsPerConnection()), handler);
       http2.add(connection);
-      IdleTimeouts.closeWhenIdle(connection, limits.idleTime());
+      IdleTimeouts.closeWhenIdle(connection, limits.idleTimeout());
       channel.closeFuture().addListener(_ -> http2.remove(connection));
     }
 

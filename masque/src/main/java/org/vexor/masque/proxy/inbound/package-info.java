@@ -4,8 +4,6 @@
 /// Connections beyond the total or per-address limit are closed and counted. The TLS handshake and
 /// the first request each have a timeout.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.inbound;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

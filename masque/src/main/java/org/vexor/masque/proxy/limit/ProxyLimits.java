@@ -1,6 +1,7 @@
 package org.vexor.masque.proxy.limit;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// The limits and timeouts of a proxy.
 ///
@@ -13,16 +14,18 @@ import java.time.Duration;
 ///   no limit
 /// @param bytesPerSecond each client's byte rate limit, for both directions together; 0 for no
 ///   limit
-/// @param unanswered the maximum number of datagrams that a tunnel may send to a target before the
-///   target first responds, which keeps the proxy from being used for floods; 0 for no limit
+/// @param maxUnansweredDatagrams the maximum number of datagrams that a tunnel may send to a target
+///   before the target first responds, which keeps the proxy from being used for floods; 0 for no
+///   limit
 /// @param earlyDatagrams the maximum number of datagrams that are buffered per tunnel while its
 ///   target is being resolved
-/// @param lookUps the maximum number of concurrent DNS lookups
-/// @param lookUpTime the DNS timeout
-/// @param connectTime the TCP connect timeout
-/// @param silenceTime how long an HTTP/3 client may leave liveness probes unacknowledged before it
-///   is disconnected; an ICMP port unreachable error disconnects it at once
-/// @param idleTime the idle timeout of a UDP tunnel; at least two minutes (RFC 9298 §3.1)
+/// @param dnsLookups the maximum number of concurrent DNS lookups
+/// @param dnsTimeout the DNS timeout
+/// @param connectTimeout the TCP connect timeout
+/// @param livenessTimeout how long an HTTP/3 client may leave liveness probes unacknowledged before
+///   it is disconnected; an ICMP port unreachable error disconnects it at once
+/// @param idleTimeout the idle timeout of a UDP tunnel; at least two minutes (RFC 9298 §3.1)
+@API(status = API.Status.MAINTAINED)
 public record ProxyLimits(
     int tunnels,
     int tunnelsPerClient,
@@ -31,13 +34,13 @@ public record ProxyLimits(
     int connectionsPerAddress,
     long datagramsPerSecond,
     long bytesPerSecond,
-    int unanswered,
+    int maxUnansweredDatagrams,
     int earlyDatagrams,
-    int lookUps,
-    Duration lookUpTime,
-    Duration connectTime,
-    Duration silenceTime,
-    Duration idleTime) {
+    int dnsLookups,
+    Duration dnsTimeout,
+    Duration connectTimeout,
+    Duration livenessTimeout,
+    Duration idleTimeout) {
   private static final Duration MIN_IDLE_TIME = Duration.ofMinutes(2);
   private static final Duration MIN_SILENCE_TIME = Duration.ofSeconds(1);
 
@@ -66,21 +69,26 @@ public record ProxyLimits(
     requirePositive("streams_per_connection", streamsPerConnection);
     requirePositive("connections", connections);
     requirePositive("connections_per_address", connectionsPerAddress);
-    requirePositive("look_ups", lookUps);
-    requirePositive("look_up_seconds", lookUpTime.toNanos());
-    requirePositive("connect_seconds", connectTime.toNanos());
-    if (silenceTime.compareTo(MIN_SILENCE_TIME) < 0) {
+    requirePositive("look_ups", dnsLookups);
+    requirePositive("look_up_seconds", dnsTimeout.toNanos());
+    requirePositive("connect_seconds", connectTimeout.toNanos());
+    if (livenessTimeout.compareTo(MIN_SILENCE_TIME) < 0) {
       throw new IllegalArgumentException(
           "silence_seconds: "
-              + silenceTime.toMillis()
+              + livenessTimeout.toMillis()
               + " ms is too short: the minimum is one second");
     }
-    if (datagramsPerSecond < 0 || bytesPerSecond < 0 || unanswered < 0 || earlyDatagrams < 0) {
+    if (datagramsPerSecond < 0
+        || bytesPerSecond < 0
+        || maxUnansweredDatagrams < 0
+        || earlyDatagrams < 0) {
       throw new IllegalArgumentException("rates and counts cannot be negative");
     }
-    if (idleTime.compareTo(MIN_IDLE_TIME) < 0) {
+    if (idleTimeout.compareTo(MIN_IDLE_TIME) < 0) {
       throw new IllegalArgumentException(
-          "idle_seconds: " + idleTime.toSeconds() + " s is below the minimum of 120 s (RFC 9298)");
+          "idle_seconds: "
+              + idleTimeout.toSeconds()
+              + " s is below the minimum of 120 s (RFC 9298)");
     }
   }
 
@@ -99,13 +107,13 @@ public record ProxyLimits(
         connectionsPerAddress,
         datagramsPerSecond,
         bytesPerSecond,
-        unanswered,
+        maxUnansweredDatagrams,
         earlyDatagrams,
-        lookUps,
-        lookUpTime,
-        connectTime,
-        silenceTime,
-        idleTime);
+        dnsLookups,
+        dnsTimeout,
+        connectTimeout,
+        livenessTimeout,
+        idleTimeout);
   }
 
   public ProxyLimits withRates(long newDatagramsPerSecond, long newBytesPerSecond) {
@@ -117,12 +125,48 @@ public record ProxyLimits(
         connectionsPerAddress,
         newDatagramsPerSecond,
         newBytesPerSecond,
-        unanswered,
+        maxUnansweredDatagrams,
         earlyDatagrams,
-        lookUps,
-        lookUpTime,
-        connectTime,
-        silenceTime,
-        idleTime);
+        dnsLookups,
+        dnsTimeout,
+        connectTimeout,
+        livenessTimeout,
+        idleTimeout);
+  }
+
+  /// @deprecated use [#maxUnansweredDatagrams]
+  @Deprecated(since = "0.3.0")
+  public int unanswered() {
+    return maxUnansweredDatagrams;
+  }
+
+  /// @deprecated use [#dnsLookups]
+  @Deprecated(since = "0.3.0")
+  public int lookUps() {
+    return dnsLookups;
+  }
+
+  /// @deprecated use [#dnsTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration lookUpTime() {
+    return dnsTimeout;
+  }
+
+  /// @deprecated use [#connectTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration connectTime() {
+    return connectTimeout;
+  }
+
+  /// @deprecated use [#livenessTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration silenceTime() {
+    return livenessTimeout;
+  }
+
+  /// @deprecated use [#idleTimeout]
+  @Deprecated(since = "0.3.0")
+  public Duration idleTime() {
+    return idleTimeout;
   }
 }

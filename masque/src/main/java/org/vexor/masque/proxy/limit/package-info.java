@@ -4,8 +4,6 @@
 /// A client is identified by its authenticated name, or else by its IPv4 address or IPv6 /64
 /// prefix. All types are thread-safe.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.limit;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
@@ -25,6 +26,7 @@ import org.vexor.masque.uri.UdpTarget;
 
 /// Reaches targets through an upstream proxy, with one upstream tunnel per client tunnel. The
 /// upstream proxy resolves names. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class Upstream {
   private final MasqueClient client;
 
@@ -94,7 +96,7 @@ public final class Upstream {
             CrossLoopSocket bridge =
                 CrossLoopSocket.between(loop, stream.eventLoop(), listener, drops);
             var tunnel = new Tunnel(stream, bridge.socketListener());
-            if (!response.isSuccess() || response.capsuleObstacle().isPresent()) {
+            if (!response.isSuccess() || response.capsuleProtocolError().isPresent()) {
               tunnel.flow.abort(StreamError.CANCELLED, "refused");
               loop.execute(() -> result.completeExceptionally(new RefusedException(response)));
               return tunnel.flow;

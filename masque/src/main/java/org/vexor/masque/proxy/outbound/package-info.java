@@ -5,8 +5,6 @@
 /// socket, while HTTP/2 and HTTP/1.1 streams reach their socket through bounded queues. Listeners
 /// are called on the event loop that opened the socket, and never after the socket is closed.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.outbound;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

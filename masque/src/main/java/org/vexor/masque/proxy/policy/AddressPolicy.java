@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 
 /// Decides which destinations the proxy's clients may reach. Deny rules are checked first, then
@@ -15,6 +16,7 @@ import org.vexor.packet.Endpoint;
 ///
 /// Parameters named `high` and `low` are the upper and lower 64 bits of an IPv6 or IPv4-mapped
 /// address.
+@API(status = API.Status.MAINTAINED)
 public final class AddressPolicy {
   private static final Verdict ALLOWED = new Verdict.Allowed();
 
@@ -55,10 +57,16 @@ public final class AddressPolicy {
   }
 
   /// Returns whether clients may reach this address and port, with the reason if they may not.
-  public Verdict judge(InetAddress address, int port) {
+  public Verdict check(InetAddress address, int port) {
     Endpoint target = Endpoint.of(address, port);
     Optional<String> denialReason = denialReason(target.high(), target.low(), port);
     return denialReason.<Verdict>map(Verdict.Denied::new).orElse(ALLOWED);
+  }
+
+  /// @deprecated use [#check]
+  @Deprecated(since = "0.3.0")
+  public Verdict judge(InetAddress address, int port) {
+    return check(address, port);
   }
 
   /// Whether a port is denied regardless of the address, so that a name need not be resolved.

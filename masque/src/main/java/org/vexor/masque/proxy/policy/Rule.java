@@ -3,12 +3,14 @@ package org.vexor.masque.proxy.policy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The networks and ports that an allow or deny rule matches. Parameters named `high` and `low` are
 /// the upper and lower 64 bits of an IPv6 or IPv4-mapped address.
 ///
 /// @param networks one network or, for the wildcard `*`, both `0.0.0.0/0` and `::/0`
 /// @param ports the port ranges; an empty list matches all ports
+@API(status = API.Status.MAINTAINED)
 public record Rule(List<Network> networks, List<Ports> ports) {
   private static final String WILDCARD = "*";
   private static final List<Network> ALL_NETWORKS =

@@ -1,6 +1,9 @@
 package org.vexor.masque.proxy.policy;
 
+import org.apiguardian.api.API;
+
 /// The result of checking a destination.
+@API(status = API.Status.MAINTAINED)
 public sealed interface Verdict {
   /// The destination is allowed.
   record Allowed() implements Verdict {}

@@ -5,8 +5,6 @@
 /// special-purpose ranges (RFC 6890). IPv4 addresses embedded in IPv6 addresses are checked too
 /// (RFC 4291, 6052, 3056, 4380).
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.policy;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

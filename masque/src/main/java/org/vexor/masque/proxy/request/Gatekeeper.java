@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
@@ -23,6 +24,7 @@ import org.vexor.quic.tls.PeerIdentity;
 
 /// The proxy's admission control. It authenticates the client, validates the request head, and
 /// reserves a tunnel in the quotas. Thread-safe.
+@API(status = API.Status.INTERNAL)
 public final class Gatekeeper {
   /// The header fields that a request must not have if it uses the Capsule Protocol (RFC 9297
   /// §3.2).
@@ -99,19 +101,25 @@ public final class Gatekeeper {
     return settings;
   }
 
-  /// Applies new settings, like [#change].
+  /// Applies new settings, like [#reload].
   public void settings(ProxySettings newSettings) {
-    var _ = change(newSettings);
+    var _ = reload(newSettings);
   }
 
   /// Applies new settings, and ends the tunnels of clients whose credentials are no longer
   /// accepted.
   ///
   /// @return the number of ended tunnels for each such client
-  public Map<String, Integer> change(ProxySettings newSettings) {
+  public Map<String, Integer> reload(ProxySettings newSettings) {
     settings = newSettings;
     ledger.limits(newSettings.limits());
-    return ledger.revoke(proof -> proof.holds(newSettings.access()));
+    return ledger.revoke(proof -> proof.isAcceptedBy(newSettings.access()));
+  }
+
+  /// @deprecated use [#reload]
+  @Deprecated(since = "0.3.0")
+  public Map<String, Integer> change(ProxySettings newSettings) {
+    return reload(newSettings);
   }
 
   /// Refuses all further requests.
@@ -127,7 +135,7 @@ public final class Gatekeeper {
   ///
   /// @param place the tunnel's quota permit
   /// @param listener the stream's listener, which is notified as if the client had reset the stream
-  public static void endWithCredentials(
+  public static void abortOnRevocation(
       TunnelLedger.Place place, ServerStream stream, StreamListener listener) {
     place.endBy(
         () ->
@@ -140,26 +148,40 @@ public final class Gatekeeper {
                     }));
   }
 
+  /// @deprecated use [#abortOnRevocation]
+  @Deprecated(since = "0.3.0")
+  public static void endWithCredentials(
+      TunnelLedger.Place place, ServerStream stream, StreamListener listener) {
+    abortOnRevocation(place, stream, listener);
+  }
+
   /// Admits or refuses a request for a single target, and reserves quota if it is admitted.
   ///
   /// @param peer the client's TLS identity
-  public Decision judge(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
+  public Decision admit(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     ProxySettings currentSettings = settings;
     // In a forwarded HTTP request (`isPage`), `Authorization` is meant for the origin server.
-    FieldLines fields = head.isPage() ? head.fields().without("authorization") : head.fields();
-    AccessDecision access = currentSettings.access().judge(fields, peer);
+    FieldLines fields =
+        head.isForwardRequest() ? head.fields().without("authorization") : head.fields();
+    AccessDecision access = currentSettings.access().authenticate(fields, peer);
     Optional<Refusal> refusal = refusal(head, access);
     return refusal.isPresent()
         ? new Decision.Refused(refusal.get())
-        : judge(head, client, name(access), new Proof(fields, peer), currentSettings);
+        : admit(head, client, name(access), new Proof(fields, peer), currentSettings);
+  }
+
+  /// @deprecated use [#admit]
+  @Deprecated(since = "0.3.0")
+  public Decision judge(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
+    return admit(head, client, peer);
   }
 
   /// Admits or refuses a request that has no single target (CONNECT-IP or bound UDP), and reserves
   /// quota if it is admitted.
   ///
   /// @param peer the client's TLS identity
-  public IpDecision judgeIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
-    AccessDecision access = settings.access().judge(head.fields(), peer);
+  public IpDecision admitIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
+    AccessDecision access = settings.access().authenticate(head.fields(), peer);
     Optional<Refusal> refusal = refusal(head, access).or(() -> loopRefusal(head));
     if (refusal.isEmpty()
         && head.isConnectUdp()
@@ -181,12 +203,18 @@ public final class Gatekeeper {
     };
   }
 
+  /// @deprecated use [#admitIp]
+  @Deprecated(since = "0.3.0")
+  public IpDecision judgeIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
+    return admitIp(head, client, peer);
+  }
+
   /// Applies the checks that all request types share, and returns the refusal if one fails.
   private Optional<Refusal> refusal(RequestHead head, AccessDecision access) {
     if (draining) {
       return Optional.of(Refusal.of(RefusalReason.DRAINING, "the proxy is shutting down"));
     }
-    if (!head.method().equals(RequestHead.CONNECT) && !head.isPage()) {
+    if (!head.method().equals(RequestHead.CONNECT) && !head.isForwardRequest()) {
       return Optional.of(
           Refusal.of(
               RefusalReason.METHOD, "only CONNECT and forwarding of http:// URLs are supported"));
@@ -215,7 +243,7 @@ public final class Gatekeeper {
 
   /// Validates an authenticated request for a single target, and reserves its quota. `name` is the
   /// client's authenticated name.
-  private Decision judge(
+  private Decision admit(
       RequestHead head,
       InetSocketAddress client,
       String name,
@@ -232,11 +260,13 @@ public final class Gatekeeper {
     if (!currentSettings.transports().contains(transport)) {
       return refused(RefusalReason.NOT_OFFERED, transport + " tunnels are not enabled");
     }
-    Optional<String> error = head.isPage() ? OriginHead.obstacle(head) : contentError(head);
+    Optional<String> error =
+        head.isForwardRequest() ? OriginHead.validationError(head) : contentError(head);
     if (error.isPresent()) {
       return refused(RefusalReason.BAD_REQUEST, error.get());
     }
-    String authority = head.isPage() ? PageUrl.target(head.authority()) : head.authority();
+    String authority =
+        head.isForwardRequest() ? PageUrl.target(head.authority()) : head.authority();
     UdpTarget.Parsed parsedTarget =
         head.isConnectUdp()
             ? parseUdpTarget(head, currentSettings.templates())

@@ -2,6 +2,7 @@ package org.vexor.masque.proxy.request;
 
 import java.util.List;
 import java.util.Set;
+import org.apiguardian.api.API;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
@@ -16,6 +17,7 @@ import org.vexor.masque.uri.UriTemplate;
 /// @param policy the destinations that clients may reach
 /// @param limits the quotas, rate limits and timeouts
 /// @param logTargets whether the access log includes targets
+@API(status = API.Status.MAINTAINED)
 public record ProxySettings(
     List<UriTemplate> templates,
     Set<Wanted.Transport> transports,

@@ -1,9 +1,11 @@
 package org.vexor.masque.proxy.request;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.vexor.masque.field.ProxyError;
 
 /// Why a request was refused, with the HTTP status and the RFC 9209 error type of its response.
+@API(status = API.Status.MAINTAINED)
 public enum RefusalReason {
   DRAINING(503, ProxyError.DESTINATION_UNAVAILABLE),
   TOO_MANY_TUNNELS(503, ProxyError.CONNECTION_LIMIT_REACHED),
@@ -43,7 +45,13 @@ public enum RefusalReason {
 
   /// Returns the label of this reason in metrics and the access log, which is its name in lower
   /// case.
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// @deprecated use [#label]
+  @Deprecated(since = "0.3.0")
+  public String word() {
+    return label();
   }
 }

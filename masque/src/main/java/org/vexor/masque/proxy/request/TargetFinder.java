@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Verdict;
 import org.vexor.masque.proxy.resolve.HostResolver;
@@ -17,6 +18,7 @@ import org.vexor.packet.Endpoint;
 /// Resolves a tunnel's target, and returns the addresses that access control allows. A name is
 /// resolved only once, and the tunnel uses exactly the addresses that were checked, which prevents
 /// DNS rebinding attacks. Thread-safe.
+@API(status = API.Status.MAINTAINED)
 public final class TargetFinder {
   private final HostResolver resolver;
   private final Predicate<Endpoint> isListenAddress;
@@ -60,7 +62,7 @@ public final class TargetFinder {
   /// IP address is checked fully, and a host name only by its port.
   ///
   /// @return the refusal, or empty if the target is allowed
-  public Optional<Refusal> judgeUnresolved(UdpTarget target, AddressPolicy policy) {
+  public Optional<Refusal> checkUnresolved(UdpTarget target, AddressPolicy policy) {
     if (policy.deniesPort(target.port())) {
       return Optional.of(
           Refusal.of(RefusalReason.PROHIBITED, "the target's port is denied by configuration"));
@@ -73,6 +75,12 @@ public final class TargetFinder {
                         instanceof Found.Refused refused
                     ? Optional.of(refused.refusal())
                     : Optional.empty());
+  }
+
+  /// @deprecated use [#checkUnresolved]
+  @Deprecated(since = "0.3.0")
+  public Optional<Refusal> judgeUnresolved(UdpTarget target, AddressPolicy policy) {
+    return checkUnresolved(target, policy);
   }
 
   private Found checkAccess(Resolution resolution, UdpTarget target, AddressPolicy policy) {
@@ -104,7 +112,7 @@ public final class TargetFinder {
     var allowed = new ArrayList<Endpoint>();
     String denialReason = "";
     for (InetAddress address : addresses) {
-      switch (policy.judge(address, port)) {
+      switch (policy.check(address, port)) {
         case Verdict.Allowed _ -> allowed.add(Endpoint.of(address, port));
         case Verdict.Denied denied -> denialReason = denied.why();
       }

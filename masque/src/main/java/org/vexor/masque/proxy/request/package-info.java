@@ -4,8 +4,6 @@
 /// No name is resolved and no socket is opened before a request is admitted. Every [Refusal] has a
 /// reason, which is counted and determines the error in the `Proxy-Status` field (RFC 9209).
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.request;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -2,8 +2,10 @@ package org.vexor.masque.proxy.resolve;
 
 import java.net.InetAddress;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The result of a DNS lookup.
+@API(status = API.Status.MAINTAINED)
 public sealed interface Resolution {
   /// The name was resolved.
   ///

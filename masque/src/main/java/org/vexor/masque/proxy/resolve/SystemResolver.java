@@ -8,9 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 
 /// Resolves host names with the operating system's resolver, including its hosts file and cache.
 /// Each lookup runs on its own virtual thread.
+@API(status = API.Status.MAINTAINED)
 public final class SystemResolver implements HostResolver {
   /// Substrings of the `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are
   /// classified by message, because the JDK does not expose the error code.

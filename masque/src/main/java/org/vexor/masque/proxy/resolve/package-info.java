@@ -3,8 +3,6 @@
 ///
 /// Lookups have a timeout and a concurrency limit, and never run on an event loop.
 @NullMarked
-@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.resolve;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,11 @@
 package org.vexor.masque.proxy.tunnel;
 
+import org.apiguardian.api.API;
+
 /// Receives a record of each completed request. It is called on event loops, so an implementation
 /// must drop records rather than block.
 @FunctionalInterface
+@API(status = API.Status.MAINTAINED)
 public interface AccessLog {
   /// Discards all records.
   AccessLog NONE = _ -> {};

@@ -3,6 +3,7 @@ package org.vexor.masque.proxy.tunnel;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
@@ -15,6 +16,7 @@ import org.vexor.masque.proxy.request.Wanted;
 /// admission control ([Gatekeeper]). A refused request gets its error response and an access log
 /// record; an admitted request gets a [Session]. Thread-safe; each request is handled on its
 /// stream's event loop.
+@API(status = API.Status.INTERNAL)
 public final class Admission {
   private final Gatekeeper gatekeeper;
   private final AccessLog log;
@@ -33,7 +35,7 @@ public final class Admission {
       ServerStream stream, RequestHead head, Client client, TunnelService service) {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
-    return switch (gatekeeper.judgeIp(head, address, client.identity().get())) {
+    return switch (gatekeeper.admitIp(head, address, client.identity().get())) {
       case Gatekeeper.IpDecision.Refused(var refusal) -> refuse(stream, address, refusal);
       case Gatekeeper.IpDecision.Admitted(var user, var permit) ->
           new Session(this, stream, service.kind(), address, user, permit)
@@ -52,7 +54,7 @@ public final class Admission {
       BiFunction<Wanted, Session, StreamListener> openTunnel) {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
-    return switch (gatekeeper.judge(head, address, client.identity().get())) {
+    return switch (gatekeeper.admit(head, address, client.identity().get())) {
       case Gatekeeper.Decision.Refused(var refusal) -> refuse(stream, address, refusal);
       case Gatekeeper.Decision.Admitted(var request) ->
           new Session(
@@ -78,7 +80,7 @@ public final class Admission {
             "",
             Optional.empty(),
             refusal.reason().status(),
-            refusal.reason().word(),
+            refusal.reason().label(),
             0,
             0,
             0));

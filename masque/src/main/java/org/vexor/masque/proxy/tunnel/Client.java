@@ -2,9 +2,11 @@ package org.vexor.masque.proxy.tunnel;
 
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.vexor.quic.tls.PeerIdentity;
 
 /// The address and TLS identity of the client on one connection. Both are suppliers that are
 /// evaluated for each request, because a QUIC client's address can change, and the handshake may be
 /// incomplete when this object is created.
+@API(status = API.Status.INTERNAL)
 public record Client(Supplier<InetSocketAddress> address, Supplier<PeerIdentity> identity) {}

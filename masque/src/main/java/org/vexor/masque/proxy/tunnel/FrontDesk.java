@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
@@ -20,6 +21,7 @@ import org.vexor.masque.proxy.request.Wanted;
 /// The proxy's request dispatcher. It applies admission control to the requests of all connections
 /// and HTTP versions, and opens the matching type of tunnel for each admitted request. Thread-safe;
 /// each request is handled on its stream's event loop.
+@API(status = API.Status.INTERNAL)
 public final class FrontDesk {
   private final Gatekeeper gatekeeper;
   private final TargetFinder targetFinder;
@@ -78,7 +80,7 @@ public final class FrontDesk {
       ServerStream stream, RequestHead head, Wanted request, Session session) {
     session.target(request.target().toString());
     session.setPolicyCheck(
-        policy -> targetFinder.judgeUnresolved(request.target(), policy).isEmpty());
+        policy -> targetFinder.checkUnresolved(request.target(), policy).isEmpty());
     List<String> via = upstream.isPresent() ? gatekeeper.via(head) : List.of();
     if (request.transport() == Wanted.Transport.UDP) {
       var tunnel = new UdpTunnel(this, stream, session, request, via);
@@ -87,7 +89,7 @@ public final class FrontDesk {
       return tunnel.listener();
     }
     stream.refuseDatagrams();
-    if (!head.isPage()) {
+    if (!head.isForwardRequest()) {
       return openTcpTunnel(stream, session, request, via);
     }
     var forwardingStream =
@@ -125,7 +127,7 @@ public final class FrontDesk {
   /// Checks a target that will be reached through the upstream proxy, and returns the refusal if it
   /// is denied.
   Optional<Refusal> checkUpstreamTarget(Wanted request) {
-    return targetFinder.judgeUnresolved(request.target(), gatekeeper.settings().policy());
+    return targetFinder.checkUnresolved(request.target(), gatekeeper.settings().policy());
   }
 
   Optional<Upstream> upstream() {

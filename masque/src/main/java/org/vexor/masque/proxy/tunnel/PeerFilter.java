@@ -2,6 +2,7 @@ package org.vexor.masque.proxy.tunnel;
 
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.collections.Long2LongHashMap;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Verdict;
@@ -16,6 +17,7 @@ import org.vexor.packet.Endpoint;
 ///
 /// Parameters named `high` and `low` are the upper and lower 64 bits of an IPv6 or IPv4-mapped
 /// address.
+@API(status = API.Status.INTERNAL)
 public final class PeerFilter {
   /// The value to pass as the port of a non-initial IP fragment, which carries no port.
   public static final int FRAGMENT = -1;
@@ -94,7 +96,7 @@ public final class PeerFilter {
     try {
       return port == FRAGMENT
           ? policy.allowsFragment(high, low)
-          : policy.judge(Endpoint.address(high, low), port) instanceof Verdict.Allowed;
+          : policy.check(Endpoint.address(high, low), port) instanceof Verdict.Allowed;
     } catch (IllegalStateException _) {
       return false; // OwnAddresses has reported it.
     }
@@ -104,7 +106,7 @@ public final class PeerFilter {
   ///
   /// @return false if the peer has never responded and the limit is reached
   public boolean maySend(long high, long low) {
-    int limit = session.settings().limits().unanswered();
+    int limit = session.settings().limits().maxUnansweredDatagrams();
     if (limit == 0) {
       return true;
     }

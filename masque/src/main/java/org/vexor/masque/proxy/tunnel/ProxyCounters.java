@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.Wanted;
@@ -13,6 +14,7 @@ import org.vexor.masque.proxy.request.Wanted;
 ///
 /// Every request is eventually counted as exactly one of granted (its tunnel was opened), refused,
 /// or abandoned (the client cancelled it before the response).
+@API(status = API.Status.MAINTAINED)
 public final class ProxyCounters {
   private final Map<HttpVersion, LongAdder> requests = adders(HttpVersion.class);
   private final Map<TunnelKind, LongAdder> granted = adders(TunnelKind.class);
@@ -123,13 +125,25 @@ public final class ProxyCounters {
 
   /// Returns the number of tunnels that ended because the target was unreachable or its connection
   /// failed.
-  public long endedByTarget() {
+  public long targetFailures() {
     return endedByTarget.sum();
   }
 
+  /// @deprecated use [#targetFailures]
+  @Deprecated(since = "0.3.0")
+  public long endedByTarget() {
+    return targetFailures();
+  }
+
   /// Returns the number of tunnels that were closed by the idle timeout.
-  public long endedAsIdle() {
+  public long idleTimeouts() {
     return endedIdle.sum();
+  }
+
+  /// @deprecated use [#idleTimeouts]
+  @Deprecated(since = "0.3.0")
+  public long endedAsIdle() {
+    return idleTimeouts();
   }
 
   /// Returns the number of bytes that TCP tunnels have sent to targets. A tunnel's bytes are added

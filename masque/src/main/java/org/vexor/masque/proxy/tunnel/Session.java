@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
@@ -22,6 +23,7 @@ import org.vexor.masque.proxy.request.Wanted;
 /// The bookkeeping for one admitted request of any tunnel type. It holds the quota permit and rate
 /// limit, aborts the tunnel if a settings reload revokes its access, and updates the metrics and
 /// the access log. Confined to the stream's event loop.
+@API(status = API.Status.INTERNAL)
 public final class Session {
   private static final int STATUS_OK = 200;
 
@@ -66,7 +68,7 @@ public final class Session {
   /// Creates the tunnel's listener with `openTunnel`, and subscribes to revocations and reloads.
   StreamListener start(Function<Session, StreamListener> openTunnel) {
     listener = openTunnel.apply(this);
-    Gatekeeper.endWithCredentials(permit, stream, listener);
+    Gatekeeper.abortOnRevocation(permit, stream, listener);
     permit.onReload(() -> stream.eventLoop().execute(this::recheckAfterReload));
     return listener;
   }
@@ -96,7 +98,7 @@ public final class Session {
   /// Records the tunnel's destination, so that the tunnel is aborted if a reloaded policy denies
   /// it.
   void connectedTo(InetAddress address, int port) {
-    setPolicyCheck(policy -> policy.judge(address, port) instanceof Verdict.Allowed);
+    setPolicyCheck(policy -> policy.check(address, port) instanceof Verdict.Allowed);
   }
 
   /// The current settings.
@@ -148,7 +150,7 @@ public final class Session {
   public void refuse(Refusal refusal) {
     status = refusal.reason().status();
     admission.counters().addRefused(refusal.reason());
-    over(refusal.reason().word(), 0, 0);
+    over(refusal.reason().label(), 0, 0);
     stream.respond(refusal.response(admission.gatekeeper().proxy()), true);
   }
 

@@ -147,7 +147,7 @@ final class TcpTunnel implements StreamListener {
             .dialer()
             .dial(
                 endpoints,
-                dispatcher.gatekeeper().settings().limits().connectTime(),
+                dispatcher.gatekeeper().settings().limits().connectTimeout(),
                 ChannelInboundHandlerAdapter::new)
             .whenComplete(
                 (channel, failure) -> {

@@ -1,8 +1,10 @@
 package org.vexor.masque.proxy.tunnel;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// Why the proxy dropped a datagram.
+@API(status = API.Status.MAINTAINED)
 public enum TunnelDrop {
   /// The datagram arrived before the tunnel's socket was open, and could not be buffered.
   EARLY_FULL,
@@ -23,7 +25,13 @@ public enum TunnelDrop {
   NO_CONTEXT;
 
   /// Returns the label of this reason in metrics, which is its name in lower case.
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// @deprecated use [#label]
+  @Deprecated(since = "0.3.0")
+  public String word() {
+    return label();
   }
 }

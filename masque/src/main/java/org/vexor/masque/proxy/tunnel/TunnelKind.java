@@ -1,8 +1,10 @@
 package org.vexor.masque.proxy.tunnel;
 
+import org.apiguardian.api.API;
 import org.vexor.masque.proxy.request.Wanted;
 
 /// The tunnel types, as metrics and the access log distinguish them.
+@API(status = API.Status.MAINTAINED)
 public enum TunnelKind {
   /// CONNECT-UDP to one target.
   UDP,

@@ -3,6 +3,7 @@ package org.vexor.masque.proxy.tunnel;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 
 /// The access log record of a completed request.
@@ -18,6 +19,7 @@ import org.vexor.masque.http.HttpVersion;
 /// @param toClientBytes payload bytes sent to the client
 /// @param durationNs the time from the request to the end of the tunnel
 /// @param assigned the addresses of an IP tunnel, or the public address and port of bound UDP
+@API(status = API.Status.MAINTAINED)
 public record TunnelRecord(
     HttpVersion version,
     String kind,

@@ -172,7 +172,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     idleCheck =
         stream
             .eventLoop()
-            .schedule(this::checkIdle, limits.idleTime().toNanos(), TimeUnit.NANOSECONDS);
+            .schedule(this::checkIdle, limits.idleTimeout().toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void checkIdle() {
@@ -205,9 +205,9 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     // These are the counters of the client's stream: `received` counts datagrams from the client,
     // and `sent` counts the target's responses.
     FlowCounters counters = flow.counters();
-    if (limits.unanswered() > 0
+    if (limits.maxUnansweredDatagrams() > 0
         && counters.sent() == 0
-        && counters.received() > limits.unanswered()) {
+        && counters.received() > limits.maxUnansweredDatagrams()) {
       dispatcher.counters().addDropped(TunnelDrop.UNANSWERED, 1);
     } else if (withinRate(payload)) {
       targetSocket.send(payload);

@@ -5,8 +5,6 @@
 /// A tunnel's socket, quota permit and stream are released together. Every datagram is forwarded or
 /// counted as dropped, and a slow client does not delay other clients.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.tunnel;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

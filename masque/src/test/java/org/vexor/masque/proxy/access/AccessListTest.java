@@ -51,7 +51,7 @@ final class AccessListTest {
     for (String password : List.of(unnormalizedPassword, "päss word")) {
       assertEquals(
           new AccessDecision.Granted("alice"),
-          list.judge(authorization("authorization", basic("alice", password)), ANONYMOUS));
+          list.authenticate(authorization("authorization", basic("alice", password)), ANONYMOUS));
     }
   }
 
@@ -59,15 +59,16 @@ final class AccessListTest {
   void authenticatesEachKindOfSecret() {
     assertEquals(
         new AccessDecision.Granted("alice"),
-        ACCESS_LIST.judge(
+        ACCESS_LIST.authenticate(
             authorization("Proxy-Authorization", basic("alice", "correct horse battery staple")),
             ANONYMOUS));
     assertEquals(
         new AccessDecision.Granted("bob"),
-        ACCESS_LIST.judge(authorization("authorization", basic("bob", "password")), ANONYMOUS));
+        ACCESS_LIST.authenticate(
+            authorization("authorization", basic("bob", "password")), ANONYMOUS));
     assertEquals(
         new AccessDecision.Granted("carol"),
-        ACCESS_LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
+        ACCESS_LIST.authenticate(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
   }
 
   /// A `#` that is surrounded by whitespace, or ends the line after whitespace, starts a comment.
@@ -92,7 +93,7 @@ final class AccessListTest {
             new Case("Bearer s3cr3t#1", "carol"))) {
       assertEquals(
           new AccessDecision.Granted(each.name()),
-          list.judge(authorization("authorization", each.field()), ANONYMOUS));
+          list.authenticate(authorization("authorization", each.field()), ANONYMOUS));
     }
   }
 
@@ -124,18 +125,18 @@ final class AccessListTest {
   void rejectsWrongCredentials(String value) {
     assertEquals(
         new AccessDecision.Wrong(),
-        ACCESS_LIST.judge(authorization("proxy-authorization", value), ANONYMOUS));
+        ACCESS_LIST.authenticate(authorization("proxy-authorization", value), ANONYMOUS));
   }
 
   @Test
   void rejectsTheSecretOfAnotherUser() {
     assertInstanceOf(
         AccessDecision.Wrong.class,
-        ACCESS_LIST.judge(
+        ACCESS_LIST.authenticate(
             authorization("proxy-authorization", basic("alice", "password")), ANONYMOUS));
     assertInstanceOf(
         AccessDecision.Wrong.class,
-        ACCESS_LIST.judge(
+        ACCESS_LIST.authenticate(
             authorization("proxy-authorization", basic("carol", "s3cr3t")), ANONYMOUS));
   }
 
@@ -144,17 +145,20 @@ final class AccessListTest {
     FieldLines duplicateFields =
         authorization("proxy-authorization", "Bearer s3cr3t")
             .with("proxy-authorization", "Bearer s3cr3t");
-    assertInstanceOf(AccessDecision.Wrong.class, ACCESS_LIST.judge(duplicateFields, ANONYMOUS));
-    assertInstanceOf(AccessDecision.Missing.class, ACCESS_LIST.judge(FieldLines.EMPTY, ANONYMOUS));
+    assertInstanceOf(
+        AccessDecision.Wrong.class, ACCESS_LIST.authenticate(duplicateFields, ANONYMOUS));
+    assertInstanceOf(
+        AccessDecision.Missing.class, ACCESS_LIST.authenticate(FieldLines.EMPTY, ANONYMOUS));
   }
 
   @Test
   void allowsAnonymousAccessOnlyExplicitly() {
     assertEquals(
-        new AccessDecision.Granted(""), AccessList.everybody().judge(FieldLines.EMPTY, ANONYMOUS));
+        new AccessDecision.Granted(""),
+        AccessList.allowAll().authenticate(FieldLines.EMPTY, ANONYMOUS));
     assertInstanceOf(
         AccessDecision.Missing.class,
-        AccessList.parse(List.of(), false).judge(FieldLines.EMPTY, ANONYMOUS));
+        AccessList.parse(List.of(), false).authenticate(FieldLines.EMPTY, ANONYMOUS));
   }
 
   @ParameterizedTest
@@ -196,7 +200,7 @@ final class AccessListTest {
     }
     String value = new String(bytes, StandardCharsets.UTF_8);
     AccessDecision decision =
-        ACCESS_LIST.judge(authorization("proxy-authorization", value), ANONYMOUS);
+        ACCESS_LIST.authenticate(authorization("proxy-authorization", value), ANONYMOUS);
     assertFalse(decision instanceof AccessDecision.Missing);
   }
 

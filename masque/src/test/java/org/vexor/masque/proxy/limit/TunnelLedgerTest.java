@@ -84,7 +84,7 @@ final class TunnelLedgerTest {
   void rejectsInvalidLimits() {
     assertThrows(IllegalArgumentException.class, () -> SMALL_LIMITS.withTunnels(0, 1));
     assertThrows(IllegalArgumentException.class, () -> SMALL_LIMITS.withRates(-1, 0));
-    assertTrue(SMALL_LIMITS.idleTime().compareTo(Duration.ofMinutes(2)) >= 0);
+    assertTrue(SMALL_LIMITS.idleTimeout().compareTo(Duration.ofMinutes(2)) >= 0);
   }
 
   @Test

@@ -35,7 +35,7 @@ final class AddressPolicyTest {
   }
 
   private static boolean isAllowed(AddressPolicy policy, String literal, int port) {
-    return policy.judge(address(literal), port) instanceof Verdict.Allowed;
+    return policy.check(address(literal), port) instanceof Verdict.Allowed;
   }
 
   /// Addresses in IPv4 ranges that are denied by default, many of them at a range boundary.
@@ -125,13 +125,13 @@ final class AddressPolicyTest {
               embed("2600::200:5efe:0:0", 12, each, false));
       for (InetAddress embedding : embeddings) {
         assertInstanceOf(
-            Verdict.Denied.class, DEFAULTS.judge(embedding, 53), each + " as " + embedding);
+            Verdict.Denied.class, DEFAULTS.check(embedding, 53), each + " as " + embedding);
       }
       ByteBuffer ipv4Compatible = ByteBuffer.allocate(16).put(12, address(each).getAddress());
       try {
         assertInstanceOf(
             Verdict.Denied.class,
-            DEFAULTS.judge(InetAddress.getByAddress(ipv4Compatible.array()), 53),
+            DEFAULTS.check(InetAddress.getByAddress(ipv4Compatible.array()), 53),
             each);
       } catch (UnknownHostException e) {
         throw new AssertionError(e);
@@ -148,8 +148,8 @@ final class AddressPolicyTest {
   @Test
   void allowsPublicIpv4AddressesEmbeddedInIpv6() {
     assertEquals(
-        new Verdict.Allowed(), DEFAULTS.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53));
-    assertEquals(new Verdict.Allowed(), DEFAULTS.judge(embed("2002::1", 2, "8.8.8.8", false), 53));
+        new Verdict.Allowed(), DEFAULTS.check(embed("64:ff9b::", 12, "8.8.8.8", false), 53));
+    assertEquals(new Verdict.Allowed(), DEFAULTS.check(embed("2002::1", 2, "8.8.8.8", false), 53));
   }
 
   @ParameterizedTest
@@ -176,13 +176,13 @@ final class AddressPolicyTest {
         "64:ff9b:1::808:808"
       })
   void deniesSpecialIpv6Ranges(String literal) {
-    assertInstanceOf(Verdict.Denied.class, DEFAULTS.judge(address(literal), 53));
+    assertInstanceOf(Verdict.Denied.class, DEFAULTS.check(address(literal), 53));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"2606:4700:4700::1111", "2a00:1450::1", "2001:4860:4860::8888"})
   void allowsGlobalUnicast(String literal) {
-    assertEquals(new Verdict.Allowed(), DEFAULTS.judge(address(literal), 53));
+    assertEquals(new Verdict.Allowed(), DEFAULTS.check(address(literal), 53));
   }
 
   @Property
@@ -192,7 +192,7 @@ final class AddressPolicyTest {
     boolean isGlobalUnicast = (bytes[0] & 0xe0) == 0x20;
     if (candidate.getAddress().length == 16 && !isGlobalUnicast) {
       boolean hasNat64Prefix = (bytes[0] == 0 && bytes[1] == 0x64);
-      assertTrue(hasNat64Prefix || DEFAULTS.judge(candidate, 1) instanceof Verdict.Denied);
+      assertTrue(hasNat64Prefix || DEFAULTS.check(candidate, 1) instanceof Verdict.Denied);
     }
   }
 
@@ -200,7 +200,7 @@ final class AddressPolicyTest {
   void ownAddressesAreDenied() {
     var policy = new AddressPolicy(List.of(), List.of(), Set.of(address("9.9.9.9")));
     assertEquals(
-        new Verdict.Denied("the proxy's own address"), policy.judge(address("9.9.9.9"), 53));
+        new Verdict.Denied("the proxy's own address"), policy.check(address("9.9.9.9"), 53));
     assertTrue(isAllowed(policy, "9.9.9.8", 53));
     assertTrue(AddressPolicy.ownAddresses().contains(address("127.0.0.1")));
   }
@@ -258,7 +258,7 @@ final class AddressPolicyTest {
     assertTrue(!isAllowed(policy, "8.8.8.8", 53));
     assertInstanceOf(
         Verdict.Denied.class,
-        policy.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53),
+        policy.check(embed("64:ff9b::", 12, "8.8.8.8", false), 53),
         "an IPv4 rule also applies to IPv4-embedded IPv6 addresses");
   }
 

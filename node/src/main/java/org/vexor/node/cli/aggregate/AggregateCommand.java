@@ -234,6 +234,6 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return TcpTlsContext.server(
         TlsOptions.of("http/1.1")
             .withIdentity(
-                TlsIdentity.following(() -> Objects.requireNonNull(currentIdentity.get()))));
+                TlsIdentity.delegatingTo(() -> Objects.requireNonNull(currentIdentity.get()))));
   }
 }

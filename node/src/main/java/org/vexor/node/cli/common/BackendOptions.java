@@ -6,15 +6,15 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.config.Choice;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 import picocli.CommandLine.Option;
 
 /// The options that select and configure the packet I/O backend. [#selection] converts them to a
-/// [Selection]. [Wanted] lists the backends that a user can request, and `Wanted.word()` is the
-/// value of `--backend` for each.
+/// [Selection]. [BackendPreference] lists the backends that a user can request, and
+/// `BackendPreference.label()` is the value of `--backend` for each.
 public final class BackendOptions implements OptionEffects.Conditional {
   @Option(
       names = "--backend",
@@ -60,7 +60,8 @@ public final class BackendOptions implements OptionEffects.Conditional {
   @Override
   public void checkEffects(OptionEffects effects) {
     effects.warnUnless(
-        !backend.equals(Wanted.UDP.word()) && !backend.equals(Wanted.IO_URING.word()),
+        !backend.equals(BackendPreference.UDP.label())
+            && !backend.equals(BackendPreference.IO_URING.label()),
         "with --backend " + backend,
         "--xdp-mode",
         "--queues",
@@ -74,7 +75,8 @@ public final class BackendOptions implements OptionEffects.Conditional {
 
   /// Whether `--backend` is `auto` or `af_xdp`.
   public boolean mayUseXdp() {
-    return backend.equals(Wanted.AUTO.word()) || backend.equals(Wanted.AF_XDP.word());
+    return backend.equals(BackendPreference.AUTO.label())
+        || backend.equals(BackendPreference.AF_XDP.label());
   }
 
   public Optional<String> networkInterface() {
@@ -88,7 +90,9 @@ public final class BackendOptions implements OptionEffects.Conditional {
   public Selection selection(Endpoint bind, EngineOptions engineOptions) throws UserException {
     Selection selection =
         Selection.automatic(bind)
-            .withWanted(parseChoice("--backend", backend, Wanted.values(), Wanted::word))
+            .withPreference(
+                parseChoice(
+                    "--backend", backend, BackendPreference.values(), BackendPreference::label))
             .withXdpMode(parseChoice("--xdp-mode", xdpMode, DeviceMode.values(), DeviceMode::label))
             .withQueues(parseQueues())
             .withConfirmation(validatedConfirmSeconds())
@@ -99,7 +103,7 @@ public final class BackendOptions implements OptionEffects.Conditional {
   /// Whether `selection` has an automatic backend and XDP mode, no explicit interface, and a
   /// wildcard bind address.
   public static boolean isAutomatic(Selection selection) {
-    return selection.wanted() == Wanted.AUTO
+    return selection.preference() == BackendPreference.AUTO
         && selection.xdpMode() == DeviceMode.AUTO
         && selection.networkInterface().isEmpty()
         && selection.bind().isAnyLocal();

@@ -78,7 +78,7 @@ public class MetricsOption implements Validated {
             new MonitoringSources(
                 sources.feed(),
                 sources.metrics(),
-                () -> supervisor.obstacle().or(sources.notReadyReason())),
+                () -> supervisor.notReadyReason().or(sources.notReadyReason())),
             messages,
             supervisor);
     supervisor.start();

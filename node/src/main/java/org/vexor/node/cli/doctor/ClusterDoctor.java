@@ -242,8 +242,8 @@ final class ClusterDoctor {
         return Optional.empty();
       }
       // Warn if any of the configured RPC nodes has failed or lags behind.
-      if (!client.troubles().isEmpty()) {
-        report.addWarning("rpc_failover", String.join("; ", client.troubles()), RPC_FIX);
+      if (!client.problems().isEmpty()) {
+        report.addWarning("rpc_failover", String.join("; ", client.problems()), RPC_FIX);
       }
       checkLookupTables(rpc);
       EpochFollower follower = EpochFollower.start(clients.openWithPriority());
@@ -324,7 +324,7 @@ final class ClusterDoctor {
           "validator_set",
           "%d validators in epoch %d"
               .formatted(validatorSet.get().validators().size(), validatorSet.get().epoch()));
-    } else if (follower.terms().consensus() instanceof Consensus.Tower) {
+    } else if (follower.clusterParameters().consensus() instanceof Consensus.Tower) {
       report.addSkipped("the cluster runs Tower consensus", "validator_set");
     } else {
       report.addProblem("validator_set", follower.ranksFailure().orElse("not available"), RPC_FIX);

@@ -31,8 +31,8 @@ import org.vexor.packet.doctor.FixScript;
 import org.vexor.packet.doctor.State;
 import org.vexor.packet.doctor.Validator;
 import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.json.DiagnosisJson;
@@ -243,8 +243,8 @@ public final class DoctorCommand implements Callable<Integer> {
     // level only if options name it.
     if ((!isNode && proxy.isEmpty()) || (isLinux() && (isNode || !namesProxy))) {
       boolean avoidsXdp =
-          node.tvu().wanted() == Wanted.UDP
-              || node.tvu().wanted() == Wanted.IO_URING
+          node.tvu().preference() == BackendPreference.UDP
+              || node.tvu().preference() == BackendPreference.IO_URING
               || (masque.enabled() && masque.hasBoundPorts());
       boolean needsXdp =
           !namesProxy && !hasAny(options, CLUSTER_OPTIONS) && !(hasCluster && avoidsXdp);

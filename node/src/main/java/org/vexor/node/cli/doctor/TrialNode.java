@@ -129,7 +129,7 @@ final class TrialNode implements Service {
         return;
       }
       mayHaveRepairPeers = elapsedNs < DISCOVERY_TIMEOUT_NS || !membership.repairPeers().isEmpty();
-      if (follower.isPresent() && repair.answered() == 0) {
+      if (follower.isPresent() && repair.shredsReceived() == 0) {
         long slot = Math.max(1, follower.get().known().slot() - pollCount % PROBED_SLOTS);
         // Request the highest shred that the peer has for the slot (index 0 or higher).
         boolean _ = repair.request(new MissingShred(slot, 0, true));
@@ -151,7 +151,7 @@ final class TrialNode implements Service {
         (membership.sharedAddress().isPresent()
                 || (turbineShredCount.sum() > 0
                     && (certificateProbe.isVerified() || !hasValidatorSet)))
-            && (repair.answered() > 0 || !mayHaveRepairPeers || follower.isEmpty());
+            && (repair.shredsReceived() > 0 || !mayHaveRepairPeers || follower.isEmpty());
     return !membership.node().contacts().isEmpty() && (!hasLeaders() || shredChecksDone);
   }
 
@@ -203,8 +203,9 @@ final class TrialNode implements Service {
     }
     String repairSummary =
         "%d of %d requests answered; %d peers serve repair"
-            .formatted(repair.answered(), repair.asked(), membership.repairPeers().size());
-    if (repair.answered() > 0) {
+            .formatted(
+                repair.shredsReceived(), repair.requestsSent(), membership.repairPeers().size());
+    if (repair.shredsReceived() > 0) {
       report.addOk("repair", repairSummary);
     } else if (!peers.isEmpty() && membership.repairPeers().isEmpty()) {
       report.addWarning(

@@ -35,7 +35,7 @@ final class ImportValidator {
     }
     if (loadedSlots.add(shred.slot())) {
       // `ledger verify` reports damage among the stored shreds.
-      boolean _ = roots.addAll(content.standing(shred.slot()));
+      boolean _ = roots.addAll(content.currentShreds(shred.slot()));
     }
     return roots.add(shred)
         ? Optional.empty()

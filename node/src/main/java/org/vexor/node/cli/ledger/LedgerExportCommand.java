@@ -131,7 +131,7 @@ final class LedgerExportCommand implements Callable<Integer> {
             slot, (timeNs, bytes) -> shreds.add(new Stored(timeNs, ByteBuffer.wrap(bytes))));
     var roots = new SignedRoots();
     // If the current shreds disagree, it is unknown which are altered; reportDamage names the slot.
-    boolean areRootsKnown = roots.addAll(content.standing(slot));
+    boolean areRootsKnown = roots.addAll(content.currentShreds(slot));
     for (Stored shred : shreds) {
       byte[] bytes = shred.bytes().array();
       if (areRootsKnown && !roots.add(bytes)) {

@@ -193,7 +193,7 @@ final class LedgerImportCommand implements Callable<Integer> {
   /// finality record, readers take the last shred of each index.
   private static void restoreCompleteBlock(ShredStore store, long slot) throws IOException {
     if (store.content().finality().blockAt(slot).isEmpty()
-        && IdentifiedBlock.lastComplete(store.content().standing(slot)).isEmpty()) {
+        && IdentifiedBlock.lastComplete(store.content().currentShreds(slot)).isEmpty()) {
       List<byte[]> stored = new ArrayList<>();
       int _ = store.content().read(slot, (_, shred) -> stored.add(shred));
       for (byte[] shred : IdentifiedBlock.lastComplete(stored).orElse(List.of())) {

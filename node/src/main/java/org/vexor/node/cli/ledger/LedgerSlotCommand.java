@@ -49,7 +49,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
         throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
       }
       for (long slot : slots) {
-        content.standing(slot).forEach(decoder::add);
+        content.currentShreds(slot).forEach(decoder::add);
       }
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);

@@ -252,7 +252,7 @@ public final class ProxyCommand
                 4,
                 () -> ClientsJson.of(proxy.counters().openTunnels(), System.nanoTime())),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
-        () -> readinessComponents.worse(State.READY));
+        () -> readinessComponents.firstWorseThan(State.READY));
   }
 
   /// Returns the files whose change causes a reload: the credentials file and the configuration

@@ -3,10 +3,9 @@ package org.vexor.node.cli.run;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
-import java.util.Locale;
 import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.finality.FinalBlock;
-import org.vexor.runtime.finality.FinalBlock.How;
+import org.vexor.runtime.finality.FinalBlock.Evidence;
 import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -62,9 +61,8 @@ public final class FinalityEvents implements NodeListener {
     event.put("event", "finalized");
     event.put("slot", block.block().slot());
     event.put("block_id", block.block().id().toString());
-    event.put("finality", block.how().name().toLowerCase(Locale.ROOT));
-    // `NAMED` means that only a leader claims finality, and its certificate was not verified.
-    event.put("verified", block.how() != How.NAMED);
+    event.put("finality", block.evidence().label());
+    event.put("verified", block.evidence() != Evidence.UNVERIFIED);
     // The total stake is 0 if the block has no verified certificate of its own.
     if (block.totalStake() > 0) {
       event.put("stake", block.stake());
@@ -72,7 +70,7 @@ public final class FinalityEvents implements NodeListener {
     }
     block.afterNs().ifPresent(ns -> event.put("ms_after_last_shred", ns / NS_PER_MS));
     // "by_slot" is the slot whose block footer carried the certificate.
-    block.toldBy().ifPresent(slot -> event.put("by_slot", slot));
+    block.certificateSlot().ifPresent(slot -> event.put("by_slot", slot));
     // The parent slot is negative if it is unknown because the block has not been received.
     if (block.parentSlot() >= 0) {
       event.put("parent_slot", block.parentSlot());
@@ -83,16 +81,16 @@ public final class FinalityEvents implements NodeListener {
   private static String toText(FinalBlock block) {
     var text = new StringBuilder("slot " + block.block().slot() + " final: ");
     text.append(
-        switch (block.how()) {
+        switch (block.evidence()) {
           case FAST -> "in one round, %.1f %% of stake".formatted(stakePercent(block));
           case SLOW -> "in two rounds, %.1f %% of stake".formatted(stakePercent(block));
           case ANCESTOR -> "ancestor of a finalized block";
-          case NAMED -> "certificate not verified";
+          case UNVERIFIED -> "certificate not verified";
         });
     block
         .afterNs()
         .ifPresent(ns -> text.append(", %.0f ms after its last shred".formatted(ns / NS_PER_MS)));
-    block.toldBy().ifPresent(slot -> text.append(", certificate in slot ").append(slot));
+    block.certificateSlot().ifPresent(slot -> text.append(", certificate in slot ").append(slot));
     return text.toString();
   }
 

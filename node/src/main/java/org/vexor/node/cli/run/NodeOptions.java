@@ -6,8 +6,8 @@ import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.NodePortOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.PortConfig;
@@ -47,7 +47,7 @@ final class NodeOptions {
             .tvu(tvu)
             .threading(threads.threading())
             .idle(threads.idle());
-    if (backend.mayUseXdp() && tvu.wanted() == Wanted.UDP) {
+    if (backend.mayUseXdp() && tvu.preference() == BackendPreference.UDP) {
       node.service(new LoopbackNotice());
     }
     receiveSettings().applyTo(node);
@@ -82,7 +82,7 @@ final class NodeOptions {
             && portConfig.publicAddress().isEmpty()
             && portConfig.publicTvu().isEmpty();
     return isLoopbackCluster && BackendOptions.isAutomatic(selection)
-        ? selection.withWanted(Wanted.UDP)
+        ? selection.withPreference(BackendPreference.UDP)
         : selection;
   }
 

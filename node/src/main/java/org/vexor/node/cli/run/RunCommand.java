@@ -111,7 +111,7 @@ public final class RunCommand
       // Start-up may have to wait for a local address, gossip entrypoints, an RPC node or the
       // MASQUE proxy. If so, report the progress on the monitoring ports in the meantime.
       if (addresses.isNeeded()
-          || nodeConfig.joins()
+          || nodeConfig.joinsGossip()
           || nodeConfig.hasRpc()
           || proxy.usage().isAvailable()) {
         startup.open(httpOptions, statusOptions, messages);

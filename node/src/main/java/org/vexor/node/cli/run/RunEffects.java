@@ -8,7 +8,7 @@ import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.packet.select.Wanted;
+import org.vexor.packet.select.BackendPreference;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The conditions under which the options of `vexor run` have an effect. The option groups that
@@ -49,8 +49,8 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
             + ", so every sender would be accepted; remove it, and filter in the firewall of the proxy's host",
         "--tvu-allow");
     effects.warnUnless(isLocal, onProxy, "--xdp-mode", "--queues", "--xdp-confirm");
-    Wanted backend = node.tvu().wanted();
-    boolean mayUseXdp = backend == Wanted.AUTO || backend == Wanted.AF_XDP;
+    BackendPreference backend = node.tvu().preference();
+    boolean mayUseXdp = backend == BackendPreference.AUTO || backend == BackendPreference.AF_XDP;
     effects.warnUnless(
         mayUseXdp || !node.backend.mayUseXdp(),
         "because a cluster on loopback defaults to --backend udp",

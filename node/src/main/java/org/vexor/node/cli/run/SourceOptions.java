@@ -65,10 +65,10 @@ final class SourceOptions {
       Optional<String> networkInterface,
       Optional<Keypair> identity)
       throws UserException {
-    if (sourceUrls.size() > ShredSources.MOST) {
+    if (sourceUrls.size() > ShredSources.MAX_SOURCES) {
       throw new UserException(
           "--source: %d sources exceed the maximum of %d"
-              .formatted(sourceUrls.size(), ShredSources.MOST));
+              .formatted(sourceUrls.size(), ShredSources.MAX_SOURCES));
     }
     if (sourceUrls.stream().filter(url -> url.contains("shredstream://")).count() > 1) {
       throw new UserException(

@@ -89,7 +89,7 @@ final class ThreadOptions {
   }
 
   IdleMode idle() throws UserException {
-    return BackendOptions.parseChoice("--idle", idle, IdleMode.values(), IdleMode::word);
+    return BackendOptions.parseChoice("--idle", idle, IdleMode.values(), IdleMode::label);
   }
 
   /// Requests short scheduler time slices for the calling thread and the threads that it starts,

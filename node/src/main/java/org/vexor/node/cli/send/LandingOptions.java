@@ -147,9 +147,9 @@ public final class LandingOptions {
   /// Returns the value of `--leaders`, or `defaultCount` if it is not set.
   private int leaderCount(int defaultCount) throws UserException {
     int count = leaderFanout == null ? defaultCount : leaderFanout;
-    if (count < 1 || count > FanOut.MOST_LEADERS) {
+    if (count < 1 || count > FanOut.MAX_LEADERS) {
       throw new UserException(
-          "--leaders " + count + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
+          "--leaders " + count + " is out of range: must be 1 to " + FanOut.MAX_LEADERS);
     }
     return count;
   }
@@ -207,7 +207,7 @@ public final class LandingOptions {
           "--strict-leader-keys requires an RPC node: set --rpc URL, or omit the option");
     }
     int maxTargets =
-        leaderCount(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
+        leaderCount(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MAX_LEADERS);
     var rules =
         new LandingRules(
             FanOut.DEFAULT.withLeaders(maxTargets),
@@ -293,7 +293,7 @@ public final class LandingOptions {
     if (!await(() -> !sender.plan().targets().isEmpty())) {
       sender.close();
       throw new UserException(
-          sender.rpcTrouble().or(sender.plan()::problem).orElse("no leader is known"));
+          sender.rpcFailure().or(sender.plan()::problem).orElse("no leader is known"));
     }
     if (clusterLink.isPresent()
         && !await(() -> clusterLink.get().hasContactInfoFor(sender.plan().targets()))) {

@@ -115,7 +115,7 @@ public final class StreamCommand
         return 0;
       }
       throw new UserException(
-          RpcUrl.shown(URI.create(url)) + ": " + GrpcClient.describe(finalStatus));
+          RpcUrl.redact(URI.create(url)) + ": " + GrpcClient.describe(finalStatus));
     }
   }
 

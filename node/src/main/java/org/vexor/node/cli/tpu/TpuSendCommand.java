@@ -234,7 +234,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
   /// present any certificate.
   private SenderOptions senderOptions() {
     return SenderOptions.DEFAULT
-        .withResendEvery(Duration.ZERO)
+        .withRetryInterval(Duration.ZERO)
         .withPending(transactionCount)
         .withWaiting(Math.max(SenderOptions.DEFAULT.waiting(), transactionsPerSecond))
         .withUnreachableTimeout(Duration.ofSeconds(Math.max(1, waitSeconds)))

@@ -20,8 +20,8 @@ import org.vexor.node.process.StopSignal;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.server.ServerLimits;
@@ -164,12 +164,12 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }
     Selection selection = backendOptions.selection(listenAddress, EngineOptions.DEFAULT);
-    if (cores > 1 && selection.wanted() == Wanted.AF_XDP) {
+    if (cores > 1 && selection.preference() == BackendPreference.AF_XDP) {
       throw new UserException(
           "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");
     }
-    return cores > 1 && selection.wanted() == Wanted.AUTO
-        ? selection.withWanted(Wanted.UDP)
+    return cores > 1 && selection.preference() == BackendPreference.AUTO
+        ? selection.withPreference(BackendPreference.UDP)
         : selection;
   }
 
@@ -202,7 +202,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
     // addresses.
     return connectionsPerPeer == 0
         ? limits
-        : limits.withConnectionsOfOne(connectionsPerPeer, connectionsPerPeer);
+        : limits.withConnectionsPerPeer(connectionsPerPeer, connectionsPerPeer);
   }
 
   private void serve(TpuServer server, Keypair keypair) {

@@ -141,7 +141,7 @@ final class TunnelSession {
         MetricsOption.createFeed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
         new ProxyMetrics("tunnel", metrics),
-        () -> components.worse(State.DEGRADED));
+        () -> components.firstWorseThan(State.DEGRADED));
   }
 
   /// Reports an event as text and, with `--json`, as a JSON line. The text of an oversized-datagram

@@ -280,19 +280,20 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
         for (VoteDelivery delivery : sent.deliveries()) {
           out.println(
               "  "
-                  + (delivery.taken() ? "sent to " : "could not send to ")
+                  + (delivery.accepted() ? "sent to " : "could not send to ")
                   + delivery.leader()
                   + " at "
                   + delivery.address().getHostString()
                   + ":"
                   + delivery.address().getPort()
                   + " over "
-                  + delivery.way()
+                  + delivery.transport()
                   + " for slot "
                   + delivery.slot());
         }
         if (quicEnabled
-            && sent.deliveries().stream().noneMatch(each -> each.way() == VoteDelivery.Way.QUIC)) {
+            && sent.deliveries().stream()
+                .noneMatch(each -> each.transport() == VoteDelivery.Way.QUIC)) {
           warnOfMissingQuicVotePort();
         }
         if (gossipEnabled) {

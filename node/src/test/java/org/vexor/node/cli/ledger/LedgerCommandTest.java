@@ -196,7 +196,8 @@ final class LedgerCommandTest {
     shreds.addAll(partOfBlock(2));
     Path ledger = directory.resolve("ledger");
     runSuccessfully("ledger", "import", ledger.toString(), writeCapture("all.bin", shreds));
-    assertTrue(IdentifiedBlock.find(block, StoreContent.open(ledger).standing(100)).isPresent());
+    assertTrue(
+        IdentifiedBlock.find(block, StoreContent.open(ledger).currentShreds(100)).isPresent());
   }
 
   @Test
@@ -206,7 +207,7 @@ final class LedgerCommandTest {
     shreds.addAll(partOfBlock(1));
     Path ledger = record(shreds, addBlock(1, new ArrayList<>()));
     runSuccessfully("ledger", "import", ledger.toString(), writeCapture("all.bin", shreds));
-    assertTrue(IdentifiedBlock.find(loser, StoreContent.open(ledger).standing(100)).isEmpty());
+    assertTrue(IdentifiedBlock.find(loser, StoreContent.open(ledger).currentShreds(100)).isEmpty());
   }
 
   /// Writes a ledger as a node does, and returns its directory.

@@ -264,11 +264,11 @@ final class ProxyOptionsTest {
 
     ProxyLimits limits = ProxySetup.settings(config).limits();
     assertEquals(3, limits.earlyDatagrams());
-    assertEquals(4, limits.lookUps());
-    assertEquals(Duration.ofSeconds(6), limits.lookUpTime());
-    assertEquals(Duration.ofSeconds(7), limits.connectTime());
-    assertEquals(Duration.ofSeconds(8), limits.silenceTime());
-    assertEquals(Duration.ofSeconds(129), limits.idleTime());
+    assertEquals(4, limits.dnsLookups());
+    assertEquals(Duration.ofSeconds(6), limits.dnsTimeout());
+    assertEquals(Duration.ofSeconds(7), limits.connectTimeout());
+    assertEquals(Duration.ofSeconds(8), limits.livenessTimeout());
+    assertEquals(Duration.ofSeconds(129), limits.idleTimeout());
     assertEquals(
         ProxyOptions.quic(limits.streamsPerConnection()).withPathMtu(1300, true),
         ProxySetup.validate(config).quic());

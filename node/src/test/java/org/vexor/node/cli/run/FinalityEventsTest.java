@@ -23,12 +23,24 @@ final class FinalityEventsTest {
     // Parent slot 10; signed by a stake of 900 out of 1,000; certificate carried by slot 12.
     events.finalized(
         new FinalBlock(
-            BLOCK, 10, FinalBlock.How.FAST, 900, 1_000, OptionalLong.empty(), OptionalLong.of(12)));
+            BLOCK,
+            10,
+            FinalBlock.Evidence.FAST,
+            900,
+            1_000,
+            OptionalLong.empty(),
+            OptionalLong.of(12)));
     events.gap(new ChainEntry.Gap(12, 20, ChainEntry.Reason.UNAVAILABLE));
-    // NAMED means that finality is only claimed by a leader. The parent slot is unknown (-1).
+    // The parent slot is unknown (-1).
     events.unverified(
         new FinalBlock(
-            BLOCK, -1, FinalBlock.How.NAMED, 0, 0, OptionalLong.empty(), OptionalLong.empty()));
+            BLOCK,
+            -1,
+            FinalBlock.Evidence.UNVERIFIED,
+            0,
+            0,
+            OptionalLong.empty(),
+            OptionalLong.empty()));
     return text.toString().replace('"', '\'').replace(Hash.ZERO.toString(), "ID").lines().toList();
   }
 

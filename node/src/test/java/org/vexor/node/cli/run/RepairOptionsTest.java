@@ -50,7 +50,7 @@ final class RepairOptionsTest {
     RunCommand run =
         commandLine.getParseResult().subcommand().commandSpec().commandLine().getCommand();
     var config = (NodeConfig) run.validate().getFirst();
-    assertEquals(repairs, config.repairs());
+    assertEquals(repairs, config.isRepairEnabled());
     assertEquals(serves, config.servesRepair());
   }
 }

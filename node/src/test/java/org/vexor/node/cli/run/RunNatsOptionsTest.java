@@ -129,7 +129,7 @@ final class RunNatsOptionsTest {
   void theServerRefusesAStreamThatItCannotProvide(String option, String error) throws Exception {
     startServer("");
     try (var node = RunningNode.start("--nats=" + url("nats"), option)) {
-      node.await(() -> node.row("nats").orElseThrow().why().contains(error));
+      node.await(() -> node.row("nats").orElseThrow().reason().contains(error));
     }
   }
 

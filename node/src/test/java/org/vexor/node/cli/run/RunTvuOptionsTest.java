@@ -75,7 +75,7 @@ final class RunTvuOptionsTest {
             "--leader=" + LEADER,
             "--events=" + events())) {
       assertEquals("127.0.0.2", node.tvu().address().getHostAddress());
-      assertEquals("not tried, udp was requested", node.row("io_uring").orElseThrow().why());
+      assertEquals("not tried, udp was requested", node.row("io_uring").orElseThrow().reason());
 
       node.receive(TowerBlocks.signedBy(Keypair.generate(), 100));
       node.receive(TowerBlocks.valid(101));

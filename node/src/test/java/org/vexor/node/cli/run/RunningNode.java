@@ -152,7 +152,7 @@ final class RunningNode implements AutoCloseable {
   }
 
   long metric(String component, String name) {
-    return Objects.requireNonNull(row(component).orElseThrow().figures().get(name)).longValue();
+    return Objects.requireNonNull(row(component).orElseThrow().metrics().get(name)).longValue();
   }
 
   /// The bound address of the TVU.

@@ -113,7 +113,7 @@ final class StartupMonitorTest {
       try (Uplink uplink =
           startup.handOver(new MonitoringSources(feed, () -> "", Optional::empty)).orElseThrow()) {
         assertLine(url + "/events", "\"version\":\"started\"");
-        assertEquals(1L, uplink.status().getFirst().figures().get("connections"));
+        assertEquals(1L, uplink.status().getFirst().metrics().get("connections"));
       }
     }
   }

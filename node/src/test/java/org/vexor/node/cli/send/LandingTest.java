@@ -107,7 +107,7 @@ final class LandingTest {
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).startsWith("20 transactions: 20 landed"), reportText(report));
       // Slot notifications must have arrived over the WebSocket.
-      assertTrue(landing.slotsHeard() > 0);
+      assertTrue(landing.slotNotifications() > 0);
       assertDuplicatesAreReported(signatures.getFirst());
     }
   }
@@ -135,7 +135,7 @@ final class LandingTest {
       var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
       // The history keeps DEFAULT_STORIES transactions. Record more than twice as many as already
       // landed, so that number 0 is evicted.
-      int lastNumber = 2 * TransactionHistory.DEFAULT_STORIES;
+      int lastNumber = 2 * TransactionHistory.DEFAULT_CAPACITY;
       for (int i = 0; i <= lastNumber; i++) {
         landing.landedBefore(numberedSignature(i), status);
       }

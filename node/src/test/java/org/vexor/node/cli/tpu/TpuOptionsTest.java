@@ -21,9 +21,9 @@ import org.vexor.node.cli.RunningCommand;
 import org.vexor.node.cli.proxy.RunningProxy;
 import org.vexor.node.cli.send.StubCluster;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Keypair;
@@ -152,7 +152,7 @@ final class TpuOptionsTest {
     Endpoint address = Endpoint.loopback(0);
     Selection expected =
         Selection.automatic(address)
-            .withWanted(Wanted.AF_XDP)
+            .withPreference(BackendPreference.AF_XDP)
             .withInterface("eth7")
             .withXdpMode(DeviceMode.NATIVE)
             .withQueues(new QueueChoice.Only(List.of(2, 3)));

@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// Decides whether to verify the UDP checksums of packets that arrive through AF_XDP.
 ///
@@ -9,6 +10,7 @@ import java.util.Set;
 /// valid packets whose checksum has not been computed yet (CHECKSUM_PARTIAL). Checksums are
 /// therefore verified in only two cases: for known hardware drivers, and in generic mode, where the
 /// XDP program recognizes such packets and passes them to the kernel.
+@API(status = API.Status.INTERNAL)
 public final class ChecksumPolicy {
   private static final Set<String> HARDWARE_DRIVERS =
       Set.of(

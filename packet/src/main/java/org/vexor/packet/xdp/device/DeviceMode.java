@@ -1,9 +1,11 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The XDP mode of an interface. After `AUTO`, the modes are in order of increasing cost per
 /// packet.
+@API(status = API.Status.MAINTAINED)
 public enum DeviceMode {
   /// Native or generic mode, as [DriverPolicy] decides for the driver and kernel.
   AUTO,

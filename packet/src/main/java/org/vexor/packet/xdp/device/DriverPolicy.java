@@ -1,5 +1,7 @@
 package org.vexor.packet.xdp.device;
 
+import org.apiguardian.api.API;
+
 /// The XDP features that [DeviceMode#AUTO] may use with a given driver and kernel, and the reason.
 ///
 /// Native XDP runs driver code whose bugs can crash the host, so it is used only where there is
@@ -9,6 +11,7 @@ package org.vexor.packet.xdp.device;
 /// @param nativeMode whether native XDP is used automatically
 /// @param multiBuffer whether a program that accepts jumbo frames may be attached in native mode
 /// @param evidence the reason for this policy, for operators
+@API(status = API.Status.INTERNAL)
 public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evidence) {
   /// The largest MTU that common drivers fit into one 4 KiB XDP buffer. Intel's drivers use only 3
   /// KiB of such a buffer.

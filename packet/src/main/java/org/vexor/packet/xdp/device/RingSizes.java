@@ -1,5 +1,7 @@
 package org.vexor.packet.xdp.device;
 
+import org.apiguardian.api.API;
+
 /// The ring sizes of each AF_XDP queue of an engine, which are powers of two, and related settings.
 ///
 /// @param receive the RX ring size
@@ -8,6 +10,7 @@ package org.vexor.packet.xdp.device;
 /// @param filled the total number of frames to keep on the fill ring, the NIC's ring and the RX
 ///   ring
 /// @param busyPollMicros the SO_BUSY_POLL time; 0 disables busy polling
+@API(status = API.Status.INTERNAL)
 public record RingSizes(int receive, int fill, int transmit, int filled, int busyPollMicros) {
   RingSizes withFilled(int frames) {
     return new RingSizes(receive, fill, transmit, frames, busyPollMicros);

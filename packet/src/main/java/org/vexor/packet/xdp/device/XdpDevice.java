@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Endpoint;
@@ -19,6 +20,7 @@ import org.vexor.packet.PortOptions;
 /// XDP program. A control thread monitors the interface and recovers from failures. Thread-safe.
 /// [#state] and [#ticks] are one volatile read each, so an engine can call them in every iteration
 /// of its event loop.
+@API(status = API.Status.INTERNAL)
 public final class XdpDevice {
   /// The devices in use. The map is static because an interface can have only one XDP program,
   /// which all engines must share.

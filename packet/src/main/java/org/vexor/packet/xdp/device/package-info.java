@@ -13,8 +13,6 @@
 /// which the first socket registers. The program is detached when the last engine closes or the
 /// process dies.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.device;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// A reusable parser for Ethernet frames that carry an unfragmented UDP datagram over IPv4 or IPv6,
 /// with at most one 802.1Q tag. It rejects anything else. Not thread-safe. Does not allocate.
@@ -10,6 +11,7 @@ import java.lang.foreign.MemorySegment;
 ///
 /// Each IP address is returned as the upper (high) and lower (low) 64 bits of its IPv6 form, in
 /// which an IPv4 address is IPv4-mapped (`::ffff:a.b.c.d`).
+@API(status = API.Status.INTERNAL)
 public final class FrameParser {
   /// The MF flag and the fragment offset of an IPv4 header. Any of these bits marks a fragment.
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;

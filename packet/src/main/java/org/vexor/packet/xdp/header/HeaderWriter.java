@@ -1,12 +1,14 @@
 package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
+import org.apiguardian.api.API;
 
 /// Writes the Ethernet, IP and UDP headers, with checksums, in front of a payload. There is one
 /// instance per source port. Does not allocate.
 ///
 /// IPv4 packets have DF set, an ID of 0 (RFC 6864) and a TTL of 64. The UDP checksum is always
 /// computed, so that the receiver detects corruption by a NIC or in memory.
+@API(status = API.Status.INTERNAL)
 public final class HeaderWriter {
   /// The space before each payload: enough for Ethernet, IPv6 and UDP headers, rounded up to a
   /// cache line.

@@ -4,8 +4,6 @@
 /// The parser never reads outside the frame and never throws, whatever the input. Nothing
 /// allocates, and nothing depends on AF_XDP.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.header;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

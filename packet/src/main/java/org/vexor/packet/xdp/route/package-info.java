@@ -4,8 +4,6 @@
 /// A datagram is sent through AF_XDP only if its route, source address, MAC address and MTU are all
 /// known. A new snapshot invalidates all cache entries.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.route;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -72,7 +72,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     checkpointFile =
         history
             .stored()
-            .map(blocks -> new CheckpointFile(blocks.ledger().folder(), config.stream()));
+            .map(blocks -> new CheckpointFile(blocks.ledger().directory(), config.stream()));
     OptionalLong saved = checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty());
     publisher = new NatsPublisher(broker, config.stream(), history, queue, saved);
   }

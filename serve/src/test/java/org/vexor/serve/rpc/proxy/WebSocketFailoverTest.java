@@ -155,7 +155,7 @@ final class WebSocketFailoverTest {
     assertEquals(ComponentStatus.State.DEGRADED, socket.status().state());
     subscribe(server);
     await(() -> received.size() == 1 && socket.status().state() == ComponentStatus.State.READY);
-    assertEquals("forwarding subscriptions to " + first.shown(), socket.status().why());
+    assertEquals("forwarding subscriptions to " + first.shown(), socket.status().reason());
     assertEquals("1 subscriptions, 1 upstream", socket.status().performance());
 
     first.port.close();
@@ -177,7 +177,7 @@ final class WebSocketFailoverTest {
     assertTrue(status.action().contains("--ws"));
     assertEquals(
         "{active=0, upstream_active=0, upstream_connected=0, upstream_connections=2, upstream_failures=2, interrupted_clients=2}",
-        status.figures().toString());
+        status.metrics().toString());
     assertFalse((log + " " + received + status).contains("SECRET"));
   }
 

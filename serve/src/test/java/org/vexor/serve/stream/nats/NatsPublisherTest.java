@@ -252,7 +252,7 @@ final class NatsPublisherTest {
       assertEquals(ComponentStatus.State.READY, node.status().state());
       node.streams.run(node.feed::tick);
     }
-    assertTrue(node.status().why().contains("39 slots behind"), node.status().why());
+    assertTrue(node.status().reason().contains("39 slots behind"), node.status().reason());
     assertEquals(ComponentStatus.State.READY, node.publish().status().state());
   }
 

@@ -89,7 +89,7 @@ final class NatsRig implements AutoCloseable {
     }
 
     long metric(String name) {
-      return status().figures().getOrDefault(name, -1).longValue();
+      return status().metrics().getOrDefault(name, -1).longValue();
     }
   }
 

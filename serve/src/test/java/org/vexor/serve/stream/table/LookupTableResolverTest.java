@@ -146,7 +146,7 @@ final class LookupTableResolverTest {
       assertTrue(
           resolvesRecipient(tables),
           "the table must stay cached, because the close may have failed");
-      Map<String, Number> metrics = tables.status().getFirst().figures();
+      Map<String, Number> metrics = tables.status().getFirst().metrics();
       assertEquals(2L, metrics.get("resolved"));
       assertNotEquals(0L, metrics.get("unresolved"));
     }

@@ -1,12 +1,14 @@
 package org.vexor.solana.crypto.lanes;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Checks the Ed25519 equation R = sB - hA for several signatures in SIMD lanes. Each lane's result
 /// is independent of the others. Not thread-safe.
 ///
 /// @deprecated no implementation remains; use [org.vexor.solana.crypto.Ed25519Verifier]
 @Deprecated(since = "0.3.0")
+@API(status = API.Status.DEPRECATED)
 public interface EquationLanes {
   /// Returns empty.
   static Optional<EquationLanes> open() {

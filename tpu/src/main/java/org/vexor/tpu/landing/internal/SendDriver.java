@@ -119,7 +119,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   public void onSlot(long slot) {
     long nowNs = clockNs.getAsLong();
     boolean _ = clock.observe(SlotSource.RPC, slot, nowNs);
-    rpc.ifPresent(source -> source.follower().told(nowNs));
+    rpc.ifPresent(source -> source.follower().onSlotNotification(nowNs));
     slotBegan = true;
     refresh();
     LockSupport.unpark(rpcThread);
@@ -181,20 +181,20 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
     boolean needsFollower = !hasShreds || lacksAddress(service.plan(), source.gossip());
     if (needsFollower) {
       if (hasShreds) {
-        source.follower().told(nowNs);
+        source.follower().onSlotNotification(nowNs);
       }
       int _ = source.follower().doWork(clockNs);
     }
     List<Trouble> troubles = new ArrayList<>();
     source.upkeep().doWork(troubles);
-    troubles.addAll(service.currentPlan().troubles());
+    troubles.addAll(service.currentPlan().problems());
     int _ = source.log().update(troubles, service.exclusions());
     if (slotBegan || nowNs - statusesDueNs >= 0) {
       slotBegan = false;
       statusesDueNs = nowNs + slotNs;
       try {
         service.poll();
-        rpcFailure = source.follower().trouble().filter(_ -> needsFollower);
+        rpcFailure = source.follower().failure().filter(_ -> needsFollower);
       } catch (RpcException e) {
         rpcFailure = Optional.of(String.valueOf(e.getMessage()));
       }
@@ -202,7 +202,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   }
 
   private static boolean lacksAddress(LeaderPlan plan, LeaderContacts gossip) {
-    return plan.troubles().stream().anyMatch(Trouble.NoAddress.class::isInstance)
+    return plan.problems().stream().anyMatch(Trouble.NoAddress.class::isInstance)
         || plan.targets().stream()
             .anyMatch(leader -> gossip.contact(leader.contact().identity()).isEmpty());
   }
