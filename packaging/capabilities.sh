@@ -1,5 +1,5 @@
 # Sourced by the launchers. Sets $privileged to the command prefix that gives the JVM the capabilities for AF_XDP, if root has
-# installed this user's helper (docs/hosts.md), and to nothing otherwise.
+# installed this user's helper (docs/af-xdp-host-setup.md), and to nothing otherwise.
 privileged=
 case ${1:-}:${2:-} in
   run:* | doctor:* | tpu:serve)
