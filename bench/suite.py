@@ -127,14 +127,7 @@ HEADLINES = {
     "A node on a simulated mainnet with 37 % shred loss": ("mainnet", "{CPU, cores@Vexor} cores, {RSS, MB@Vexor} MB", ""),
     "AF_XDP receive capacity per core": (
         "drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s", "C: {AF_XDP drain, 22 B: million packets/s@C}"),
-    "io_uring receive capacity per core": (
-        "drain", "{io_uring drain, 22 B: million packets/s@Vexor} million packets/s", "C: {io_uring drain, 22 B: million packets/s@C}"),
     "MASQUE proxy, 32 and 512 datagrams in flight": (
         "masque", "{1200 B, 32 in flight: echoes/s@Vexor} and {1200 B, 512 in flight: echoes/s@Vexor} echoes/s",
         "masque-go: {1200 B, 32 in flight: echoes/s@masque-go} and {1200 B, 512 in flight: echoes/s@masque-go}"),
-    "TCP upload through an IP tunnel": ("ip-tunnels", "{TCP upload: Mbit/s@Vexor} Mbit/s", "connect-ip-go: {TCP upload: Mbit/s@connect-ip-go}"),
-    "QUIC, one stream and datagrams": (
-        "quic", "{One stream: MB/s@Vexor udp} MB/s and {1200 B datagrams/s@Vexor udp}/s", "quinn: {One stream: MB/s@quinn} and {1200 B datagrams/s@quinn}"),
-    "TPU server on one core, mainnet's sizes": (
-        "tpu", "{Server, Agave's client: tx/s@Vexor} transactions/s", "Agave: {Server, Agave's client: tx/s@Agave}"),
 }
