@@ -3,6 +3,8 @@ package org.vexor.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -10,13 +12,27 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.examples.nats.NatsConsumer;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.client.Credentials;
+import org.vexor.masque.client.TunnelListener;
+import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.client.UdpTunnel;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.masque.uri.UriTemplate;
 import org.vexor.node.Main;
+import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.quic.tls.PeerTrust;
+import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.Fixtures;
 
@@ -93,6 +109,88 @@ final class ExamplesTest {
     }
   }
 
+  /// The message is larger than a stream's write buffer, so the server has to apply backpressure.
+  @Test
+  void quicServerEchoesAStream() throws Exception {
+    String message = "0123456789".repeat(12_000);
+    try (var echo = ChildProcess.start(QuicEcho.class, message)) {
+      assertEquals("response: " + message, echo.line("response: "));
+      echo.assertEndsQuietly();
+    }
+  }
+
+  @Test
+  void embeddedProxyRelaysOnlyAuthenticatedClientsToAllowedTargets(@TempDir Path directory)
+      throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    LocalAuthority.create(List.of(), List.of(loopback), Instant.now(), new SecureRandom())
+        .save(directory);
+    String token = "0123456789abcdef0123456789abcdef";
+    try (var echo = ChildProcess.start(Echo.class, ANY);
+        var denied = new DatagramSocket(0, loopback)) {
+      String target = "127.0.0.1:" + echo.port("echo on");
+      try (var proxy =
+          ChildProcess.start(
+              EmbeddedProxy.class,
+              ANY,
+              directory.resolve("cert.pem"),
+              directory.resolve("key.pem"),
+              Files.writeString(directory.resolve("credentials"), "bearer alice " + token),
+              target)) {
+        var anonymous =
+            ClientOptions.of(
+                UriTemplate.ofProxy("127.0.0.1:" + proxy.port("proxy on")),
+                TlsOptions.of("h3").withTrust(PeerTrust.authorities(directory.resolve("ca.pem"))));
+        ClientOptions alice = anonymous.withCredentials(new Credentials.Bearer(token));
+        assertEquals("hello", sendHello(alice, target));
+        assertEquals("status 403", sendHello(alice, "127.0.0.1:" + denied.getLocalPort()));
+        assertEquals("status 407", sendHello(anonymous, target));
+        proxy.process().toHandle().destroy(); // unlike Process.destroy, keeps the output open
+        assertEquals("proxy stopped", proxy.line("stopped"));
+      }
+    }
+  }
+
+  /// Returns the target's response, or the HTTP status with which the proxy refused the tunnel.
+  private static String sendHello(ClientOptions options, String target) throws Exception {
+    var result = new CompletableFuture<String>();
+    var listener =
+        new TunnelListener() {
+          @Override
+          public void payload(UdpTunnel tunnel, ByteBuf payload) {
+            result.complete(payload.toString(StandardCharsets.UTF_8));
+          }
+
+          @Override
+          public void state(UdpTunnel tunnel, TunnelState state) {
+            if (state instanceof TunnelState.Refused refused) {
+              result.complete("status " + refused.status());
+            }
+          }
+        };
+    try (var proxy = ProxyClient.start(options)) {
+      var tunnel = proxy.client().open(UdpTarget.of(target), listener);
+      var _ = tunnel.send(Unpooled.copiedBuffer("hello", StandardCharsets.UTF_8));
+      return result.get();
+    }
+  }
+
+  @Test
+  void bothVotorNodesFinalizeTheBlock() throws Exception {
+    String first;
+    String second;
+    try (var firstSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        var secondSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      first = "127.0.0.1:" + firstSocket.getLocalPort();
+      second = "127.0.0.1:" + secondSocket.getLocalPort();
+    }
+    try (var cluster = ChildProcess.start(VotorCluster.class, first, second)) {
+      assertEquals(first + " finalized slot 1", cluster.line("finalized"));
+      assertEquals(second + " finalized slot 1", cluster.line("finalized"));
+      cluster.assertEndsQuietly();
+    }
+  }
+
   @Test
   void everyExamplePrintsItsUsage() throws Exception {
     for (Class<?> example :
@@ -102,13 +200,16 @@ final class ExamplesTest {
             ClusterNodes.class,
             Echo.class,
             EmbeddedNode.class,
+            EmbeddedProxy.class,
             NatsConsumer.class,
             NettyDns.class,
             NettyEcho.class,
             PostgresIndexer.class,
+            QuicEcho.class,
             SavaTransfer.class,
             SendTransfer.class,
-            ThroughProxy.class)) {
+            ThroughProxy.class,
+            VotorCluster.class)) {
       try (var program = ChildProcess.start(example)) {
         assertTrue(program.line("usage: ").startsWith("usage: " + example.getSimpleName() + " "));
         assertEquals(2, program.process().waitFor());

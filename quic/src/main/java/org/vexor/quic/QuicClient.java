@@ -24,6 +24,8 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// A QUIC client. It binds one or more datagram channels, each with its own UDP port, and
 /// distributes its connections over them in turn.
+///
+/// For an example, see `QuicEcho` in the `examples` module.
 @API(status = API.Status.STABLE)
 public final class QuicClient extends QuicEndpoint {
   private static final AttributeKey<ConnectRequest> REQUEST =

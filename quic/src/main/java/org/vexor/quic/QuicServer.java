@@ -29,6 +29,8 @@ import org.vexor.quic.tls.TlsOptions;
 /// It can bind several datagram channels to the same port with `SO_REUSEPORT`, one per event loop.
 /// Each connection ID then contains the index of its channel, so packets reach their connection
 /// even after the peer's address has changed.
+///
+/// For an example, see `QuicEcho` in the `examples` module.
 @API(status = API.Status.STABLE)
 public final class QuicServer extends QuicEndpoint {
   private final EndpointOptions options;

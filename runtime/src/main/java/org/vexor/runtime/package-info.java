@@ -6,8 +6,8 @@
 ///                   └ NodeEnvironment: clocks, randomness, packet engines, RPC
 /// ```
 ///
-/// It prints nothing, handles no signal and sets no system property. Subpackages are internal,
-/// except for the types that appear in this package's signatures.
+/// It prints nothing, handles no signal and sets no system property. The subpackages contain both
+/// supported and internal types; see the `@API` status of each.
 @NullMarked
 package org.vexor.runtime;
 

@@ -18,6 +18,8 @@ import org.vexor.votor.transport.VotorServer;
 
 /// A Votor node: a [VotorAgent] on its own thread, connected to its peers over QUIC. Thread-safe;
 /// after startup, only [#close] blocks.
+///
+/// For an example, see `VotorCluster` in the `examples` module.
 @API(status = API.Status.STABLE)
 public final class VotorNode implements AutoCloseable {
   /// The maximum number of past messages sent to a newly connected peer. It is below the peer's

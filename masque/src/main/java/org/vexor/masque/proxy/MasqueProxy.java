@@ -50,6 +50,8 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.silence.SilenceTimes;
 
 /// A running MASQUE proxy. Thread-safe, but must not be called from its own event loops.
+///
+/// For an example, see `EmbeddedProxy` in the `examples` module.
 @API(status = API.Status.STABLE)
 public final class MasqueProxy implements AutoCloseable {
   /// The receive buffer size of the HTTP/3 socket, which holds about 900 full-size packets. A

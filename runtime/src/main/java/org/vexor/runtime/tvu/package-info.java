@@ -1,4 +1,4 @@
-/// Monitoring and idle strategies of the TVU. Internal to the node.
+/// Monitoring and idle strategies of the TVU. Only [IdleMode] is a supported API.
 @NullMarked
 package org.vexor.runtime.tvu;
 

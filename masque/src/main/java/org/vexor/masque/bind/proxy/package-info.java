@@ -8,7 +8,8 @@
 ///
 /// Access control applies to each datagram that a client sends. A peer reaches a client only if the
 /// client has registered the uncompressed context, or a compressed context for that peer. All ports
-/// of a client share one address. The entry point is [BindDesk].
+/// of a client share one address. Users configure it with a [BindService]; the internal [BindDesk]
+/// serves the requests.
 @NullMarked
 package org.vexor.masque.bind.proxy;
 
