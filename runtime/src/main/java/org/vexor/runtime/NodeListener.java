@@ -9,7 +9,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Receives a node's events, on the node's own threads. Methods must not block; an exception fails
-/// the node.
+/// the node. [BlockListener] shows the lifecycle of a slot.
 @API(status = API.Status.STABLE)
 public interface NodeListener extends BlockListener, ChainListener {
   @Override

@@ -4,6 +4,29 @@ import org.apiguardian.api.API;
 
 /// The delivery state of a transaction. While it is being sent, this is the furthest stage that any
 /// of its attempts has reached.
+///
+/// ```
+/// submit ─▶ ACCEPTED ─▶ QUEUED ─▶ SENT ─▶ ACKNOWLEDGED
+///   │        │  │         │        │           │
+///   ▼        │  └─────────┴────┬───┴───────────┘
+/// REFUSED ◀──┘                 ├─ found in a block ────────▶ SEEN
+///                              ├─ can no longer land ──────▶ EXPIRED
+///                              └─ timed out or abandoned ──▶ ENDED
+///
+/// SEEN ───────────── its fork is dropped ─────▶ the furthest of ACCEPTED to ACKNOWLEDGED reached
+/// EXPIRED, ENDED ─┬─ found in a block later ──▶ SEEN
+///                 └─ submitted again ─────────▶ ACCEPTED, with a new history
+/// ```
+///
+/// [TransactionStory#outcome()] maps the stage to a [TransactionOutcome]:
+///
+/// | Stage | Outcome |
+/// |---|---|
+/// | `SEEN`, at the required commitment | `Succeeded`, or `Failed` if execution failed |
+/// | `SEEN`, below it or without an RPC node | `Unknown` |
+/// | `EXPIRED` | `Expired` |
+/// | `REFUSED` | `Rejected`, or `Unknown` for a duplicate of an earlier submission |
+/// | `ENDED`, and `ACCEPTED` to `ACKNOWLEDGED` | `Unknown` |
 @API(status = API.Status.MAINTAINED)
 public enum Stage {
   /// Refused at submission; see [TransactionStory#reason].

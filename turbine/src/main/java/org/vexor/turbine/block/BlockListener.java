@@ -7,6 +7,31 @@ import org.vexor.solana.certificate.BlockRef;
 /// a shred was accepted, one of [#finished], [#abandoned], [#aborted] and [#lost] is called once.
 /// If consensus later certifies another block for the slot and that block is fetched, [#replaced]
 /// and [#finished] follow.
+///
+/// The assembler closes an open slot by calling the method on the right:
+///
+/// ```
+/// first shred ─▶ open ─┬─ all data shreds received or recovered ──▶ finished
+///                 ▲    ├─ the same, but the leader aborted ───────▶ aborted
+///                 │    ├─ timeout, eviction, contradictory
+///                 │    │  shreds or end of input ─────────────────▶ abandoned
+///                 │    ├─ skipped by the finalized chain ─────────▶ abandoned (SKIPPED)
+///                 │    └─ in a gap of the finalized chain ────────▶ lost
+///                 │
+///              replaced ◀─ repair fetched the certified block ── any state in which that
+///                                                                block is not finished
+/// ```
+///
+/// A finished block is not final: it may be on a minority fork. In a node, the finalized chain then
+/// settles the slots in order, even those without shreds, and reports to the runtime's
+/// `ChainListener`:
+///
+/// ```
+/// finished ─── it or a descendant has a finalization certificate ──▶ finalized
+/// any state ─┬ between a finalized block and its parent ───────────▶ skipped (no call)
+///            └ the finalized block here or in a later slot is
+///              missing after a timeout, or at the backfill limit ──▶ gap
+/// ```
 @API(status = API.Status.MAINTAINED)
 public interface BlockListener {
   /// Called when all data shreds of a block are present.
