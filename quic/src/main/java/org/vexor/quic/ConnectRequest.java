@@ -14,7 +14,7 @@ import org.vexor.quic.tls.Ed25519Key;
 /// @param pin the server's expected public key, if the client authenticates servers by key
 /// @param timeout the handshake timeout
 /// @param application the protocol to run on the connection
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ConnectRequest(
     InetSocketAddress remote,
     String serverName,

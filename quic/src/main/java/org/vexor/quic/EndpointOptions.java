@@ -31,7 +31,7 @@ import org.apiguardian.api.API;
 /// @param migration whether the peer may migrate to another address
 /// @param qlogDirectory the directory for qlog files, one per connection, or empty for no qlog
 /// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record EndpointOptions(
     Duration idleTimeout,
     int maxUdpPayloadBytes,

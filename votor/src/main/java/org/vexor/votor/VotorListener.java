@@ -9,7 +9,7 @@ import org.vexor.solana.certificate.Vote;
 
 /// Receives consensus events. The methods are called on the thread of the [VotorAgent], so they
 /// must not block.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface VotorListener {
   /// Ignores all events.
   VotorListener NONE = new VotorListener() {};

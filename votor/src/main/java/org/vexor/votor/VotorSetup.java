@@ -20,7 +20,7 @@ import org.vexor.votor.voter.VoteHistory;
 /// @param slotTimeNs returns the duration of a slot, in nanoseconds
 /// @param root the finalized block to start from; a non-voting node may pass [#NOTHING_KNOWN]
 /// @param voter the key and vote history to vote with, or empty for a non-voting node
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record VotorSetup(
     Pubkey identity,
     int shredVersion,

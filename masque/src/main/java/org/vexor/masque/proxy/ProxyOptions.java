@@ -22,7 +22,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// @param quic the QUIC options for connections from clients
 /// @param packets selects the packet I/O backend of the HTTP/3 port; traffic to targets always uses
 ///   kernel sockets
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ProxyOptions(
     String name,
     InetSocketAddress listen,

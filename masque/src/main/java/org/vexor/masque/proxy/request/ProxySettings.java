@@ -17,7 +17,7 @@ import org.vexor.masque.uri.UriTemplate;
 /// @param policy the destinations that clients may reach
 /// @param limits the quotas, rate limits and timeouts
 /// @param logTargets whether the access log includes targets
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ProxySettings(
     List<UriTemplate> templates,
     Set<Wanted.Transport> transports,
