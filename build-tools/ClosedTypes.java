@@ -15,16 +15,18 @@ import java.util.stream.Stream;
 /// Finds additions that japicmp accepts, but that break the exhaustive switches and record patterns
 /// of existing programs: constants of enums, cases of sealed types, and components of those cases.
 ///
-/// Usage: `java ClosedTypes.java RELEASED.jar CURRENT.jar`. Exits with 1 if there are any.
+/// Usage: `java ClosedTypes.java RELEASED.jar CURRENT.jar [SKIPPED_CLASS...]`. Exits with 1 if
+/// there are any.
 final class ClosedTypes {
   private ClosedTypes() {}
 
   public static void main(String[] args) throws IOException {
     Map<String, ClassModel> released = publicTypes(Path.of(args[0]));
     Map<String, ClassModel> current = publicTypes(Path.of(args[1]));
+    List<String> skipped = List.of(args).subList(2, args.length);
     boolean isCompatible = true;
     for (String name : released.keySet()) {
-      if (current.containsKey(name)) {
+      if (current.containsKey(name) && !skipped.contains(name.replace('/', '.'))) {
         List<String> added = members(current.get(name), current);
         added.removeAll(members(released.get(name), released));
         if (!added.isEmpty()) {
