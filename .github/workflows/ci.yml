@@ -1,0 +1,36 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # .ci/run installs Debian packages, and its tests create network namespaces and load BPF programs as root.
+    container:
+      image: debian:12
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      # Without Git, the checkout is a tarball with no history.
+      - name: Install Git
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates curl git
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # build-tools/compatible compiles the earlier releases
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: .ci/run
