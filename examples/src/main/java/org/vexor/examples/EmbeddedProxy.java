@@ -56,7 +56,7 @@ public final class EmbeddedProxy {
             new AddressPolicy(allow, /* deny= */ List.of(), OwnAddresses.ofHost()),
             limits,
             /* logTargets= */ false);
-    var resolver = new SystemResolver(limits.dnsTimeout(), limits.dnsLookups());
+    var resolver = new SystemResolver(limits.dnsTimeout(), limits.maxConcurrentDnsLookups());
     MasqueProxy proxy = MasqueProxy.start(options, settings, resolver, AccessLog.NONE);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(proxy)));
     IO.println("proxy on " + Endpoint.of(proxy.localAddress()));

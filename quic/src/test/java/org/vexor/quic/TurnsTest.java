@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests [Turns], an asynchronous semaphore in which `take` acquires a permit and `end` releases
+/// Tests [Turns], an asynchronous semaphore in which `acquire` takes a permit and `release` returns
 /// one.
 final class TurnsTest {
   private final List<String> started = new ArrayList<>();

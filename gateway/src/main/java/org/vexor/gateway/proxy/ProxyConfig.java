@@ -239,7 +239,7 @@ public record ProxyConfig(
     return one.streamsPerConnection() == other.streamsPerConnection()
         && one.connections() == other.connections()
         && one.connectionsPerAddress() == other.connectionsPerAddress()
-        && one.dnsLookups() == other.dnsLookups()
+        && one.maxConcurrentDnsLookups() == other.maxConcurrentDnsLookups()
         && one.dnsTimeout().equals(other.dnsTimeout());
   }
 
@@ -268,7 +268,7 @@ public record ProxyConfig(
           table.number("bytes_per_second").orElse(defaults.bytesPerSecond()),
           table.integer("unanswered").orElse(defaults.maxUnansweredDatagrams()),
           table.integer("early_datagrams").orElse(defaults.earlyDatagrams()),
-          table.integer("look_ups").orElse(defaults.dnsLookups()),
+          table.integer("look_ups").orElse(defaults.maxConcurrentDnsLookups()),
           table.seconds("look_up_seconds").orElse(defaults.dnsTimeout()),
           table.seconds("connect_seconds").orElse(defaults.connectTimeout()),
           table.seconds("silence_seconds").orElse(defaults.livenessTimeout()),

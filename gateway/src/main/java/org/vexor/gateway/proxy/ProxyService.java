@@ -71,7 +71,8 @@ public final class ProxyService implements AutoCloseable {
     var settings = ProxySetup.settings(config, credentials);
     certificate = ProxyCertificate.open(config);
     var options = ProxySetup.options(config, credentials, certificate);
-    var resolver = new SystemResolver(config.limits().dnsTimeout(), config.limits().dnsLookups());
+    var resolver =
+        new SystemResolver(config.limits().dnsTimeout(), config.limits().maxConcurrentDnsLookups());
     ip = ProxySetup.packets(config, certificate);
     try {
       proxy =

@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
 /// @param http3RetryInterval the interval between attempts to return to HTTP/3 after a fallback to
 ///   TCP
 /// @param probeInterval the interval between liveness probes
-/// @param liveness how long the proxy may be unresponsive before a replacement connection is
+/// @param livenessTimeout how long the proxy may be unresponsive before a replacement connection is
 ///   opened. TCP tunnels cannot migrate, so they stay on the old connection until it recovers or
 ///   times out.
 @API(status = API.Status.MAINTAINED)
@@ -30,7 +30,7 @@ public record ClientTimeouts(
     Duration maxRefusalBackoff,
     Duration http3RetryInterval,
     Duration probeInterval,
-    Duration liveness) {
+    Duration livenessTimeout) {
   /// The defaults, which detect an unresponsive proxy in about 2 s, and back off for at most 1 s
   /// between connection attempts.
   public static final ClientTimeouts DEFAULT =
@@ -53,7 +53,7 @@ public record ClientTimeouts(
             maxRefusalBackoff,
             http3RetryInterval,
             probeInterval,
-            liveness)) {
+            livenessTimeout)) {
       if (duration.isNegative() || duration.isZero()) {
         throw new IllegalArgumentException("client timeouts must be positive, got " + duration);
       }
@@ -72,6 +72,6 @@ public record ClientTimeouts(
         maxRefusalBackoff,
         newHttp3RetryInterval,
         probeInterval,
-        liveness);
+        livenessTimeout);
   }
 }

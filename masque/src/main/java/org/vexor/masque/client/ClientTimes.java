@@ -47,7 +47,7 @@ public record ClientTimes(
         timeouts.maxRefusalBackoff(),
         timeouts.http3RetryInterval(),
         timeouts.probeInterval(),
-        timeouts.liveness());
+        timeouts.livenessTimeout());
   }
 
   ClientTimeouts toTimeouts() {

@@ -222,7 +222,9 @@ final class ProxyConnections {
   }
 
   private String unresponsiveReason() {
-    return "no response from the proxy for " + options.timeouts().liveness().toMillis() + " ms";
+    return "no response from the proxy for "
+        + options.timeouts().livenessTimeout().toMillis()
+        + " ms";
   }
 
   /// Called when a suspect connection responds again.
@@ -280,7 +282,8 @@ final class ProxyConnections {
     Duration interval = options.timeouts().probeInterval();
     for (LinkState linkState : allLinks()) {
       linkState.probe(nowNs);
-      boolean isUnresponsive = linkState.isUnresponsive(interval, options.timeouts().liveness());
+      boolean isUnresponsive =
+          linkState.isUnresponsive(interval, options.timeouts().livenessTimeout());
       if (linkState.hasTimedOut(interval)) {
         linkState.link.close("the connection to the proxy timed out");
       } else if (isUnresponsive && activeLinks.contains(linkState)) {

@@ -23,8 +23,8 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 
 /// Tests the status rows that `vexor status` shows for the packet I/O backends. There is one row
-/// per backend, fastest first: AF_XDP, io_uring and UDP. A row's `why()` is the reason for its
-/// state, its `action()` is the suggested fix, and its `figures()` are its metrics.
+/// per backend, fastest first: AF_XDP, io_uring and UDP. A row's `reason()` explains its state, its
+/// `action()` is the suggested fix, and `metrics()` has its measurements.
 final class BackendRowsTest {
   /// Returns an engine status with fixed counters: 4 kernel drops (`rx_ring_full`), 3 drops for
   /// lack of a frame, and 10 packets and 8,000 bits received in the last second.

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
-import org.vexor.runtime.finality.ResumePolicy.Evidence;
+import org.vexor.runtime.finality.ResumePolicy.Sources;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.RankMap;
@@ -67,7 +67,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   private long nextRetryNs;
   private long lastClaimed = -1;
   private final ChainLimits limits;
-  private Evidence evidence = Evidence.NONE;
+  private Sources sources = Sources.NONE;
 
   /// Creates a claimed chain that continues after a slot.
   private Optional<LongFunction<ClaimedChain>> newClaims = Optional.empty();
@@ -95,11 +95,7 @@ public final class FinalityTracker implements Agent, BlockListener {
     nextRetryNs = nextEmitNs;
     chain =
         new FinalizedChain(
-            completed,
-            limits,
-            new ResumePolicy(resumeAfter, () -> evidence),
-            listeners,
-            nextEmitNs);
+            completed, limits, new ResumePolicy(resumeAfter, () -> sources), listeners, nextEmitNs);
   }
 
   /// Sets the ledger that the chain continues. Certificates for slots up to `resumeAfter` are then
@@ -111,7 +107,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   ///   block of the new cluster is emitted
   public void resumeFrom(
       FinalityLog recorded, Supplier<OptionalLong> rpcSlot, Consumer<String> onOtherCluster) {
-    evidence = new Evidence(Optional.of(recorded), rpcSlot, onOtherCluster);
+    sources = new Sources(Optional.of(recorded), rpcSlot, onOtherCluster);
   }
 
   /// Sets the consumer of the chain's position and missing blocks.
@@ -127,7 +123,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// @param output receives the claimed chain, which must not be taken as finalized
   public void followUnverified(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
     // An unverified claim never causes the ledger to be moved aside.
-    Supplier<Evidence> readOnly = () -> new Evidence(evidence.log(), evidence.rpcSlot(), _ -> {});
+    Supplier<Sources> readOnly = () -> new Sources(sources.log(), sources.rpcSlot(), _ -> {});
     newClaims =
         Optional.of(
             after ->

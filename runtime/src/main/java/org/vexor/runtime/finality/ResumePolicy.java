@@ -30,23 +30,23 @@ final class ResumePolicy {
     IGNORE
   }
 
-  /// The evidence about a node's ledger.
+  /// The sources of evidence about a node's ledger.
   ///
   /// @param rpcSlot the RPC node's current slot; empty if there is none, or it does not respond
   /// @param onOtherCluster receives the proof, as a phrase that follows "the ledger"
-  record Evidence(
+  record Sources(
       Optional<FinalityLog> log, Supplier<OptionalLong> rpcSlot, Consumer<String> onOtherCluster) {
-    static final Evidence NONE = new Evidence(Optional.empty(), OptionalLong::empty, _ -> {});
+    static final Sources NONE = new Sources(Optional.empty(), OptionalLong::empty, _ -> {});
   }
 
   private final long resumeAfter;
-  private final Supplier<Evidence> evidence;
+  private final Supplier<Sources> sources;
   private boolean hasWarned;
 
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
-  ResumePolicy(long resumeAfter, Supplier<Evidence> evidence) {
+  ResumePolicy(long resumeAfter, Supplier<Sources> sources) {
     this.resumeAfter = resumeAfter;
-    this.evidence = evidence;
+    this.sources = sources;
   }
 
   long resumeAfter() {
@@ -58,9 +58,9 @@ final class ResumePolicy {
     if (block.slot() > resumeAfter) {
       return resumeAfter < 0 ? Decision.START_ANEW : Decision.RESUME;
     }
-    if (evidence.get().log().flatMap(FinalityLog::last).isEmpty()) {
+    if (sources.get().log().flatMap(FinalityLog::last).isEmpty()) {
       // Nothing is discarded, and resumeAfter may come from one shred for a distant slot.
-      OptionalLong rpcSlot = evidence.get().rpcSlot().get();
+      OptionalLong rpcSlot = sources.get().rpcSlot().get();
       if (isFarBehind(block.slot()) && isFarBehind(rpcSlot.orElse(block.slot()))) {
         return Decision.START_ANEW;
       }
@@ -84,7 +84,7 @@ final class ResumePolicy {
   }
 
   private boolean reportIfOtherCluster(BlockRef block) {
-    Evidence known = evidence.get();
+    Sources known = sources.get();
     long slot = block.slot();
     try {
       if (known.log().isPresent()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.runtime.finality.FinalizedChain.Proof;
-import org.vexor.runtime.finality.ResumePolicy.Evidence;
+import org.vexor.runtime.finality.ResumePolicy.Sources;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
@@ -41,9 +41,9 @@ final class FinalizedChainTest {
   private final List<String> events = new ArrayList<>();
   private final CompletedBlocks completed = new CompletedBlocks(10_000);
   private long nowNs = 5 * SECOND_NS;
-  private FinalizedChain chain = chain(LIMITS, -1, Evidence.NONE);
+  private FinalizedChain chain = chain(LIMITS, -1, Sources.NONE);
 
-  private FinalizedChain chain(ChainLimits limits, long resumeAfter, Evidence evidence) {
+  private FinalizedChain chain(ChainLimits limits, long resumeAfter, Sources sources) {
     var listener =
         ChainListener.of(
             entry ->
@@ -52,7 +52,7 @@ final class FinalizedChainTest {
                         ? gap.firstSlot() + "-" + gap.lastSlot() + " " + gap.reason()
                         : Long.toString(entry.lastSlot())));
     return new FinalizedChain(
-        completed, limits, new ResumePolicy(resumeAfter, () -> evidence), List.of(listener), nowNs);
+        completed, limits, new ResumePolicy(resumeAfter, () -> sources), List.of(listener), nowNs);
   }
 
   private static BlockRef ref(int cluster, long slot) {
@@ -98,7 +98,7 @@ final class FinalizedChainTest {
 
   private void resume(Optional<FinalityLog> log, long rpcSlot) {
     OptionalLong rpc = rpcSlot < 0 ? OptionalLong.empty() : OptionalLong.of(rpcSlot);
-    chain = chain(LIMITS, 1_100, new Evidence(log, () -> rpc, _ -> events.add("moved aside")));
+    chain = chain(LIMITS, 1_100, new Sources(log, () -> rpc, _ -> events.add("moved aside")));
   }
 
   @ParameterizedTest
@@ -260,7 +260,7 @@ final class FinalizedChainTest {
 
   @Test
   void withoutRepairTheTimeoutRunsWithoutNewCertificates() {
-    chain = chain(new ChainLimits(false, 40, Duration.ofSeconds(3)), -1, Evidence.NONE);
+    chain = chain(new ChainLimits(false, 40, Duration.ofSeconds(3)), -1, Sources.NONE);
     receive(SAME, 10);
     receive(SAME, 100);
     nowNs += 60 * SECOND_NS; // a pause counts for at most 2 s

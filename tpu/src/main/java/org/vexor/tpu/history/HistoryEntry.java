@@ -82,7 +82,7 @@ final class HistoryEntry {
   /// Sets the final stage and the reason for it. Returns false, and changes nothing, if sending has
   /// already stopped.
   boolean end(Stage finalStage, String failureReason) {
-    if (stage.isTerminal()) {
+    if (stage.isSendingStopped()) {
       return false;
     }
     stage = finalStage;
@@ -147,7 +147,7 @@ final class HistoryEntry {
   /// not move the stage backwards.
   private void advanceStage(Stage nextStage) {
     deliveryStage = nextStage.ordinal() > deliveryStage.ordinal() ? nextStage : deliveryStage;
-    if (!stage.isTerminal() && nextStage.ordinal() > stage.ordinal()) {
+    if (!stage.isSendingStopped() && nextStage.ordinal() > stage.ordinal()) {
       stage = nextStage;
     }
   }
@@ -163,7 +163,7 @@ final class HistoryEntry {
 
   /// Returns whether the transaction is no longer being sent, for whatever reason.
   boolean isSendingStopped() {
-    return stage.isTerminal();
+    return stage.isSendingStopped();
   }
 
   boolean hasEndedWithoutBlock() {

@@ -47,16 +47,16 @@ public enum Stage {
   ENDED;
 
   /// Whether the transaction is no longer being sent. It may still be seen in a block afterwards.
-  public boolean isTerminal() {
+  public boolean isSendingStopped() {
     return switch (this) {
       case REFUSED, SEEN, EXPIRED, ENDED -> true;
       case ACCEPTED, QUEUED, SENT, ACKNOWLEDGED -> false;
     };
   }
 
-  /// @deprecated use [#isTerminal]
+  /// @deprecated use [#isSendingStopped]
   @Deprecated(since = "0.3.0")
   public boolean isOver() {
-    return isTerminal();
+    return isSendingStopped();
   }
 }

@@ -53,7 +53,7 @@ final class Lifecycle {
   boolean isInvalidDuplicate(SendRequest request) {
     return history
             .find(request.signature())
-            .filter(story -> !story.stage().isTerminal())
+            .filter(story -> !story.stage().isSendingStopped())
             .isPresent()
         && !PooledTransaction.hasValidSignatures(request.transaction());
   }

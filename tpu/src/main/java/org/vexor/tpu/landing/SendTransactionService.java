@@ -290,7 +290,7 @@ public final class SendTransactionService implements AutoCloseable {
         .find(signature)
         .map(
             story ->
-                story.stage().isTerminal()
+                story.stage().isSendingStopped()
                     ? story.outcome(commitment)
                     : new TransactionOutcome.Unknown("it is sent once, and not tracked"))
         .orElseGet(() -> new TransactionOutcome.Unknown("it is not in the history"));

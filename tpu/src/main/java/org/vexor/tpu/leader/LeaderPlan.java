@@ -9,8 +9,8 @@ import org.apiguardian.api.API;
 /// @param estimate the current slot; empty if it is unknown
 /// @param targets the distinct leaders to send to, starting with the one most likely to be current
 /// @param warm upcoming leaders to connect to in advance
-/// @param problems problems, such as a missing schedule or address, that may explain why there are
-///   too few targets
+/// @param problems conditions, such as a missing schedule or address, that may explain why there
+///   are too few targets
 @API(status = API.Status.MAINTAINED)
 public record LeaderPlan(
     Optional<SlotEstimate> estimate,

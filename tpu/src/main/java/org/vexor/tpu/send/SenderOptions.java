@@ -11,10 +11,9 @@ import org.vexor.tpu.leader.LeaderFilter;
 /// @param pending the maximum number of pending transactions
 /// @param waiting the queue capacity per target
 /// @param maxInFlight the maximum number of in-flight (unacknowledged) transactions per target
-/// @param retryInterval the retry interval; zero disables retries
+/// @param retryInterval the time between retries; zero disables retries
 /// @param transactionTimeout the timeout of a transaction, regardless of its last valid slot
-/// @param unreachableTimeout the unreachable timeout: how long a queued transaction waits for a
-///   connection
+/// @param unreachableTimeout how long a queued transaction waits for a connection
 /// @param silence the acknowledgement timeout: a connection with unacknowledged transactions is
 ///   closed if no packet arrives for this long
 /// @param anyCertificate selects the targets whose TLS key need not be their identity key.

@@ -26,8 +26,7 @@ import org.vexor.quic.admission.RetryPolicy;
 ///   the largest stakes. Clients with less stake are restrained by the rate limits instead.
 /// @param transactionBytes the maximum transaction size: 1,232, or 4,096 with version 1
 ///   transactions
-/// @param streamTimeout the stream timeout: the maximum time between the first and the last byte of
-///   a transaction
+/// @param streamTimeout the maximum time between the first and the last byte of a transaction
 /// @param idleTimeout the QUIC idle timeout
 @API(status = API.Status.MAINTAINED)
 public record ServerLimits(

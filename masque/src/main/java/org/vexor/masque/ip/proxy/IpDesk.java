@@ -183,7 +183,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
             .filter(holder -> holder.owner().equals(session.owner()) && holder.isIdle());
     Optional<IpPool.Lease> lease =
         idleSession.isPresent()
-            ? Optional.of(service.pool().lease(leaseNumber))
+            ? Optional.of(service.pool().leaseAt(leaseNumber))
             : service.pool().lease(session.owner(), requested.high(), requested.low());
     if (lease.isPresent()) {
       sessions.set(leaseNumber, Optional.of(session));

@@ -25,7 +25,7 @@ public enum IpDrop {
   /// A queue towards the client is full or closed.
   QUEUE_FULL,
   /// The destination has never responded, and the client has reached the limit on packets to such
-  /// destinations (`ProxyLimits.unanswered`).
+  /// destinations (`ProxyLimits.maxUnansweredDatagrams`).
   UNANSWERED;
 
   /// Returns the label of this reason in metrics, which is its name in lower case.

@@ -108,16 +108,16 @@ public final class IpPool {
             .reduce((_, next) -> next);
     if (previous.isPresent()) {
       boolean _ = releasedLeases.remove(previous.get());
-      return Optional.of(lease(previous.get().number()));
+      return Optional.of(leaseAt(previous.get().number()));
     }
     // Prefer offsets that are not reserved, so that returning clients get their previous addresses.
     int next = allocated.nextClearBit(FIRST_OFFSET);
     if (next <= maxOffset) {
       allocated.set(next);
-      return Optional.of(lease(next));
+      return Optional.of(leaseAt(next));
     }
     ReleasedLease oldest = releasedLeases.poll();
-    return oldest == null ? Optional.empty() : Optional.of(lease(oldest.number()));
+    return oldest == null ? Optional.empty() : Optional.of(leaseAt(oldest.number()));
   }
 
   /// @deprecated use [#lease]
@@ -138,7 +138,7 @@ public final class IpPool {
       return Optional.empty();
     }
     allocated.set(number);
-    return Optional.of(lease(number));
+    return Optional.of(leaseAt(number));
   }
 
   /// Releases a lease without reserving it for its client.
@@ -152,7 +152,7 @@ public final class IpPool {
   }
 
   /// Returns the lease with this number, without marking it as allocated.
-  Lease lease(int number) {
+  Lease leaseAt(int number) {
     return new Lease(number, addressesAt(number));
   }
 

@@ -19,8 +19,8 @@ import org.apiguardian.api.API;
 ///   limit
 /// @param earlyDatagrams the maximum number of datagrams that are buffered per tunnel while its
 ///   target is being resolved
-/// @param dnsLookups the maximum number of concurrent DNS lookups
-/// @param dnsTimeout the DNS timeout
+/// @param maxConcurrentDnsLookups the maximum number of concurrent DNS lookups
+/// @param dnsTimeout the maximum duration of a DNS lookup
 /// @param connectTimeout the TCP connect timeout
 /// @param livenessTimeout how long an HTTP/3 client may leave liveness probes unacknowledged before
 ///   it is disconnected; an ICMP port unreachable error disconnects it at once
@@ -36,7 +36,7 @@ public record ProxyLimits(
     long bytesPerSecond,
     int maxUnansweredDatagrams,
     int earlyDatagrams,
-    int dnsLookups,
+    int maxConcurrentDnsLookups,
     Duration dnsTimeout,
     Duration connectTimeout,
     Duration livenessTimeout,
@@ -69,7 +69,7 @@ public record ProxyLimits(
     requirePositive("streams_per_connection", streamsPerConnection);
     requirePositive("connections", connections);
     requirePositive("connections_per_address", connectionsPerAddress);
-    requirePositive("look_ups", dnsLookups);
+    requirePositive("look_ups", maxConcurrentDnsLookups);
     requirePositive("look_up_seconds", dnsTimeout.toNanos());
     requirePositive("connect_seconds", connectTimeout.toNanos());
     if (livenessTimeout.compareTo(MIN_SILENCE_TIME) < 0) {
@@ -109,7 +109,7 @@ public record ProxyLimits(
         bytesPerSecond,
         maxUnansweredDatagrams,
         earlyDatagrams,
-        dnsLookups,
+        maxConcurrentDnsLookups,
         dnsTimeout,
         connectTimeout,
         livenessTimeout,
@@ -127,7 +127,7 @@ public record ProxyLimits(
         newBytesPerSecond,
         maxUnansweredDatagrams,
         earlyDatagrams,
-        dnsLookups,
+        maxConcurrentDnsLookups,
         dnsTimeout,
         connectTimeout,
         livenessTimeout,
@@ -140,10 +140,10 @@ public record ProxyLimits(
     return maxUnansweredDatagrams;
   }
 
-  /// @deprecated use [#dnsLookups]
+  /// @deprecated use [#maxConcurrentDnsLookups]
   @Deprecated(since = "0.3.0")
   public int lookUps() {
-    return dnsLookups;
+    return maxConcurrentDnsLookups;
   }
 
   /// @deprecated use [#dnsTimeout]

@@ -160,7 +160,7 @@ public final class Gatekeeper {
   /// @param peer the client's TLS identity
   public Decision admit(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     ProxySettings currentSettings = settings;
-    // In a forwarded HTTP request (`isPage`), `Authorization` is meant for the origin server.
+    // In a forwarded HTTP request, `Authorization` is meant for the origin server.
     FieldLines fields =
         head.isForwardRequest() ? head.fields().without("authorization") : head.fields();
     AccessDecision access = currentSettings.access().authenticate(fields, peer);

@@ -13,7 +13,7 @@ import org.vexor.packet.Endpoint;
 ///
 /// The filter applies access control. It caches each decision for one second, or until the settings
 /// are reloaded if that is earlier. It also limits the number of datagrams that are sent to a peer
-/// that has never responded (`ProxyLimits.unanswered`).
+/// that has never responded (`ProxyLimits.maxUnansweredDatagrams`).
 ///
 /// Parameters named `high` and `low` are the upper and lower 64 bits of an IPv6 or IPv4-mapped
 /// address.

@@ -13,7 +13,7 @@ public enum TunnelDrop {
   /// The client's rate limit is exceeded.
   RATE,
   /// The target has never responded, and the tunnel has reached the limit on datagrams to such a
-  /// target (`ProxyLimits.unanswered`).
+  /// target (`ProxyLimits.maxUnansweredDatagrams`).
   UNANSWERED,
   /// The datagram exceeds the MTU of the path to the target.
   TOO_LARGE,

@@ -50,9 +50,9 @@ public class MetricsOption implements Validated {
   }
 
   /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP ports. The
-  /// command is reported as not ready while `Supervisor.obstacle()` reports that one of its event
-  /// loops is stalled or has failed. If a loop terminates, the failure is passed to the uncaught
-  /// exception handler, which in `vexor` ends the process.
+  /// command is reported as not ready while `Supervisor.notReadyReason()` reports that one of its
+  /// event loops is stalled or has failed. If a loop terminates, the failure is passed to the
+  /// uncaught exception handler, which in `vexor` ends the process.
   ///
   /// @param components the status registry, to which the supervisor is added
   /// @param loops the event loop groups to supervise, by name

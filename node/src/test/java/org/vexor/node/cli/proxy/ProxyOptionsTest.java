@@ -264,7 +264,7 @@ final class ProxyOptionsTest {
 
     ProxyLimits limits = ProxySetup.settings(config).limits();
     assertEquals(3, limits.earlyDatagrams());
-    assertEquals(4, limits.dnsLookups());
+    assertEquals(4, limits.maxConcurrentDnsLookups());
     assertEquals(Duration.ofSeconds(6), limits.dnsTimeout());
     assertEquals(Duration.ofSeconds(7), limits.connectTimeout());
     assertEquals(Duration.ofSeconds(8), limits.livenessTimeout());

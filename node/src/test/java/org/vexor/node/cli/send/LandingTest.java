@@ -133,7 +133,7 @@ final class LandingTest {
       Signature landedSignature = submitTransfers(landing, rpc).getFirst();
       await(() -> landing.unconfirmedCount() == 0);
       var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
-      // The history keeps DEFAULT_STORIES transactions. Record more than twice as many as already
+      // The history keeps DEFAULT_CAPACITY transactions. Record more than twice as many as already
       // landed, so that number 0 is evicted.
       int lastNumber = 2 * TransactionHistory.DEFAULT_CAPACITY;
       for (int i = 0; i <= lastNumber; i++) {
