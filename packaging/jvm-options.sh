@@ -64,8 +64,8 @@ case ${1:-} in
   # The heap grows with live data, not with the host's RAM. JAVA_TOOL_OPTIONS=-Xmx4g raises its limit.
   # The young generation is capped, so a larger heap would only hold more garbage: the three ratios keep G1 from expanding it.
   # With one CPU or less than 2 GiB of RAM the JVM uses the serial collector, which resizes only in a full collection. Its young generation is a third of -Xms.
-  # Less inlining halves the compilation time of the shred path at the same throughput.
-  run) options="-XX:InitialRAMPercentage=0 -Xms128m $node_heap -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50 -XX:FreqInlineSize=100 -XX:TrimNativeHeapInterval=10000" ;;
+  # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.
+  run) options="-XX:InitialRAMPercentage=0 -Xms128m $node_heap -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50 -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000" ;;
   # These check whether a node's heap is large enough, so they get the same limit.
   config | doctor) options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC $node_heap" ;;
   transfer | send | status | keygen | version | help | completion | --*) options='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' ;;
