@@ -15,6 +15,7 @@ import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairClient;
@@ -23,7 +24,9 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 /// Requests the shreds that turbine did not deliver from gossip peers.
 final class RepairService extends ReportingService {
-  private static final int LEADER_LOOKAHEAD_SLOTS = 2;
+  /// Two slots for the delay of shreds and requests, and two leader windows that may be skipped.
+  private static final int LEADER_LOOKAHEAD_SLOTS = 2 + 2 * Epochs.LEADER_WINDOW_SLOTS;
+
   private static final String STALL_ADVICE =
       "these slots become a gap after --repair-timeout; fetch their blocks from an RPC node if you need them";
 
@@ -69,9 +72,10 @@ final class RepairService extends ReportingService {
     }
   }
 
-  /// Returns the leaders of the cluster's slot and of the slots just ahead, in which a request sent
-  /// now may arrive.
-  private static Set<Pubkey> leaders(SlotLeaders schedule, long slot) {
+  /// Returns the nodes that may be the leader when a request sent now arrives.
+  ///
+  /// @param slot the newest slot with a shred, which does not advance while a leader is absent
+  static Set<Pubkey> leaders(SlotLeaders schedule, long slot) {
     Set<Pubkey> leaders = new HashSet<>();
     byte[] key = new byte[Pubkey.LENGTH];
     for (int ahead = 0; slot >= 0 && ahead <= LEADER_LOOKAHEAD_SLOTS; ahead++) {

@@ -86,9 +86,12 @@ final class RepairPeers {
     return new Server(rank, signer, roundTripMs, responsive);
   }
 
-  /// The most requests that reached one leader during its window.
-  int maxLeaderRequests() {
-    return leaderRequestsByWindow.values().stream().max(Integer::compare).orElse(0);
+  /// The first slot of the window whose leader got the most requests, and their number.
+  Map.Entry<Long, Integer> busiestLeaderWindow() {
+    return leaderRequestsByWindow.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(window -> Map.entry(window.getKey() * Validators.LEADER_WINDOW, window.getValue()))
+        .orElse(Map.entry(timeline.firstSlot, 0));
   }
 
   /// Requests of all types that reached a peer, answered or not.

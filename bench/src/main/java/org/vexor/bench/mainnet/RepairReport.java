@@ -1,6 +1,7 @@
 package org.vexor.bench.mainnet;
 
 import java.util.List;
+import java.util.Map;
 
 /// Compares repair latency, catch-up rate, request efficiency and restart time with their targets.
 record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict verdict) {
@@ -109,11 +110,13 @@ record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict v
             * Validators.LEADER_WINDOW
             * Timeline.SLOT_MS
             / 10_000;
+    Map.Entry<Long, Integer> busiest = repair.busiestLeaderWindow();
     verdict.target(
         "leader load",
-        "at most %d requests to a leader during its window".formatted(repair.maxLeaderRequests()),
+        "at most %d requests to a leader during its window, at %.1f s"
+            .formatted(busiest.getValue(), timeline.startOf(busiest.getKey()) / 1e3),
         "<= " + limit,
-        repair.maxLeaderRequests() <= limit);
+        busiest.getValue() <= limit);
   }
 
   private static boolean isFinite(long ms) {

@@ -79,8 +79,8 @@ final class WarmPeers {
     return Math.max(MIN_WEIGHT, (double) peer.stake());
   }
 
-  /// Sets the current and the next leader, which get few requests. A cluster that does not fill the
-  /// pool is exempt, because it has no spare peers and few clients.
+  /// Sets the current and the next leaders, which get few requests. A cluster that does not fill
+  /// the pool is exempt, because it has no spare peers and few clients.
   void setLeaders(Set<Pubkey> current) {
     leaders = current;
     boolean isFull = peers.size() == POOL_SIZE;
