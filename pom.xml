@@ -478,7 +478,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${vexor.jvm.arguments} -Xmx3g @{vexor.coverage.agent}</argLine>
+            <!-- The node's inlining limit, so that the allocation tests cover the code as it is compiled there. -->
+            <argLine>${vexor.jvm.arguments} -XX:FreqInlineSize=50 -Xmx3g @{vexor.coverage.agent}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <!-- A hanging test fails with a thread dump instead of blocking the build. -->
