@@ -62,7 +62,8 @@ final class RepairService extends ReportingService {
       node.leaders()
           .ifPresent(
               schedule ->
-                  client.avoidLeaders(() -> leaders(schedule, node.receiver().newestSlot())));
+                  client.avoidLeaders(
+                      urgentSlot -> leaders(schedule, node.receiver().newestSlot(), urgentSlot)));
       node.repairClient = Optional.of(client);
       node.supervisor().add(Worker.onEngine(client, engine, client::idleNs));
       rows.add(() -> List.of(row(client)));
@@ -74,8 +75,18 @@ final class RepairService extends ReportingService {
 
   /// Returns the nodes that may be the leader when a request sent now arrives.
   ///
-  /// @param slot the newest slot with a shred, which does not advance while a leader is absent
-  static Set<Pubkey> leaders(SlotLeaders schedule, long slot) {
+  /// @param head the receiver's current slot, which does not advance while a leader is absent
+  /// @param urgentSlot the highest slot in urgent repair. After an outage it is the cluster's slot,
+  ///   until the head has followed
+  static Set<Pubkey> leaders(SlotLeaders schedule, long head, long urgentSlot) {
+    Set<Pubkey> leaders = leadersFrom(schedule, head);
+    if (urgentSlot > head) {
+      leaders.addAll(leadersFrom(schedule, urgentSlot));
+    }
+    return leaders;
+  }
+
+  private static Set<Pubkey> leadersFrom(SlotLeaders schedule, long slot) {
     Set<Pubkey> leaders = new HashSet<>();
     byte[] key = new byte[Pubkey.LENGTH];
     for (int ahead = 0; slot >= 0 && ahead <= LEADER_LOOKAHEAD_SLOTS; ahead++) {

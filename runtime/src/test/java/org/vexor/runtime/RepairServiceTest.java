@@ -25,18 +25,34 @@ class RepairServiceTest {
   void avoidsTheLeaderThatFollowsTwoSkippedWindows() {
     assertEquals(
         Set.of(leaderOf(103), leaderOf(104), leaderOf(108), leaderOf(112)),
-        RepairService.leaders(SCHEDULE, 103));
+        RepairService.leaders(SCHEDULE, 103, -1));
   }
 
   @Test
   void avoidsTheLeaderThatFollowsAnIncompleteWindow() {
     assertEquals(
-        Set.of(leaderOf(100), leaderOf(104), leaderOf(108)), RepairService.leaders(SCHEDULE, 100));
+        Set.of(leaderOf(100), leaderOf(104), leaderOf(108)),
+        RepairService.leaders(SCHEDULE, 100, -1));
+  }
+
+  @Test
+  void avoidsTheLeadersOfASlotInRepairAboveAStalledHead() {
+    assertEquals(
+        Set.of(
+            leaderOf(100),
+            leaderOf(104),
+            leaderOf(108),
+            leaderOf(240),
+            leaderOf(244),
+            leaderOf(248)),
+        RepairService.leaders(SCHEDULE, 100, 240));
+    assertEquals(
+        RepairService.leaders(SCHEDULE, 100, -1), RepairService.leaders(SCHEDULE, 100, 20));
   }
 
   @Test
   void avoidsNobodyBeforeTheFirstShredOrBeyondTheSchedule() {
-    assertEquals(Set.of(), RepairService.leaders(SCHEDULE, -1));
-    assertEquals(Set.of(leaderOf(398)), RepairService.leaders(SCHEDULE, 398));
+    assertEquals(Set.of(), RepairService.leaders(SCHEDULE, -1, -1));
+    assertEquals(Set.of(leaderOf(398)), RepairService.leaders(SCHEDULE, 398, -1));
   }
 }

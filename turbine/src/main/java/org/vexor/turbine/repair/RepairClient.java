@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -104,7 +105,7 @@ public final class RepairClient implements Agent {
   private List<BlockRef> previouslyMissingBlocks = List.of();
   private List<BlockRef> overdueBlocks = List.of();
   private boolean hasResponses;
-  private Supplier<Set<Pubkey>> leaders = Set::of;
+  private LongFunction<Set<Pubkey>> leaders = _ -> Set.of();
 
   /// Opens the port.
   ///
@@ -122,7 +123,9 @@ public final class RepairClient implements Agent {
   }
 
   /// Makes the client send few requests to the current leaders. Call it before the agent runs.
-  public void avoidLeaders(Supplier<Set<Pubkey>> current) {
+  ///
+  /// @param current receives the highest slot of the plan's urgent requests, or -1
+  public void avoidLeaders(LongFunction<Set<Pubkey>> current) {
     leaders = current;
   }
 
@@ -141,7 +144,8 @@ public final class RepairClient implements Agent {
       plan = next;
       nextUrgent = 0;
       nextBacklog = 0;
-      peers.setLeaders(leaders.get());
+      peers.setLeaders(
+          leaders.apply(plan.urgent().stream().mapToLong(RepairPlan.Need::slot).max().orElse(-1)));
       wiring.desk().setUnansweredSlots(backoff.unanswered(now));
       updateBlocks(now);
     }

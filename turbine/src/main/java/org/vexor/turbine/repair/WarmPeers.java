@@ -79,12 +79,18 @@ final class WarmPeers {
     return Math.max(MIN_WEIGHT, (double) peer.stake());
   }
 
-  /// Sets the current and the next leaders, which get few requests. A cluster that does not fill
-  /// the pool is exempt, because it has no spare peers and few clients.
+  /// Sets the current and the next leaders, which get few requests. They are exempt if the cluster
+  /// does not fill the pool, or if they are most of the responsive peers: repair then needs them.
   void setLeaders(Set<Pubkey> current) {
     leaders = current;
-    boolean isFull = peers.size() == POOL_SIZE;
-    peers.forEach(peer -> peer.setLeader(isFull && leaders.contains(peer.contact().identity())));
+    long responsiveLeaders =
+        peers.stream().filter(peer -> peer.isResponsive() && isLeader(peer)).count();
+    boolean hasSparePeers = peers.size() == POOL_SIZE && 2 * responsiveLeaders <= responsiveCount();
+    peers.forEach(peer -> peer.setLeader(hasSparePeers && isLeader(peer)));
+  }
+
+  private boolean isLeader(WarmPeer peer) {
+    return leaders.contains(peer.contact().identity());
   }
 
   /// Returns the peer for the next request, or null if all peers are at their limits.

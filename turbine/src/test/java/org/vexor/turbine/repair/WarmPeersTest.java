@@ -1,6 +1,7 @@
 package org.vexor.turbine.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,6 +69,22 @@ final class WarmPeersTest {
       sent += peer == leader ? 1 : 0;
     }
     assertEquals(20, sent);
+  }
+
+  @Test
+  void leadersAreNotLimitedIfTheyAreMostOfTheResponsivePeers() {
+    peers.refresh(knownPeers, 0);
+    WarmPeer first = peers.all().get(0);
+    WarmPeer second = peers.all().get(1);
+    Set<Pubkey> leaders = Set.of(first.contact().identity(), second.contact().identity());
+    peers.all().subList(0, 3).forEach(peer -> peer.onResponse(0, MS));
+    first.onRequestSent(MS);
+    peers.setLeaders(leaders);
+    assertTrue(first.canSend(2 * MS));
+
+    peers.all().get(3).onResponse(0, MS);
+    peers.setLeaders(leaders);
+    assertFalse(first.canSend(2 * MS));
   }
 
   @Test
