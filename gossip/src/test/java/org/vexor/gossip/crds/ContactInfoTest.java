@@ -28,7 +28,7 @@ final class ContactInfoTest {
   void decodesAgaveVector() throws IOException {
     JsonNode vector =
         new ObjectMapper()
-            .readTree(Fixtures.solanaBytes("sig/kat-gossip-repair.json"))
+            .readTree(Fixtures.solanaBytes("vectors/gossip.json"))
             .path("contact_info");
     byte[] bytes = HexFormat.of().parseHex(vector.path("hex").asText());
     var validationError = new ValidationError();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -20,13 +21,13 @@ import org.vexor.testkit.Fixtures;
 final class FilterVectorsTest {
   @Test
   void bitPositionsMatchAgave() throws IOException {
-    Bloom oneKeyFilter = Bloom.of(128, 1);
-    oneKeyFilter.add(new byte[] {1});
-    assertEquals(vector("bloom_128bits_key1_add01"), hex(oneKeyFilter));
-    Bloom threeKeyFilter = Bloom.of(128, 1, 2, 3);
-    threeKeyFilter.add(new byte[] {1, 2});
-    threeKeyFilter.add(new byte[] {3, 4});
-    assertEquals(vector("bloom_128bits_keys123_add0102_add0304"), hex(threeKeyFilter));
+    Bloom oneKeyFilter = Bloom.of(128, 5);
+    oneKeyFilter.add(repeated(1));
+    assertEquals(vector("bloom_one_key"), hex(oneKeyFilter));
+    Bloom threeKeyFilter = Bloom.of(128, 5, 6, -1);
+    threeKeyFilter.add(repeated(2));
+    threeKeyFilter.add(repeated(3));
+    assertEquals(vector("bloom_three_keys"), hex(threeKeyFilter));
   }
 
   @Test
@@ -85,6 +86,12 @@ final class FilterVectorsTest {
     assertTrue(falsePositives > 500 && falsePositives < 1500, "one in ten: " + falsePositives);
   }
 
+  private static byte[] repeated(int value) {
+    byte[] bytes = new byte[Hash.LENGTH];
+    Arrays.fill(bytes, (byte) value);
+    return bytes;
+  }
+
   private static Hash hash(Random random) {
     byte[] bytes = new byte[Hash.LENGTH];
     random.nextBytes(bytes);
@@ -98,8 +105,7 @@ final class FilterVectorsTest {
   }
 
   private static String vector(String name) throws IOException {
-    JsonNode vectors =
-        new ObjectMapper().readTree(Fixtures.solanaBytes("sig/kat-gossip-repair.json"));
+    JsonNode vectors = new ObjectMapper().readTree(Fixtures.solanaBytes("vectors/gossip.json"));
     return vectors.path(name).asText();
   }
 }

@@ -42,18 +42,23 @@ final class MessageCodecTest {
   private final SignatureVerifier verifier = new Ed25519Verifier();
 
   @Test
-  void pingIsSignedOverItsToken() throws IOException {
-    JsonNode vector =
-        new ObjectMapper()
-            .readTree(Fixtures.solanaBytes("sig/kat-gossip-repair.json"))
-            .path("ping");
-    byte[] secret = HexFormat.of().parseHex(vector.path("secret_and_public").asText());
-    GossipSigner signer =
-        GossipSigner.of(Keypair.fromSeed(Arrays.copyOf(secret, Keypair.SEED_LENGTH)));
-    Ping ping = Ping.sign(signer, Hash.ZERO);
-    assertEquals(
-        vector.path("signature").asText(), HexFormat.of().formatHex(ping.signature().bytes()));
+  void pingAndPongMatchAgave() throws IOException {
+    JsonNode vectors = new ObjectMapper().readTree(Fixtures.solanaBytes("vectors/gossip.json"));
+    Ping ping = Ping.sign(GossipSigner.of(Keypair.fromSeed(repeated(2))), Hash.of(repeated(9)));
+    Pong pong = Pong.answer(GossipSigner.of(Keypair.fromSeed(repeated(3))), ping);
+    assertEquals(vectors.path("ping").asText(), hexWithoutTag(ping));
+    assertEquals(vectors.path("pong").asText(), hexWithoutTag(pong));
     assertTrue(verifier.verify(ping.signed()));
+  }
+
+  private static byte[] repeated(int value) {
+    byte[] bytes = new byte[32];
+    Arrays.fill(bytes, (byte) value);
+    return bytes;
+  }
+
+  private static String hexWithoutTag(GossipMessage message) {
+    return HexFormat.of().formatHex(Datagrams.write(message)).substring(2 * Integer.BYTES);
   }
 
   @Test

@@ -24,7 +24,7 @@ final class LeaderScheduleTest {
   void matchesAgaveVectors() throws IOException {
     JsonNode vectors =
         new JsonMapper()
-            .readTree(Fixtures.solanaBytes("agave/kat-random.json"))
+            .readTree(Fixtures.solanaBytes("vectors/random.json"))
             .get("leader_schedule");
     for (JsonNode vector : vectors) {
       List<StakedLeader> stakes = new ArrayList<>();

@@ -10,11 +10,10 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
-/// Test vectors from Agave's tests.
+/// Checks against vectors that were recorded from Agave's code.
 final class RandomVectorsTest {
   @Test
   void zeroKeyStreamMatchesChaCha20Vector() {
@@ -59,15 +58,10 @@ final class RandomVectorsTest {
 
   @Test
   void weightedIndexMatchesAgave() {
-    JsonNode vectors = vectors().get("weighted_index");
-    long[][] weights = {
-      LongStream.range(0, 100).map(i -> 1).toArray(), LongStream.range(0, 1000).toArray()
-    };
-    assertEquals(weights.length, vectors.size());
-    for (int v = 0; v < weights.length; v++) {
-      ChaCha random = ChaCha.chaCha20().seed(seed(vectors.get(v)), 0);
-      WeightedIndex index = WeightedIndex.of(weights[v]);
-      for (JsonNode expected : vectors.get(v).get("indices")) {
+    for (JsonNode vector : vectors().get("weighted_index")) {
+      ChaCha random = ChaCha.chaCha20().seed(seed(vector), 0);
+      WeightedIndex index = WeightedIndex.of(longs(vector.get("weights")));
+      for (JsonNode expected : vector.get("indices")) {
         assertEquals(expected.asInt(), index.sample(random));
       }
     }
@@ -79,9 +73,7 @@ final class RandomVectorsTest {
     for (JsonNode vector : vectors().get("weighted_shuffle")) {
       long[] weights = longs(vector.get("weights"));
       shuffle.weights(weights, weights.length);
-      if (vector.has("removed_in_order")) {
-        vector.get("removed_in_order").forEach(removed -> shuffle.remove(removed.asInt()));
-      }
+      vector.get("removed_in_order").forEach(removed -> shuffle.remove(removed.asInt()));
       int[] expected = Arrays.stream(longs(vector.get("order"))).mapToInt(i -> (int) i).toArray();
       ChaCha random = random(vector);
       int[] drawn = IntStream.range(0, expected.length).map(i -> shuffle.next(random)).toArray();
@@ -114,7 +106,7 @@ final class RandomVectorsTest {
 
   private static JsonNode vectors() {
     try {
-      return new JsonMapper().readTree(Fixtures.solanaBytes("agave/kat-random.json"));
+      return new JsonMapper().readTree(Fixtures.solanaBytes("vectors/random.json"));
     } catch (IOException e) {
       throw new AssertionError(e);
     }

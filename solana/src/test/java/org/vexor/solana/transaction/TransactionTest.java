@@ -42,17 +42,22 @@ final class TransactionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "transaction1",
-        "transaction2",
-        "transaction4",
-        "transaction6",
-        "txn1",
-        "txn2",
-        "txn3",
-        "sample_vote"
+        "vectors/transfer",
+        "vectors/four-signers",
+        "vectors/lookups",
+        "vectors/legacy-vote",
+        "vectors/tower-sync",
+        "firedancer/transaction1",
+        "firedancer/transaction2",
+        "firedancer/transaction4",
+        "firedancer/transaction6",
+        "firedancer/txn1",
+        "firedancer/txn2",
+        "firedancer/txn3",
+        "firedancer/sample_vote"
       })
   void capturedTransactionsVerifyAndRoundTrip(String name) {
-    byte[] bytes = Fixtures.solanaBytes("firedancer/" + name + ".bin");
+    byte[] bytes = Fixtures.solanaBytes(name + ".bin");
     TransactionView view = view(bytes);
     assertEquals(TransactionRefusal.NONE, view.sanitize());
     assertTrue(view.verify(TestKey::verify));

@@ -21,6 +21,11 @@ final class TransactionViewTest {
 
   @ParameterizedTest
   @CsvSource({
+    "vectors/transfer.bin,-1,1,false",
+    "vectors/four-signers.bin,-1,4,false",
+    "vectors/lookups.bin,0,1,false",
+    "vectors/legacy-vote.bin,-1,1,true",
+    "vectors/tower-sync.bin,-1,2,true",
     "firedancer/transaction1.bin,-1,4,false",
     "firedancer/transaction2.bin,0,1,false",
     "firedancer/transaction4.bin,-1,1,false",
@@ -42,9 +47,9 @@ final class TransactionViewTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"transaction1", "transaction2", "txn1", "sample_vote"})
+  @ValueSource(strings = {"four-signers", "lookups", "transfer", "legacy-vote"})
   void reportsEveryTruncationAndTrailingBytes(String name) {
-    byte[] bytes = Fixtures.solanaBytes("firedancer/" + name + ".bin");
+    byte[] bytes = Fixtures.solanaBytes("vectors/" + name + ".bin");
     for (int length = 0; length < bytes.length; length++) {
       assertEquals(TransactionRefusal.TRUNCATED, parse(Arrays.copyOf(bytes, length)));
     }
@@ -53,7 +58,7 @@ final class TransactionViewTest {
 
   @Test
   void parsesInPlaceAtOffset() {
-    byte[] bytes = Fixtures.solanaBytes("firedancer/transaction2.bin");
+    byte[] bytes = Fixtures.solanaBytes("vectors/lookups.bin");
     byte[] surrounded = new byte[bytes.length + 20];
     Arrays.fill(surrounded, (byte) 0xff);
     System.arraycopy(bytes, 0, surrounded, 7, bytes.length);

@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireReader;
@@ -76,9 +78,10 @@ final class VoteTransactionsTest {
     }
   }
 
-  @Test
-  void readsACapturedTowerSync() {
-    byte[] bytes = Fixtures.solanaBytes("firedancer/vote_tower_sync.bin");
+  @ParameterizedTest
+  @ValueSource(strings = {"vectors/tower-sync.bin", "firedancer/vote_tower_sync.bin"})
+  void readsACapturedTowerSync(String name) {
+    byte[] bytes = Fixtures.solanaBytes(name);
     TransactionView view = view(bytes);
     VoteReading.Vote vote = assertInstanceOf(VoteReading.Vote.class, VoteTransactions.read(view));
     TowerSync tower = vote.vote().tower();
@@ -104,12 +107,12 @@ final class VoteTransactionsTest {
 
   @Test
   void reportsLegacyVoteInstructionAndNonVote() {
-    TransactionView view = view(Fixtures.solanaBytes("firedancer/sample_vote.bin"));
+    TransactionView view = view(Fixtures.solanaBytes("vectors/legacy-vote.bin"));
     assertEquals(
         new VoteReading.Refused(VoteRefusal.OTHER_INSTRUCTION), VoteTransactions.read(view));
     assertEquals(
         new VoteReading.NotAVote(),
-        VoteTransactions.read(view(Fixtures.solanaBytes("firedancer/txn1.bin"))));
+        VoteTransactions.read(view(Fixtures.solanaBytes("vectors/transfer.bin"))));
   }
 
   @Test

@@ -21,21 +21,18 @@ import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
 final class ReedSolomonTest {
-  /// Encoding unit vectors yields the parity matrix, which is the last 1,024 bytes of Firedancer's
-  /// 2,560-byte table of constants.
+  /// Encoding unit vectors yields the parity matrix, which was recorded from the codec that Agave
+  /// uses.
   @Test
-  void parityMatrixMatchesFiredancer() {
-    byte[] constants = Fixtures.solanaBytes("firedancer/generic_constants.bin");
+  void parityMatrixMatchesAgave() {
+    byte[] matrix = Fixtures.solanaBytes("vectors/parity-32-32.bin");
     for (GaloisKernel kernel : kernels()) {
       byte[] set = new byte[64 * 32];
       for (int i = 0; i < 32; i++) {
         set[i * 32 + i] = 1;
       }
       encode(new ReedSolomon(kernel), set, 32, 32, 32);
-      assertArrayEquals(
-          Arrays.copyOfRange(constants, 2560 - 1024, 2560),
-          Arrays.copyOfRange(set, 1024, 2048),
-          kernel.name());
+      assertArrayEquals(matrix, Arrays.copyOfRange(set, 1024, 2048), kernel.name());
     }
   }
 
