@@ -92,6 +92,8 @@
     <vexor.useJdk>Never</vexor.useJdk>
     <vexor.labs>${maven.multiModuleProjectDirectory}/build-tools/labs.txt</vexor.labs>
     <vexor.test.timeout>5 m</vexor.test.timeout>
+    <!-- Replaying a fuzz corpus needs no instrumentation, which would slow all later tests of the module. -->
+    <vexor.fuzz>false</vexor.fuzz>
     <vexor.fixtures>${maven.multiModuleProjectDirectory}/../shared/fixtures</vexor.fixtures>
   </properties>
 
@@ -488,6 +490,7 @@
               <junit.jupiter.execution.timeout.default>${vexor.test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <vexor.fixtures>${vexor.fixtures}</vexor.fixtures>
+              <jazzer.hooks>${vexor.fuzz}</jazzer.hooks>
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/testkit/src/main/resources/logging.properties</java.util.logging.config.file>
             </systemPropertyVariables>
           </configuration>
@@ -705,7 +708,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Labs depend on the host's scheduling, so one that fails is run once more and reported as a flake. No other test is. -->
+      <!-- The slow tests of build-tools/labs.txt. -->
       <id>labs</id>
       <build>
         <plugins>
@@ -722,7 +725,6 @@
                   <includesFile>${vexor.labs}</includesFile>
                   <!-- A pooled thread that starts inside a lab's network namespace stays there. -->
                   <reuseForks>false</reuseForks>
-                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
                 </configuration>
               </execution>
             </executions>
@@ -808,6 +810,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>fuzz</id>
+      <activation>
+        <property>
+          <name>env.JAZZER_FUZZ</name>
+        </property>
+      </activation>
+      <properties>
+        <vexor.fuzz>true</vexor.fuzz>
+      </properties>
     </profile>
     <profile>
       <id>format</id>
