@@ -52,8 +52,8 @@ public final class VotorCluster {
         var secondHistory = VoteHistory.inMemory();
         var firstNode = first.start(loops, ranks, firstHistory);
         var secondNode = second.start(loops, ranks, secondHistory)) {
-      firstNode.peers(Map.of(second.identity.publicKey(), second.address));
-      secondNode.peers(Map.of(first.identity.publicKey(), first.address));
+      firstNode.peers(Map.of(second.identity.publicKey(), secondNode.localAddress()));
+      secondNode.peers(Map.of(first.identity.publicKey(), firstNode.localAddress()));
 
       // A real validator reports a block after replaying it, and takes the ID from its shreds.
       byte[] content = "block 1".getBytes(StandardCharsets.UTF_8);
@@ -61,11 +61,14 @@ public final class VotorCluster {
       firstNode.blockComplete(block, GENESIS);
       secondNode.blockComplete(block, GENESIS);
 
-      for (Validator validator : List.of(first, second)) {
-        Finality finality = validator.result.get(SLOT_TIME.toSeconds(), TimeUnit.SECONDS);
-        IO.println(Endpoint.of(validator.address) + " finalized slot " + finality.block().slot());
-      }
+      printResult(first, firstNode);
+      printResult(second, secondNode);
     }
+  }
+
+  private static void printResult(Validator validator, VotorNode node) throws Exception {
+    Finality finality = validator.result.get(SLOT_TIME.toSeconds(), TimeUnit.SECONDS);
+    IO.println(Endpoint.of(node.localAddress()) + " finalized slot " + finality.block().slot());
   }
 
   /// A validator's keys, address and listener. The node's thread calls the listener's methods, so
@@ -79,9 +82,6 @@ public final class VotorCluster {
 
     Validator(String address) {
       this.address = Endpoint.parse(address).toSocketAddress();
-      if (this.address.getPort() == 0) {
-        throw new IllegalArgumentException(address + ": the peer needs a fixed port, not 0");
-      }
     }
 
     RankedValidator ranked() {

@@ -1,6 +1,7 @@
 package org.vexor.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
@@ -177,16 +178,12 @@ final class ExamplesTest {
 
   @Test
   void bothVotorNodesFinalizeTheBlock() throws Exception {
-    String first;
-    String second;
-    try (var firstSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        var secondSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      first = "127.0.0.1:" + firstSocket.getLocalPort();
-      second = "127.0.0.1:" + secondSocket.getLocalPort();
-    }
-    try (var cluster = ChildProcess.start(VotorCluster.class, first, second)) {
-      assertEquals(first + " finalized slot 1", cluster.line("finalized"));
-      assertEquals(second + " finalized slot 1", cluster.line("finalized"));
+    try (var cluster = ChildProcess.start(VotorCluster.class, "127.0.0.1:0", "127.0.0.1:0")) {
+      String first = cluster.line("finalized");
+      String second = cluster.line("finalized");
+      assertTrue(first.endsWith(" finalized slot 1"), first);
+      assertTrue(second.endsWith(" finalized slot 1"), second);
+      assertNotEquals(first, second);
       cluster.assertEndsQuietly();
     }
   }

@@ -124,6 +124,11 @@ public final class VotorNode implements AutoCloseable {
         });
   }
 
+  /// Returns the bound address, whose port the system chose if `bind` had port 0.
+  public InetSocketAddress localAddress() {
+    return server.localAddress();
+  }
+
   /// Returns the server, which holds the inbound connections and their counters.
   @API(status = API.Status.INTERNAL)
   public VotorServer server() {
