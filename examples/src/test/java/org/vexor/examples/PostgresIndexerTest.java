@@ -29,6 +29,7 @@ import org.vexor.node.Main;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.testkit.Await;
 
 /// Runs the indexer as docs/indexer.md describes it: with PostgreSQL, and two nodes behind HAProxy.
 @Timeout(420)
@@ -72,9 +73,7 @@ final class PostgresIndexerTest {
 
     // No node has slot 0, so the indexer begins with a gap.
     ChildProcess indexer = startIndexer();
-    while (checkpoint() == 0) {
-      Thread.sleep(200);
-    }
+    Await.until("a checkpoint", () -> checkpoint() > 0);
     List<String> gaps = database.query("SELECT first_slot || '-' || last_slot FROM gaps");
     assertTrue(gaps.size() == 1 && gaps.getFirst().startsWith("0-"), gaps.toString());
     sendUntilIndexed();
@@ -206,13 +205,9 @@ final class PostgresIndexerTest {
   /// Sends for a second, and waits until the indexer has passed every transaction sent so far.
   private void sendUntilIndexed() throws Exception {
     sendFor(1);
-    while (landedAirdrops().size() < airdrops.size()) {
-      Thread.sleep(200);
-    }
+    Await.until("the airdrops to land", () -> landedAirdrops().size() >= airdrops.size());
     long finalizedSlot = rpc.call("getSlot").asLong();
-    while (checkpoint() <= finalizedSlot) {
-      Thread.sleep(200);
-    }
+    Await.until("the indexer to catch up", () -> checkpoint() > finalizedSlot);
   }
 
   /// Returns the slot and signature of each finalized airdrop according to the localnet, sorted.

@@ -27,6 +27,7 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
+import org.vexor.testkit.Await;
 
 /// A test fixture ("lab") that provides event loops, TLS settings and QUIC endpoints on loopback.
 /// Closing it closes all registered resources, in reverse order.
@@ -89,21 +90,13 @@ public final class MasqueLab implements AutoCloseable {
     return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /// Spins until `condition` holds, and fails after [#TIMEOUT_SECONDS].
-  ///
-  /// @param description the awaited event, which completes the message "timed out waiting for"
+  /// Waits for the event that `description` names.
   public static void await(String description, BooleanSupplier condition) {
     await(() -> description, condition);
   }
 
   public static void await(Supplier<String> description, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("timed out waiting for " + description.get());
-      }
-      Thread.onSpinWait();
-    }
+    Await.until(description, condition::getAsBoolean);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.vexor.netty.TestLoops.Inbox;
@@ -20,11 +21,10 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.testkit.Await;
 
 @ExtendWith(LeakCheck.Extension.class)
 final class PacketIoHandlerTest {
-  /// How long a loop that misses a wakeup sleeps: with no timer due, Netty wakes it once a second.
-  private static final long MISSED_WAKEUP_NS = TimeUnit.SECONDS.toNanos(1);
 
   @Test
   void aSleepingLoopIsWokenByEveryTask() throws Exception {
@@ -32,11 +32,12 @@ final class PacketIoHandlerTest {
     try (TestLoops loops =
         new TestLoops(1, () -> new BatchEngine(TestLoops.OPTIONS), IdleMode.BLOCK)) {
       loops.bind(new Inbox());
-      long startNs = System.nanoTime();
-      for (int i = 0; i < tasks; i++) {
-        assertEquals(i, loops.group().submit(() -> {}, i).get());
-      }
-      assertTrue(System.nanoTime() - startNs < tasks * MISSED_WAKEUP_NS / 4);
+      var done = new AtomicInteger();
+      // A loop that misses a wakeup sleeps for a second, so the tasks would outlast the timeout.
+      Await.drive(
+          () -> done + " tasks ran",
+          () -> done.get() == tasks,
+          () -> loops.group().submit(done::incrementAndGet).syncUninterruptibly());
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.testkit.Await;
 
 /// An event loop group on packet engines, with helpers for channel tests.
 final class TestLoops implements AutoCloseable {
@@ -77,12 +78,7 @@ final class TestLoops implements AutoCloseable {
   }
 
   static void await(BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), "timed out");
-      Thread.onSpinWait();
-    }
+    Await.until(condition::getAsBoolean);
   }
 
   @Override

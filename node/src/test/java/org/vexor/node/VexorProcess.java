@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.vexor.testkit.Await;
 
 /// Runs `vexor` in a child JVM with this build's classes, and collects its output by line. Closing
 /// it kills the process.
@@ -22,8 +22,6 @@ public final class VexorProcess implements AutoCloseable {
   /// The timeout for awaiting a condition or the exit of the process. It is long because a JVM
   /// takes several seconds to start on a busy two-core machine.
   private static final long TIMEOUT_NS = 120_000_000_000L;
-
-  private static final long POLL_INTERVAL_NS = 20_000_000L;
 
   private final Process process;
   private final List<String> out = new CopyOnWriteArrayList<>();
@@ -143,13 +141,7 @@ public final class VexorProcess implements AutoCloseable {
 
   /// Polls until the condition holds, and fails after two minutes.
   public void await(BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadlineNs > 0) {
-        throw new AssertionError("timeout; output: " + out + err);
-      }
-      LockSupport.parkNanos(POLL_INTERVAL_NS);
-    }
+    Await.until(() -> "output: " + out + err, condition::getAsBoolean);
   }
 
   /// Sends SIGTERM, and waits until the process has exited and its output is read.

@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// A test fixture of two virtual hosts (network namespaces), called left and right. The left host
@@ -13,7 +14,6 @@ import org.vexor.testkit.net.VirtualHosts;
 /// to.
 public final class EchoLab implements AutoCloseable {
   public static final int PORT = 9004;
-  private static final long TIMEOUT_NS = 60_000_000_000L;
   private static final int PAYLOAD_BYTES = 200;
 
   private final VirtualHosts hosts;
@@ -129,23 +129,20 @@ public final class EchoLab implements AutoCloseable {
   }
 
   private void driveInCurrentNamespace(BooleanSupplier condition, String description) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (testedEngine.doWork() + clientEngine.doWork() == 0) {
-        Thread.onSpinWait();
-      }
-      if (System.nanoTime() - startNs > TIMEOUT_NS) {
-        throw new AssertionError(
-            "timed out: %s; %s; received %d, drops %s; clients received %d, drops %s"
+    Await.drive(
+        () ->
+            "%s; %s; received %d, drops %s; clients received %d, drops %s"
                 .formatted(
                     description,
                     testedEngine.report().toText(),
                     testedEngine.counters().received(),
                     testedEngine.counters().drops(),
                     clientEngine.counters().received(),
-                    clientEngine.counters().drops()));
-      }
-    }
+                    clientEngine.counters().drops()),
+        condition::getAsBoolean,
+        () -> {
+          int _ = testedEngine.doWork() + clientEngine.doWork();
+        });
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.testkit.Await;
 
 /// The tests that every [PacketEngine] must pass. A subclass supplies two engines that can reach
 /// each other: the *near* engine on the first host and the *far* engine on the second.
@@ -26,7 +27,8 @@ public abstract class PacketPortContract {
   /// 64 receive buffers (frames) per engine, and a send queue of 32 datagrams per port.
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
 
-  private static final long TIMEOUT_NS = 10_000_000_000L;
+  /// Longer than the timeout of [Await], so that a missed wakeup fails the test.
+  private static final long LONG_WAIT_NS = 150_000_000_000L;
 
   private PacketEngine near;
   private PacketEngine far;
@@ -472,14 +474,11 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void wakeupFromAnotherThreadEndsAwait() throws InterruptedException {
+  void wakeupFromAnotherThreadEndsAwait() {
     openReceiver();
-    Thread waitingThread = new Thread(() -> far.await(TIMEOUT_NS));
-    long startNs = System.nanoTime();
-    waitingThread.start();
+    Thread waitingThread = Thread.ofPlatform().daemon().start(() -> far.await(LONG_WAIT_NS));
     far.wakeup();
-    waitingThread.join();
-    assertTrue(System.nanoTime() - startNs < TIMEOUT_NS / 2, "await did not return on wakeup");
+    Await.until("await to return on wakeup", () -> !waitingThread.isAlive());
   }
 
   @Test
@@ -487,14 +486,15 @@ public abstract class PacketPortContract {
     PacketPort receiver = openReceiver();
     assertTrue(send(openSender(), bytes(3, 3), receiver.localEndpoint()));
     near.doWork();
-    long startNs = System.nanoTime();
-    while (received.isEmpty() && System.nanoTime() - startNs < TIMEOUT_NS) {
-      far.await(TIMEOUT_NS);
-      far.doWork();
-    }
-    assertTrue(
-        System.nanoTime() - startNs < TIMEOUT_NS / 2,
-        "await did not return when a datagram arrived");
+    Await.drive(
+        () -> "await to return when a datagram arrives",
+        () -> !received.isEmpty(),
+        () -> {
+          if (far.doWork() == 0) {
+            far.await(LONG_WAIT_NS);
+          }
+        });
+
     assertEquals(1, received.size());
   }
 
@@ -583,21 +583,14 @@ public abstract class PacketPortContract {
 
   /// Drives both engines until the condition holds, or fails after a timeout.
   private void drive(BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (near.doWork() + far.doWork() == 0) {
-        Thread.onSpinWait();
-      }
-      if (System.nanoTime() - startNs > TIMEOUT_NS) {
-        throw new AssertionError(
-            "timed out; received "
-                + received.size()
-                + ", drops near "
-                + near.counters().drops()
-                + ", far "
-                + far.counters().drops());
-      }
-    }
+    Await.drive(
+        () ->
+            "received %d, drops near %s, far %s"
+                .formatted(received.size(), near.counters().drops(), far.counters().drops()),
+        condition::getAsBoolean,
+        () -> {
+          int _ = near.doWork() + far.doWork();
+        });
   }
 
   /// Opens a port on the far engine that records what it receives.

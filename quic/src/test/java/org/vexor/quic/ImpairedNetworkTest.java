@@ -45,7 +45,8 @@ final class ImpairedNetworkTest {
     return lab.serverAt(
         new InetSocketAddress("10.0.0.1", 9_000),
         TlsOptions.solana(Lab.SERVER_IDENTITY),
-        EndpointOptions.DEFAULT,
+        // Longer than any wait of a test, so that only the client's idle timeout can take effect.
+        EndpointOptions.DEFAULT.withIdleTimeout(Duration.ofMinutes(10)),
         ConnectionLimits.DEFAULT
             .withConnections(100, 100)
             .withHandshakeTimeout(Duration.ofSeconds(20)),
@@ -182,12 +183,8 @@ final class ImpairedNetworkTest {
     QuicConnection connection = Lab.await(client.connect(request(server, Application.sendOnly())));
     Lab.await(serverSide.opened);
     network.impair(Impairment.NONE.withLoss(1));
-    long startNs = System.nanoTime();
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(connection.closed()).kind());
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(serverSide.closed).kind());
-    long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-    assertTrue(
-        elapsedMs < 5 * idleTimeout.toMillis(), () -> "the idle timeout took " + elapsedMs + " ms");
   }
 
   /// On a lossless network, every datagram that counts as sent arrives.

@@ -24,6 +24,7 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
+import org.vexor.testkit.Await;
 
 /// A test fixture that owns event loops and creates QUIC endpoints on them, by default on loopback.
 /// Closing it closes the endpoints and stops the event loops.
@@ -113,13 +114,7 @@ public final class Lab implements AutoCloseable {
 
   /// Waits until `condition` is true, and fails with the description after a timeout.
   public static void await(String description, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("timed out waiting for " + description);
-      }
-      Thread.onSpinWait();
-    }
+    Await.until(description, condition::getAsBoolean);
   }
 
   /// Registers an endpoint that was created elsewhere, so that it is closed with this fixture.

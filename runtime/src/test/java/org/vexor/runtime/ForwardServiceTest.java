@@ -2,7 +2,6 @@ package org.vexor.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -16,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.testkit.Await;
 import org.vexor.turbine.shred.ShredLayout;
 
 final class ForwardServiceTest {
@@ -79,11 +79,12 @@ final class ForwardServiceTest {
   }
 
   private static void sendUntil(VexorNode node, String status) throws InterruptedException {
-    for (int ms = 0; !VexorNodeTest.row(node, "forward").reason().contains(status); ms += 100) {
-      assertTrue(ms < TIMEOUT_MS, () -> VexorNodeTest.row(node, "forward").reason());
-      node.context().subscribe().forward.accept(new byte[1203], 0, 1203);
-      Thread.sleep(100);
-    }
+    Await.until(
+        () -> VexorNodeTest.row(node, "forward").reason(),
+        () -> {
+          node.context().subscribe().forward.accept(new byte[1203], 0, 1203);
+          return VexorNodeTest.row(node, "forward").reason().contains(status);
+        });
   }
 
   private static byte[] receive(DatagramSocket socket) throws Exception {

@@ -48,6 +48,7 @@ import org.vexor.solana.cluster.GenesisHash;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.entry.BlockComponent;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.rpc.StubRpc;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.store.ShredStore;
@@ -178,9 +179,11 @@ final class VexorNodeTest {
       assertEquals(Set.copyOf(THREADS), agents);
       blocked.await();
       skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
-      while (row(node, "threads").reason().contains(";")) {
-        Thread.sleep(5);
-      } // Only the blocked thread is still reported as stalled.
+      Await.until(
+          () ->
+              !row(node, "threads")
+                  .reason()
+                  .contains(";")); // Only the blocked thread is still reported as stalled.
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
       assertTrue(row.reason().contains("thread " + thread + " has been stalled"), row.reason());

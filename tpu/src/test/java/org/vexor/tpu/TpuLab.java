@@ -10,7 +10,6 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.vexor.packet.EngineOptions;
@@ -26,6 +25,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 import org.vexor.tpu.send.Ending;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LeaderSource;
@@ -43,7 +43,6 @@ import org.vexor.tpu.server.TransactionReceiver;
 
 /// A test fixture that creates TPU senders and servers on loopback. [#close] closes all of them.
 public final class TpuLab implements AutoCloseable {
-  private static final long TIMEOUT_SECONDS = 30;
 
   public final Keypair clientKey = Keypair.generate();
   public final Keypair serverKey = Keypair.generate();
@@ -237,13 +236,7 @@ public final class TpuLab implements AutoCloseable {
   }
 
   public static void await(String description, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("timeout waiting for " + description);
-      }
-      Thread.onSpinWait();
-    }
+    Await.until(description, condition::getAsBoolean);
   }
 
   @Override

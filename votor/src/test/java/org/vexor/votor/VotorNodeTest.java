@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -33,6 +32,7 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.transport.VotorDialler;
 import org.vexor.votor.voter.VoteHistory;
@@ -107,11 +107,12 @@ final class VotorNodeTest {
       node.submit(_ -> processed.countDown());
       assertTrue(processed.await(30, TimeUnit.SECONDS));
       peer.peers(Map.of(identity.publicKey(), node.server().localAddress()));
-      long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      while (node.server().peers().isEmpty() && System.nanoTime() - deadlineNs < 0) {
-        assertEquals(0, node.server().closed(VotorClose.NOT_ADMITTED));
-        LockSupport.parkNanos(1_000_000);
-      }
+      Await.until(
+          "a peer",
+          () -> {
+            assertEquals(0, node.server().closed(VotorClose.NOT_ADMITTED));
+            return !node.server().peers().isEmpty();
+          });
       assertEquals(List.of(validators.identity(0).publicKey()), node.server().peers());
     }
   }

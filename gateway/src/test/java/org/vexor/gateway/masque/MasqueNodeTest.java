@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,11 +26,11 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.ProxyFiles;
 import org.vexor.testkit.net.UdpEcho;
 
 final class MasqueNodeTest {
-  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   @TempDir private Path directory;
   private final List<String> logLines = new CopyOnWriteArrayList<>();
@@ -67,11 +66,7 @@ final class MasqueNodeTest {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    long endNs = System.nanoTime() + TIMEOUT_NS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, () -> "waited in vain: " + what + "; " + logLines);
-      LockSupport.parkNanos(5_000_000);
-    }
+    Await.until(() -> what + "; " + logLines, condition::getAsBoolean);
   }
 
   @Test

@@ -1,7 +1,6 @@
 package org.vexor.gossip.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
@@ -17,7 +16,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +31,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 
 /// Tests interoperability with Agave's gossip, with each side as the entrypoint. Skipped unless the
 /// directory given by `-Dvexor.peers=DIR` contains the program `gossip-peer`, built from
@@ -137,11 +136,6 @@ final class AgaveGossipTest {
   }
 
   private void await(BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          System.nanoTime() < deadlineNs, () -> "not so within a minute; it said " + peerOutput);
-      LockSupport.parkNanos(20_000_000);
-    }
+    Await.until(() -> "the peer printed " + peerOutput, condition::getAsBoolean);
   }
 }

@@ -14,8 +14,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +28,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 
 /// Runs nodes with real sockets and signatures. `-Dvexor.gossip.udp.nodes` sets their number.
 final class GossipServiceTest {
@@ -53,7 +52,7 @@ final class GossipServiceTest {
     for (int i = 1; i < NODES; i++) {
       start(i, freePort(), List.of(entrypoint), Optional.empty());
     }
-    await(
+    Await.until(
         () -> services.stream().allMatch(service -> service.node().contacts().size() == NODES - 1));
     for (GossipService service : services) {
       assertEquals(0, service.node().counters().get(GossipCount.BAD_SIGNATURES));
@@ -68,13 +67,13 @@ final class GossipServiceTest {
     Endpoint entrypoint = services.getFirst().node().port().localEndpoint();
     start(1, freePort(), List.of(entrypoint), Optional.empty());
     GossipService savingService = start(2, freePort(), List.of(entrypoint), Optional.of(file));
-    await(() -> savingService.node().contacts().size() == 2);
+    Await.until(() -> savingService.node().contacts().size() == 2);
     savingService.close();
     assertTrue(Files.exists(file));
     services.remove(savingService);
     services.removeFirst().close(); // stop the entrypoint
     GossipService restarted = start(2, freePort(), List.of(entrypoint), Optional.of(file));
-    await(() -> restarted.node().contacts().size() == 1);
+    Await.until(() -> restarted.node().contacts().size() == 1);
     assertEquals(
         services.getFirst().node().port().localEndpoint(),
         restarted.node().contacts().getFirst().info().socket(SocketKey.GOSSIP).orElseThrow());
@@ -130,7 +129,7 @@ final class GossipServiceTest {
     Endpoint bind = freePort();
     GossipService firstRun = start(1, bind, List.of(), Optional.of(file));
     peer.node().entrypoints(List.of(bind));
-    await(() -> firstRun.node().contacts().size() == 1);
+    Await.until(() -> firstRun.node().contacts().size() == 1);
     firstRun.close();
     ContactFile.Reading saved = ContactFile.read(file);
     assertEquals(1, assertInstanceOf(ContactFile.Reading.Read.class, saved).values().size());
@@ -185,14 +184,6 @@ final class GossipServiceTest {
       return engine
           .open(PortOptions.bind(Endpoint.loopback(0)), (port, datagram) -> {})
           .localEndpoint();
-    }
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadlineNs, "not so within a minute");
-      LockSupport.parkNanos(20_000_000);
     }
   }
 }

@@ -19,6 +19,7 @@ import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.process.PollSet;
 import org.vexor.linux.xdp.program.XdpFilter;
 import org.vexor.linux.xdp.program.XdpFrames;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -100,11 +101,7 @@ final class XdpDatagramTest {
     socket.transmit().submit(1);
     assertEquals(0, socket.wakeTransmit());
     assertEquals(0, socket.transmit().pending());
-    long deadline = System.nanoTime() + TIMEOUT_NS;
-    while (socket.completion().available(1) == 0) {
-      assertTrue(System.nanoTime() < deadline, "the frame comes back in time");
-      Thread.onSpinWait();
-    }
+    Await.until("the frame to complete", () -> socket.completion().available(1) > 0);
     assertEquals(address, socket.completion().address(0));
     socket.completion().release(1);
   }

@@ -1,7 +1,6 @@
 package org.vexor.masque.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.DatagramSocket;
 import java.nio.file.Path;
@@ -20,8 +19,8 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Tests that the client falls back to HTTP/2 when a firewall blocks UDP to the proxy.
 @RequiresRoot
 final class BlockedUdpTest {
-  /// The HTTP/3 handshake timeout. The fallback to HTTP/2 must take less time than this.
-  private static final Duration HANDSHAKE_TIMEOUT = ClientTimeouts.DEFAULT.handshake();
+  /// Longer than any wait of the test, since the fallback to HTTP/2 must not depend on it.
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(4);
 
   private final TwoHosts hosts = TwoHosts.create("vxudp", VirtualHosts.Options.standard());
 
@@ -51,16 +50,13 @@ final class BlockedUdpTest {
     hosts.proxySide().run("nft", "delete table inet lab");
   }
 
-  /// Waits until the client is in `phase` over `version`, and returns the elapsed time in
-  /// milliseconds.
-  private static long awaitPhaseMillis(MasqueClient client, Phase phase, HttpVersion version) {
-    long startNs = System.nanoTime();
+  private static void awaitPhase(MasqueClient client, Phase phase, HttpVersion version) {
+
     MasqueLab.await(
         () -> phase + " over " + version + "; current status: " + client.status(),
         () ->
             client.status().phase() == phase
                 && client.status().version().filter(version::equals).isPresent());
-    return Duration.ofNanos(System.nanoTime() - startNs).toMillis();
   }
 
   @Test
@@ -72,19 +68,17 @@ final class BlockedUdpTest {
       int port = proxy.localAddress().getPort();
       UdpTarget target = TwoHosts.target(echo);
       try (MasqueClient unblockedClient = client(port)) {
-        long _ = awaitPhaseMillis(unblockedClient, Phase.READY, HttpVersion.HTTP_3);
+        awaitPhase(unblockedClient, Phase.READY, HttpVersion.HTTP_3);
       }
       blockUdp(port);
       try (MasqueClient client = client(port)) {
-        long fallbackMillis = awaitPhaseMillis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
-        assertTrue(
-            fallbackMillis < HANDSHAKE_TIMEOUT.toMillis(),
-            "the fallback took " + fallbackMillis + " ms");
+        awaitPhase(client, Phase.DEGRADED, HttpVersion.HTTP_2);
+
         var recorder = new ClientLab.TunnelRecorder();
         UdpTunnel tunnel = client.open(target, recorder);
         ClientLab.assertEcho(tunnel, recorder, 1_000);
         unblockUdp();
-        long _ = awaitPhaseMillis(client, Phase.READY, HttpVersion.HTTP_3);
+        awaitPhase(client, Phase.READY, HttpVersion.HTTP_3);
         MasqueLab.await(
             "the tunnel to migrate to HTTP/3",
             () ->

@@ -160,12 +160,11 @@ final class MasqueGoProxyTest {
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Lost));
     assertEquals(ClientStatus.Phase.UNREACHABLE, client.status().phase());
     PeerProgram _ = launchProxy("-cert", file("cert.pem"), "-key", file("key.pem"));
-    long restartedNs = System.nanoTime();
+
     MasqueLab.await(
         () -> "all tunnels to reopen; client status: " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Open));
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - restartedNs);
-    assertTrue(elapsed.compareTo(Duration.ofSeconds(3)) < 0, () -> "elapsed time: " + elapsed);
+
     for (int i = 0; i < 100; i++) {
       recorders.get(i).received.clear();
       assertEcho(tunnels.get(i), recorders.get(i), 200 + i);

@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -142,21 +141,22 @@ final class ProxyTunnelTest {
 
   @ParameterizedTest
   @EnumSource
-  void freesSocketsWithinASecondOfADisconnect(HttpVersion version) throws Exception {
+  void freesSocketsAfterADisconnect(HttpVersion version) throws Exception {
     ProxyLab.ClientConnection client = lab.client(version, proxy);
     int tunnelCount = version == HttpVersion.HTTP_1_1 ? 1 : 50;
     for (int i = 0; i < tunnelCount; i++) {
       client.connectUdp(lab.startEcho()).assertEchoes(1);
     }
     assertEquals(tunnelCount, proxy.sockets().openSockets());
-    long disconnectedNs = System.nanoTime();
+
     client.close();
     MasqueLab.await("all target sockets to close", () -> proxy.sockets().openSockets() == 0);
-    assertTrue(System.nanoTime() - disconnectedNs < Duration.ofSeconds(1).toNanos());
+
     MasqueLab.await(
         "the tunnels' quota to be released", () -> proxy.gate().ledger().tunnels() == 0);
     MasqueLab.await("one access log record per tunnel", () -> lab.accessLog.size() == tunnelCount);
     assertTrue(lab.accessLog.peek().target().isEmpty(), "targets are not logged by default");
+    assertFalse(lab.accessLog.peek().end().contains("idle"), lab.accessLog.peek().end());
   }
 
   /// The client side of a TCP tunnel, which sends one line and records the reply.

@@ -32,6 +32,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.EndpointOptions;
+import org.vexor.testkit.Await;
 
 /// Tests [TunnelEngine], a packet engine that sends through one CONNECT-UDP tunnel per destination.
 final class TunnelEngineTest {
@@ -63,23 +64,18 @@ final class TunnelEngineTest {
   }
 
   private void pollUntil(BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (tunnelEngine.doWork() + targetEngine.doWork() == 0) {
-        Thread.onSpinWait();
-      }
-      if (System.nanoTime() - startNs > TIMEOUT_NS) {
-        throw new AssertionError(
-            "timed out; received "
-                + received.size()
-                + ", tunnel engine drops "
-                + tunnelEngine.counters().drops()
-                + ", target engine drops "
-                + targetEngine.counters().drops()
-                + ", "
-                + client.status());
-      }
-    }
+    Await.drive(
+        () ->
+            "received %d, tunnel engine drops %s, target engine drops %s, %s"
+                .formatted(
+                    received.size(),
+                    tunnelEngine.counters().drops(),
+                    targetEngine.counters().drops(),
+                    client.status()),
+        condition::getAsBoolean,
+        () -> {
+          int _ = tunnelEngine.doWork() + targetEngine.doWork();
+        });
   }
 
   private PacketPort openEchoPort() {

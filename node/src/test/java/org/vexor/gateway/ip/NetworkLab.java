@@ -22,13 +22,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.node.VexorProcess;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
@@ -244,12 +243,7 @@ final class NetworkLab implements AutoCloseable {
   }
 
   static void await(String description, BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60), "timeout: " + description);
-      LockSupport.parkNanos(100_000_000);
-    }
+    Await.until(description, condition::getAsBoolean);
   }
 
   /// Runs a task on a new thread in the host's network namespace.

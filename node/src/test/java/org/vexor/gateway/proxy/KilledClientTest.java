@@ -10,10 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,27 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
 import org.vexor.quic.CloseReason;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.ProxyFiles;
 
 /// Tests that the proxy quickly closes the tunnel and connection of a client that was killed.
 @EnabledOnOs(OS.LINUX)
 final class KilledClientTest {
-  /// How long the proxy may take to notice that the client was killed. This is well below the
-  /// keep-alive and idle timeouts, so only an ICMP Port Unreachable message can end the connection
-  /// in time.
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   private static final int MAX_ATTEMPTS = 100;
 
   @TempDir private Path directory;
-
-  private static void await(Duration timeout, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + timeout.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadlineNs, "timed out");
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-    }
-  }
 
   /// Waits for the client's start-up line "ADDR:PORT leads to TARGET", and returns the local port.
   private static int awaitListenPort(VexorProcess client) {
@@ -100,9 +84,9 @@ final class KilledClientTest {
       assertEquals(1, proxy.gate().ledger().tunnels());
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());
-      await(TIMEOUT, () -> proxy.gate().ledger().tunnels() == 0);
-      await(
-          TIMEOUT,
+      Await.until(() -> proxy.gate().ledger().tunnels() == 0);
+      // Only an ICMP Port Unreachable message ends a connection this way.
+      Await.until(
           () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       assertEquals(0, proxy.connections());
       assertEquals(1L, ProxyFigures.of(proxy).get("clients_http3_lost"));

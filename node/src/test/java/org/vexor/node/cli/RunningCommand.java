@@ -5,24 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.vexor.testkit.Await;
 import picocli.CommandLine;
 
 /// A command that runs on its own thread in this process, without environment variables. Closing it
 /// stops the command by interrupting that thread.
 public final class RunningCommand implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final long POLL_INTERVAL_NS = 2_000_000;
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -81,12 +78,7 @@ public final class RunningCommand implements AutoCloseable {
 
   /// Polls until the condition holds, and fails after a minute.
   public static void await(Supplier<String> description, BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          System.nanoTime() - startNs < TIMEOUT.toNanos(), () -> "timeout: " + description.get());
-      LockSupport.parkNanos(POLL_INTERVAL_NS);
-    }
+    Await.until(description, condition::getAsBoolean);
   }
 
   /// Waits until the condition holds, and fails if the command exits before that.

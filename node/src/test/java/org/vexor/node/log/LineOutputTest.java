@@ -14,6 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.testkit.Await;
 
 final class LineOutputTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -55,9 +56,7 @@ final class LineOutputTest {
       PrintWriter writer = output.flushingWriter();
       writer.println("first");
       writer.flush();
-      while (!output.status().reason().contains("No space left")) {
-        Thread.sleep(10);
-      }
+      Await.until(() -> output.status().reason().contains("No space left"));
       for (int i = 0; i < 1_000; i++) {
         writer.println(i);
         writer.flush(); // Returns at once, because the first flush has timed out.

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +20,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.testkit.Await;
 
 /// Tests ports with UDP_GRO. The sending engine sends consecutive datagrams of equal length with
 /// GSO, and on loopback they arrive as one buffer.
@@ -147,10 +147,11 @@ final class GroTest {
   }
 
   private void runUntil(BooleanSupplier done) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-    while (!done.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, "timed out");
-      int _ = senderEngine.doWork() + engine.doWork();
-    }
+    Await.drive(
+        () -> "drops " + engine.counters().drops(),
+        done::getAsBoolean,
+        () -> {
+          int _ = senderEngine.doWork() + engine.doWork();
+        });
   }
 }

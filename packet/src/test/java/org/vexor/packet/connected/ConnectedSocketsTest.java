@@ -3,7 +3,6 @@ package org.vexor.packet.connected;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
@@ -35,6 +34,7 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.testkit.Await;
 
 @EnabledOnOs(OS.LINUX)
 final class ConnectedSocketsTest {
@@ -87,13 +87,12 @@ final class ConnectedSocketsTest {
   }
 
   private void workUntil(BooleanSupplier condition) {
-    assertTimeoutPreemptively(
-        TIMEOUT,
+    Await.drive(
+        () -> "a condition",
+        condition::getAsBoolean,
         () -> {
-          while (!condition.getAsBoolean()) {
-            if (engine.doWork() == 0) {
-              engine.await(1_000_000);
-            }
+          if (engine.doWork() == 0) {
+            engine.await(1_000_000);
           }
         });
   }

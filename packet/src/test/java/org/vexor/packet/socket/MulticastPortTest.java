@@ -19,6 +19,7 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.uring.UringEngine;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -27,7 +28,6 @@ import org.vexor.testkit.net.VirtualHosts;
 /// host receives, and the right host (10.77.0.2) sends.
 @RequiresRoot
 final class MulticastPortTest {
-  private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 64);
 
   static Stream<Function<EngineOptions, PacketEngine>> engines() {
@@ -59,14 +59,16 @@ final class MulticastPortTest {
                 () ->
                     senderEngine.open(
                         PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {}));
-        long deadline = System.nanoTime() + TIMEOUT_NS;
-        while (groupMember.counters().received() == 0 && System.nanoTime() - deadline < 0) {
-          assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
-          int _ = senderEngine.doWork();
-          receiverEngine.await(1_000_000);
-          int _ = receiverEngine.doWork();
-        }
-        assertTrue(groupMember.counters().received() > 0);
+        Await.drive(
+            () -> "a multicast datagram",
+            () -> groupMember.counters().received() > 0,
+            () -> {
+              assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
+              int _ = senderEngine.doWork();
+              receiverEngine.await(1_000_000);
+              int _ = receiverEngine.doWork();
+            });
+
         assertEquals(9, groupMember.counters().receivedBytes() / groupMember.counters().received());
       }
     }

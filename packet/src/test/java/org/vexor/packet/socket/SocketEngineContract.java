@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.process.EventFd;
@@ -20,6 +21,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.testkit.Await;
 
 /// The tests that every engine on kernel sockets must pass, in addition to those for all engines:
 /// errors are counted by reason, kernel drops are counted even if no later datagram reports them,
@@ -279,18 +281,13 @@ public abstract class SocketEngineContract {
 
   /// Polls the engines until the condition holds, and fails after a timeout.
   static void drive(BooleanSupplier condition, PacketEngine... engines) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      for (PacketEngine engine : engines) {
-        int _ = engine.doWork();
-      }
-      if (System.nanoTime() - start > TIMEOUT_NS) {
-        StringBuilder drops = new StringBuilder("timed out; drops");
-        for (PacketEngine engine : engines) {
-          drops.append(' ').append(engine.counters().drops());
-        }
-        throw new AssertionError(drops);
-      }
-    }
+    Await.drive(
+        () -> "drops " + Stream.of(engines).map(each -> each.counters().drops()).toList(),
+        condition::getAsBoolean,
+        () -> {
+          for (PacketEngine engine : engines) {
+            int _ = engine.doWork();
+          }
+        });
   }
 }

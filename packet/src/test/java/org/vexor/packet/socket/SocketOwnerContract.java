@@ -19,6 +19,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.testkit.Allocations;
+import org.vexor.testkit.Await;
 
 /// The threading and resource contract of kernel socket engines: ownership can be transferred,
 /// frames and descriptors never leak, and the steady state does not allocate.
@@ -80,30 +81,29 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               });
       var replies = new int[1];
       PacketPort client = open(clientEngine, (_, _) -> replies[0]++);
-      long start = System.nanoTime();
       Thread serverThread =
-          new Thread(
-              () -> {
-                while (echoPort.counters().sent() < rounds
-                    && System.nanoTime() - start < TIMEOUT_NS) {
-                  if (serverEngine.doWork() == 0) {
-                    serverEngine.await(TIMEOUT_NS);
-                  }
-                }
-              });
+          new Thread(() -> sleepUntil(serverEngine, () -> echoPort.counters().sent() == rounds));
       serverThread.start();
       for (int round = 1; round <= rounds; round++) {
+        int expected = round;
         assertTrue(send(client, 40, echoPort.localEndpoint()));
-        while (replies[0] < round && System.nanoTime() - start < TIMEOUT_NS) {
-          if (clientEngine.doWork() == 0) {
-            clientEngine.await(TIMEOUT_NS);
-          }
-        }
+        sleepUntil(clientEngine, () -> replies[0] == expected);
       }
       serverThread.join();
       assertEquals(rounds, replies[0]);
-      assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "a waiting thread was not woken");
     }
+  }
+
+  /// Sleeps for longer than the timeout of [Await], so that one missed wakeup fails the test.
+  private static void sleepUntil(PacketEngine engine, Await.Condition condition) {
+    Await.drive(
+        () -> "a waiting thread was not woken",
+        condition,
+        () -> {
+          if (engine.doWork() == 0) {
+            engine.await(150_000_000_000L);
+          }
+        });
   }
 
   /// After another thread closes the engine, its port numbers can be bound again. Binding may fail

@@ -23,6 +23,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.testkit.Await;
 
 /// Tests the socket options and the multicast membership of kernel socket ports.
 final class SocketPortTest {
@@ -117,12 +118,13 @@ final class SocketPortTest {
 
   /// Polls the engine until the given total number of datagrams has been received.
   private void pollUntilReceived(PacketEngine engine, int datagrams) {
-    long start = System.nanoTime();
-    while (receivedLengths.size() < datagrams) {
-      if (engine.doWork() == 0) {
-        engine.await(TIMEOUT_NS);
-      }
-      assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> "received only " + receivedLengths);
-    }
+    Await.drive(
+        () -> "received only " + receivedLengths,
+        () -> receivedLengths.size() >= datagrams,
+        () -> {
+          if (engine.doWork() == 0) {
+            engine.await(TIMEOUT_NS);
+          }
+        });
   }
 }

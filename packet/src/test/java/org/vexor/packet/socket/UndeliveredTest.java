@@ -29,13 +29,13 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.uring.UringEngine;
+import org.vexor.testkit.Await;
 
 /// Tests [PortSetting#REPORT_UNDELIVERED], which reports ICMP port unreachable errors to a port's
 /// handler.
 @EnabledOnOs(OS.LINUX)
 final class UndeliveredTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 256);
-  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private record Undelivered(Endpoint to, List<Byte> quoted) {}
 
@@ -65,12 +65,13 @@ final class UndeliveredTest {
   }
 
   private static void await(PacketEngine engine, BooleanSupplier condition) {
-    long endNs = System.nanoTime() + TIMEOUT_NS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "timed out");
-      engine.await(10_000_000);
-      int _ = engine.doWork();
-    }
+    Await.drive(
+        () -> "drops " + engine.counters().drops(),
+        condition::getAsBoolean,
+        () -> {
+          engine.await(10_000_000);
+          int _ = engine.doWork();
+        });
   }
 
   private static void send(PacketPort port, byte[] payload, Endpoint to) {

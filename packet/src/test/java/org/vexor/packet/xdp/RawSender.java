@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Sends raw Ethernet frames from a virtual host, through an AF_XDP socket on queue 0 of its
@@ -43,9 +44,7 @@ final class RawSender implements AutoCloseable {
       throw new AssertionError(
           errno != 0 ? "cannot send: errno " + errno : "the frame is still on the TX ring");
     }
-    while (socket.completion().available(1) == 0) {
-      Thread.onSpinWait();
-    }
+    Await.until("the frame to complete", () -> socket.completion().available(1) > 0);
     socket.completion().release(1);
   }
 

@@ -15,6 +15,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -24,7 +25,6 @@ import org.vexor.testkit.net.VirtualHosts;
 /// (10.77.0.1) runs the AF_XDP engine, and the right host (10.77.0.2) is its peer.
 @RequiresRoot
 final class XdpQueuesTest {
-  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private static PacketEngine openEngine(VirtualHosts hosts) {
     Selection selection =
@@ -42,16 +42,16 @@ final class XdpQueuesTest {
       try (PacketEngine xdpEngine = openEngine(hosts)) {
         assertEquals(List.of(0), xdpEngine.report().device().orElseThrow().queues());
         hosts.left().run("ethtool", "-L", "v0", "rx", "4", "tx", "4");
-        long deadline = System.nanoTime() + TIMEOUT_NS;
         List<Integer> allQueues = List.of(0, 1, 2, 3);
-        boolean usesAllQueues = false;
-        while (!usesAllQueues && System.nanoTime() - deadline < 0) {
-          int _ = xdpEngine.doWork();
-          usesAllQueues =
-              xdpEngine.report().backend() == Backend.AF_XDP
-                  && xdpEngine.report().device().orElseThrow().queues().equals(allQueues);
-        }
-        assertTrue(usesAllQueues, () -> xdpEngine.report().toText());
+
+        Await.drive(
+            () -> xdpEngine.report().toText(),
+            () ->
+                xdpEngine.report().backend() == Backend.AF_XDP
+                    && xdpEngine.report().device().orElseThrow().queues().equals(allQueues),
+            () -> {
+              int _ = xdpEngine.doWork();
+            });
       }
     }
   }

@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.gossip.crds.SocketKey;
@@ -21,6 +19,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 
 final class MembershipTest {
   private static final Endpoint ANY_PORT = Endpoint.loopback(0);
@@ -56,7 +55,7 @@ final class MembershipTest {
             Keypair.generate(),
             List.of(entrypoint.node().port().localEndpoint()),
             Map.of(first.publicKey(), 5L));
-    await(
+    Await.until(
         () -> {
           member.tick();
           return !entrypoint.node().contacts().isEmpty()
@@ -77,18 +76,10 @@ final class MembershipTest {
     Membership entrypoint = join(Keypair.generate(), List.of(), Map.of());
     List<Endpoint> entrypoints = List.of(entrypoint.node().port().localEndpoint());
     Membership old = join(identity, entrypoints, Map.of());
-    await(() -> !entrypoint.node().contacts().isEmpty());
+    Await.until(() -> !entrypoint.node().contacts().isEmpty());
     join(identity, entrypoints, Map.of());
     assertTrue(ousted.await(60, TimeUnit.SECONDS), log.toString());
     assertTrue(old.mustExit());
     assertTrue(log.toString().contains("duplicate instance"), log.toString());
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "not so within a minute");
-      LockSupport.parkNanos(20_000_000);
-    }
   }
 }

@@ -17,6 +17,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutePolicy;
+import org.vexor.testkit.Await;
 
 /// The peer always responds through the tunnel, and directly only while `isDirectPathOpen`.
 final class DetourEngineTest {
@@ -84,21 +85,13 @@ final class DetourEngineTest {
       assertTrue(port.send(payload, 0, 100, peer.localEndpoint()));
       long direct = directAtPeer;
       long tunnel = tunnelAtPeer;
-      await(
+      Await.until(
           () ->
               engine.doWork() + peerEngine.doWork() == 0
                   && directAtPeer + tunnelAtPeer > direct + tunnel);
       int before = responses;
       int _ = engine.doWork();
       assertTrue(responses >= before);
-    }
-  }
-
-  private static void await(java.util.function.BooleanSupplier condition) {
-    long endNs = System.nanoTime() + 20 * SECOND_NS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "waited in vain");
-      Thread.onSpinWait();
     }
   }
 

@@ -7,8 +7,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
@@ -21,6 +19,7 @@ import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 import org.vexor.votor.VotorNode;
 import org.vexor.votor.VotorSetup;
 import org.vexor.votor.transport.VotorClose;
@@ -49,11 +48,7 @@ final class VotorRowTest {
       assertTrue(before.startsWith("ask a validator operator"), before);
 
       peer.peers(Map.of(identity.publicKey(), node.server().localAddress()));
-      long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      while (node.server().closed(VotorClose.NOT_ADMITTED) == 0
-          && System.nanoTime() - deadlineNs < 0) {
-        LockSupport.parkNanos(1_000_000);
-      }
+      Await.until(() -> node.server().closed(VotorClose.NOT_ADMITTED) > 0);
       String after = row.status().getFirst().action();
       assertTrue(after.matches("check the finality row.*connections refused: [1-9].*"), after);
     }

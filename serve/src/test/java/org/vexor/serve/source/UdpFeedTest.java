@@ -14,6 +14,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.source.ShredSource;
@@ -21,7 +22,6 @@ import org.vexor.turbine.source.ShredSource;
 /// Tests that [UdpFeed] receives from a multicast group.
 @RequiresRoot
 final class UdpFeedTest {
-  private static final long TIMEOUT_NS = 60_000_000_000L;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -50,13 +50,14 @@ final class UdpFeedTest {
         try (var _ = NetworkNamespace.enter(hosts.right().path())) {
           sender = senderEngine.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
         }
-        long deadline = System.nanoTime() + TIMEOUT_NS;
-        while (wakeUps.get() == 0 && System.nanoTime() - deadline < 0) {
-          assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
-          int _ = senderEngine.doWork() + feed.doWork();
-          Thread.sleep(1);
-        }
-        assertTrue(wakeUps.get() > 0);
+        Await.until(
+            "a wakeup",
+            () -> {
+              assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
+              int _ = senderEngine.doWork() + feed.doWork();
+              return wakeUps.get() > 0;
+            });
+
       } finally {
         feed.onClose();
       }

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,6 +47,7 @@ import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.testkit.Await;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.block.BlockChecks;
@@ -312,11 +312,7 @@ final class StreamRig implements AutoCloseable {
   }
 
   static void await(BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadlineNs, "the condition was not met within a minute");
-      LockSupport.parkNanos(2_000_000);
-    }
+    Await.until(condition::getAsBoolean);
   }
 
   @Override

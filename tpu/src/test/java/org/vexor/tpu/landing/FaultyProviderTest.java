@@ -2,7 +2,6 @@ package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
@@ -29,6 +27,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 import org.vexor.tpu.ClusterSender;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
@@ -42,18 +41,8 @@ import org.vexor.tpu.server.TpuServer;
 
 /// Tests transaction sending with an RPC provider that often returns faulty responses.
 final class FaultyProviderTest {
-  private static final long TIMEOUT_NS = 120_000_000_000L;
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-
-  private static void await(String description, BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          System.nanoTime() - startNs < TIMEOUT_NS, "timed out waiting until " + description);
-      LockSupport.parkNanos(5_000_000);
-    }
-  }
 
   @Test
   void everyTransferReachesTheLeaderAndIsSeen() throws Exception {
@@ -86,17 +75,17 @@ final class FaultyProviderTest {
                 HistoryListener.NONE,
                 _ -> {})) {
       landing.start();
-      await("a leader is known", () -> !landing.plan().targets().isEmpty());
+      Await.until("a leader is known", () -> !landing.plan().targets().isEmpty());
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       while (!provider.hasInjectedEveryFault() || received.size() < 50) {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
         assertEquals(Submission.ACCEPTED, landing.submit(signature, transfer.toByteArray(), 9_999));
-        await("the transaction reaches the leader", () -> received.contains(signature));
+        Await.until("the transaction reaches the leader", () -> received.contains(signature));
         provider.markLanded(signature);
         LockSupport.parkNanos(20_000_000);
       }
-      await(
+      Await.until(
           "the provider reports that the transactions landed",
           () -> landing.unconfirmedCount() == 0);
       received.forEach(

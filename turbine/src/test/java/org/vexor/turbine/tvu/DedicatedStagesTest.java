@@ -8,7 +8,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -35,6 +34,7 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.Allocations;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.block.AssemblerOptions;
@@ -49,7 +49,6 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class DedicatedStagesTest {
   private static final int VERSION = 7;
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
-  private static final long TIMEOUT_NS = 20_000_000_000L;
   private static final int BATCHES = 200;
   private static final int BATCH_SHREDS = 16;
 
@@ -122,23 +121,15 @@ final class DedicatedStagesTest {
       if (++sent % 64 == 0) {
         engine.doWork();
         long target = sent - 512;
-        await(() -> to.port().counters().received() >= target);
+        Await.until(() -> to.port().counters().received() >= target);
       }
     }
-    await(
+    Await.until(
         () -> {
           engine.doWork();
           return from.queued() == 0;
         });
     return sent;
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT_NS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadline < 0, "waited too long");
-      Thread.onSpinWait();
-    }
   }
 
   private static AgentRunner start(Agent agent, List<Throwable> failures) {
@@ -159,7 +150,7 @@ final class DedicatedStagesTest {
         var _ = start(receiver.stages().get(0), failures)) {
       PacketPort from = sender.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
       sent = sendAll(sender, from, receiver);
-      await(
+      Await.until(
           () -> receiver.counters().datagrams() == sent && receiver.counters().unaccounted() == 0);
     }
     assertEquals(List.of(), failures);
@@ -181,7 +172,7 @@ final class DedicatedStagesTest {
       long sent;
       try (var _ = start(reception, failures)) {
         sent = sendAll(sender, from, receiver);
-        await(() -> receiver.counters().datagrams() == sent);
+        Await.until(() -> receiver.counters().datagrams() == sent);
         assertEquals(8192, receiver.counters().unaccounted(), "in the queue");
       }
       receiver.stages().get(1).onClose();

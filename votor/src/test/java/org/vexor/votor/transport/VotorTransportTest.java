@@ -13,9 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.base.MemoryBudget;
@@ -25,6 +22,7 @@ import org.vexor.quic.PortLoops;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
 
 final class VotorTransportTest {
   private static final InetSocketAddress EPHEMERAL_ADDRESS =
@@ -58,16 +56,6 @@ final class VotorTransportTest {
     return dialler;
   }
 
-  private static void await(String description, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("waited in vain: " + description);
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
-  }
-
   @Test
   void theConnectionLimitsFollowTheHeap() {
     ConnectionLimits small =
@@ -84,11 +72,11 @@ final class VotorTransportTest {
   @Test
   void deliversDatagramsWithSenderIdentity() {
     VotorDialler dialler = dial(clientIdentity);
-    await("a connection", () -> dialler.reachable() == 1);
+    Await.until("a connection", () -> dialler.reachable() == 1);
     byte[] datagram = new byte[236];
     Arrays.fill(datagram, (byte) 5);
     dialler.broadcast(datagram);
-    await("the datagram", () -> !received.isEmpty());
+    Await.until("the datagram", () -> !received.isEmpty());
     assertEquals(clientIdentity.publicKey(), received.element().getKey());
     assertArrayEquals(datagram, received.element().getValue());
   }
@@ -96,9 +84,9 @@ final class VotorTransportTest {
   @Test
   void keepsIdleConnectionAlive() {
     VotorDialler dialler = dial(clientIdentity);
-    await("a connection", () -> dialler.reachable() == 1);
+    Await.until("a connection", () -> dialler.reachable() == 1);
     dialler.broadcast(new byte[236]);
-    await("the datagram, and twice again", () -> received.size() >= 3);
+    Await.until("the datagram, and twice again", () -> received.size() >= 3);
     assertEquals(List.of(clientIdentity.publicKey()), server.peers());
     assertTrue(dialler.lastClose(serverIdentity.publicKey()).isEmpty());
   }
@@ -106,8 +94,8 @@ final class VotorTransportTest {
   @Test
   void rejectsUnexpectedIdentity() {
     VotorDialler dialler = dial(Keypair.generate());
-    await("a refusal", () -> server.closed(VotorClose.NOT_ADMITTED) == 1);
-    await(
+    Await.until("a refusal", () -> server.closed(VotorClose.NOT_ADMITTED) == 1);
+    Await.until(
         "its reason",
         () ->
             dialler
@@ -120,11 +108,11 @@ final class VotorTransportTest {
   @Test
   void rejectsBannedPeer() {
     VotorDialler first = dial(clientIdentity);
-    await("a connection", () -> server.peers().contains(clientIdentity.publicKey()));
+    Await.until("a connection", () -> server.peers().contains(clientIdentity.publicKey()));
     server.ban(clientIdentity.publicKey());
-    await("its end", () -> first.reachable() == 0 && server.peers().isEmpty());
+    Await.until("its end", () -> first.reachable() == 0 && server.peers().isEmpty());
     VotorDialler second = dial(clientIdentity);
-    await(
+    Await.until(
         "the reason",
         () ->
             second

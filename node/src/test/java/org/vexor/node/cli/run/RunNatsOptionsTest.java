@@ -19,8 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.node.VexorProcess;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.serve.stream.nats.NatsCredentials;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.EffectOf;
 
 /// Tests the effect of the NATS options against a real server. The tests are skipped unless
@@ -59,18 +58,18 @@ final class RunNatsOptionsTest {
             %s
             """
                 .formatted(directory, directory.resolve("store"), extraSettings));
-    server =
+    Process process =
         new ProcessBuilder(executable.orElseThrow().toString(), "-c", config.toString())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("nats.log").toFile())
             .start();
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (url("nats").isEmpty()) {
-      assertTrue(
-          server.isAlive() && System.nanoTime() - deadlineNs < 0,
-          Files.readString(directory.resolve("nats.log")));
-      LockSupport.parkNanos(5_000_000);
-    }
+    server = process;
+    Await.until(
+        "nats-server to listen",
+        () -> {
+          assertTrue(process.isAlive(), Files.readString(directory.resolve("nats.log")));
+          return !url("nats").isEmpty();
+        });
   }
 
   /// A URL from the server's ports file; an empty string until the server has written that.

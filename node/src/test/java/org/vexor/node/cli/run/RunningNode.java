@@ -3,7 +3,6 @@ package org.vexor.node.cli.run;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,6 +31,7 @@ import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.testkit.Await;
 import picocli.CommandLine;
 
 /// Runs `vexor run` on a thread of this process, without the JIT warm-up. Closing it stops the
@@ -127,12 +127,14 @@ final class RunningNode implements AutoCloseable {
 
   /// Polls until the condition holds. Fails if the command exits first, or after a timeout.
   void await(Callable<Boolean> condition) throws Exception {
-    long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-    for (boolean hasExited = false; !condition.call(); hasExited = exitCode.isDone()) {
-      assertFalse(hasExited, () -> "the node exited: " + log);
-      assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timeout: " + log + rows());
-      LockSupport.parkNanos(2_000_000);
-    }
+    Await.until(
+        () -> log.toString() + rows(),
+        () -> {
+          boolean hasExited = exitCode.isDone();
+          boolean holds = condition.call();
+          assertFalse(hasExited && !holds, () -> "the node exited: " + log);
+          return holds;
+        });
   }
 
   /// Waits for a match of `regex` in the log, and returns its first group.

@@ -28,6 +28,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionStory;
@@ -84,14 +85,9 @@ final class DroppedForkTest {
               HistoryListener.NONE,
               line -> {})) {
         landing.start();
-        long startNs = System.nanoTime();
-        while (landing.plan().targets().isEmpty()) {
-          LockSupport.parkNanos(1_000_000);
-        }
+        Await.until("a leader", () -> !landing.plan().targets().isEmpty());
         List<Signature> signatures = sendTransfers(landing, rpc);
-        while (landing.unconfirmedCount() > 0 && System.nanoTime() - startNs < TIMEOUT_NS) {
-          LockSupport.parkNanos(10_000_000);
-        }
+        Await.until("all transactions to end", () -> landing.unconfirmedCount() == 0);
         assertOutcomes(
             signatures.stream().map(each -> landing.history().find(each).orElseThrow()).toList(),
             chain(rpc.slot("finalized")));

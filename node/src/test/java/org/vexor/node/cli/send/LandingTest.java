@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -36,6 +34,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
@@ -49,17 +48,8 @@ import org.vexor.tpu.send.Submission;
 /// history records as the stage `SEEN`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
-  private static final long TIMEOUT_NS = 20_000_000_000L;
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-
-  private static void await(BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean() && System.nanoTime() - startNs < TIMEOUT_NS) {
-      LockSupport.parkNanos(5_000_000);
-    }
-    assertTrue(condition.getAsBoolean(), "timed out waiting for the condition");
-  }
 
   private final RunningLocalnet cluster = new RunningLocalnet();
   private final Localnet localnet = cluster.localnet();
@@ -88,7 +78,7 @@ final class LandingTest {
             warnings);
     landing.subscribeSlots(URI.create("ws:" + senderRpc.client().url().getSchemeSpecificPart()));
     landing.start();
-    await(landing::isConnected);
+    Await.until(landing::isConnected);
     return landing;
   }
 
@@ -96,7 +86,7 @@ final class LandingTest {
   void reportsTheSlotOfEachLandedTransaction() throws Exception {
     try (Landing landing = startLanding()) {
       List<Signature> signatures = submitTransfers(landing, rpc);
-      await(() -> landing.unconfirmedCount() == 0);
+      Await.until(() -> landing.unconfirmedCount() == 0);
       for (Signature signature : signatures) {
         var story = landing.history().find(signature).orElseThrow();
         assertEquals(Stage.SEEN, story.stage(), story.toString());
@@ -131,7 +121,7 @@ final class LandingTest {
   void forgetsEarlierLandingsThatTheHistoryHasEvicted() throws Exception {
     try (Landing landing = startLanding()) {
       Signature landedSignature = submitTransfers(landing, rpc).getFirst();
-      await(() -> landing.unconfirmedCount() == 0);
+      Await.until(() -> landing.unconfirmedCount() == 0);
       var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
       // The history keeps DEFAULT_CAPACITY transactions. Record more than twice as many as already
       // landed, so that number 0 is evicted.
@@ -162,10 +152,10 @@ final class LandingTest {
                 Duration.ofSeconds(10));
         Landing landing = startLanding(new ClusterRpc(senderClient), warnings::add)) {
       failingServer.close();
-      await(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
-      await(() -> warnings.stream().anyMatch(line -> line.contains("no new slot")));
+      Await.until(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
+      Await.until(() -> warnings.stream().anyMatch(line -> line.contains("no new slot")));
       List<Signature> signatures = submitTransfers(landing, rpc);
-      await(
+      Await.until(
           () ->
               signatures.stream()
                   .allMatch(signature -> localnet.view().slotOf(signature).isPresent()));

@@ -2,7 +2,6 @@ package org.vexor.packet.xdp.device;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -19,7 +19,6 @@ import org.vexor.testkit.net.VirtualHosts;
 /// and lower 64 bits, and their number.
 @RequiresRoot
 final class NeighbourRefresherTest {
-  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   @Test
   void refreshesNeighboursInUseEveryThirtySeconds() {
@@ -32,10 +31,7 @@ final class NeighbourRefresherTest {
       refresher.refresh(interfaceIndex, 29);
       assertFalse(isResolved(hosts));
       refresher.refresh(interfaceIndex, 30);
-      long start = System.nanoTime();
-      while (!isResolved(hosts)) {
-        assertTrue(System.nanoTime() - start < TIMEOUT_NS, "timed out resolving the neighbour");
-      }
+      Await.until("the neighbour to be resolved", () -> isResolved(hosts));
       hosts.left().ip("neigh", "flush", "dev", "v0");
       refresher.refresh(interfaceIndex, 60);
       assertFalse(isResolved(hosts), "an unused neighbour must not be refreshed");
