@@ -108,7 +108,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof DatagramPacket packet) {
-      movedPeers.heard(packet.sender());
+      movedPeers.onPacket(packet.sender());
       // `last()` is the QUIC codec, which is always the last handler of a datagram channel.
       if (directIo && intake.take(packet, context.pipeline().last())) {
         return;
@@ -124,8 +124,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    intake.turnOver(context.pipeline().last());
-    TurnListener.tellAll(context.pipeline().last());
+    intake.endReadBatch(context.pipeline().last());
+    TurnListener.notifyListeners(context.pipeline().last());
     intake.send(outlet);
     context.fireChannelReadComplete();
     resumeBlocked();

@@ -227,7 +227,7 @@ public final class QuicConnection {
         directIoHandler
             .silenceWatch()
             .add(channel.eventLoop(), new WatchedConnection(this, channel, probe), times);
-    onTurn(silentPeer::heard);
+    onTurn(silentPeer::onPacket);
     channel.closeFuture().addListener(_ -> directIoHandler.silenceWatch().remove(silentPeer));
   }
 

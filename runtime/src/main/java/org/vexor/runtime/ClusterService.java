@@ -38,7 +38,8 @@ final class ClusterService extends ReportingService {
       clients =
           Optional.of(
               config.cluster.rpcClients(() -> Instant.ofEpochMilli(host.currentTimeMillis())));
-      EpochFollower epochs = startup.follow(open(host, true).orElseThrow(), host::nanoTime);
+      EpochFollower epochs =
+          startup.follow(open(host, /* hasPriority= */ true).orElseThrow(), host::nanoTime);
       follower = Optional.of(epochs);
       node.supervisor().add(epochs.worker());
     }

@@ -57,7 +57,7 @@ final class ForwardService implements Service {
         isLocal
             ? node.environment().engine("forward", EngineOptions.DEFAULT)
             : node.senders.engine(node, "forward");
-    node.senders.run(
+    node.senders.schedule(
         node,
         new SenderAgent(engine, this::forwardShred),
         engine,

@@ -122,7 +122,7 @@ final class RetransmitService extends ReportingService {
                           bytesPerSecond,
                           host::nanoTime,
                           host.random().nextLong())));
-      node.senders.run(node, retransmitter, engine, queue, /* isLight= */ false);
+      node.senders.schedule(node, retransmitter, engine, queue, /* isLight= */ false);
       var unsent = new RecentDrops(retransmitter::unsent, retransmitter::packets);
       node.supervisor().everySecond(unsent::sample);
       rows.add(

@@ -33,7 +33,7 @@ final class ServeRepairService extends ReportingService {
     }
     node.supervisor().add(Worker.onEngine(server, engine, () -> Worker.MAX_IDLE_NS));
     node.advertise(SocketKey.SERVE_REPAIR, server.port()::localEndpoint);
-    var shed = new RecentDrops(server::shed, server::answered);
+    var shed = new RecentDrops(server::shed, server::responsesSent);
     node.supervisor().everySecond(shed::sample);
     rows.add(
         () ->
@@ -79,15 +79,15 @@ final class ServeRepairService extends ReportingService {
 
   private static ComponentStatus row(RepairServer server) {
     Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("asked", server.asked());
-    metrics.put("answered", server.answered());
+    metrics.put("asked", server.requestsServed());
+    metrics.put("answered", server.responsesSent());
     metrics.put("refused", server.refused());
     metrics.put("shed", server.shed());
     return new ComponentStatus(
         "serve-repair",
         ComponentStatus.State.READY,
         "at " + server.port().localEndpoint() + RejectedSources.clause(server::topRejectedSources),
-        "%,d requests, %,d responses".formatted(server.asked(), server.answered()),
+        "%,d requests, %,d responses".formatted(server.requestsServed(), server.responsesSent()),
         "",
         metrics);
   }

@@ -43,7 +43,7 @@ final class ShredSenders {
     return queue.and((_, _, _) -> engineToWake.ifPresent(PacketEngine::wakeup));
   }
 
-  /// The engine for a role; pass it to [#run].
+  /// The engine for a role; pass it to [#schedule].
   PacketEngine engine(NodeContext node, String role) throws ConfigException {
     PacketEngine tvu = node.receiver().engine();
     return tvu.report().backend() == Backend.AF_XDP && node.environment().isDirect(role)
@@ -55,7 +55,7 @@ final class ShredSenders {
   ///
   /// @param isLight whether sending a shred costs less than waking another thread for it; such a
   ///   sender runs on the TVU's thread if there is only one
-  void run(
+  void schedule(
       NodeContext node, Agent sender, PacketEngine engine, RetransmitQueue queue, boolean isLight) {
     boolean isSingleThreaded = node.receiver().stages().size() == 1;
     if (engine instanceof BorrowedEngine || (isLight && isSingleThreaded)) {

@@ -46,10 +46,10 @@ public final class VotorAgent {
     this.voter =
         setup
             .voter()
-            .map(rights -> new Voter(rights.history(), pool, setup.slotTimeNs(), this::cast));
+            .map(voting -> new Voter(voting.history(), pool, setup.slotTimeNs(), this::cast));
     this.standstill = new Standstill(nowNs);
     // Votes from before a restart still count, and peers may have missed them.
-    setup.voter().ifPresent(rights -> rights.history().votes().forEach(this::send));
+    setup.voter().ifPresent(voting -> voting.history().votes().forEach(this::send));
     processEvents(nowNs);
   }
 
@@ -66,7 +66,7 @@ public final class VotorAgent {
       case VoteMessage vote -> {
         PoolVerdict verdict = pool.add(sender, vote);
         if (verdict == PoolVerdict.TAKEN || verdict == PoolVerdict.TOO_OLD) {
-          listener.heard(sender, vote.vote());
+          listener.voteReceived(sender, vote.vote());
         }
         yield onVerdict(sender, verdict, nowNs);
       }
@@ -121,17 +121,17 @@ public final class VotorAgent {
     setup
         .voter()
         .ifPresent(
-            rights ->
-                rights
+            voting ->
+                voting
                     .history()
                     .votes()
-                    .forEach(vote -> messages.add(signAndEncode(rights, vote))));
+                    .forEach(vote -> messages.add(signAndEncode(voting, vote))));
     return messages;
   }
 
-  private byte[] signAndEncode(VotorSetup.VotingRights rights, Vote vote) {
+  private byte[] signAndEncode(VotorSetup.VotingRights voting, Vote vote) {
     return VotorDatagrams.write(
-        vote, rights.key().sign(vote.payload(setup.shredVersion())), setup.shredVersion());
+        vote, voting.key().sign(vote.payload(setup.shredVersion())), setup.shredVersion());
   }
 
   private void cast(Vote vote) {

@@ -20,7 +20,10 @@ import supranational.blst.SecretKey;
 /// Identities, stakes, leader schedules and BLS keys, the same in every run. Thread-safe.
 final class Validators {
   static final int STAKED = 680;
+
+  /// The staked validators with the most stake, which alone may vote and lead.
   static final int ADMITTED = 664;
+
   static final int SLOTS_PER_EPOCH = 432_000;
   static final int LEADER_WINDOW = 4;
   static final int SHRED_VERSION = 50_093;

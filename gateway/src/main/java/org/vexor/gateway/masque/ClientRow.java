@@ -12,14 +12,14 @@ import org.vexor.runtime.status.ComponentStatus;
 /// The status row of a MASQUE client.
 public final class ClientRow implements ComponentSource {
   private final MasqueClient client;
-  private final RefusedTunnel refused;
+  private final RefusalTracker refused;
 
   public ClientRow(MasqueClient client) {
-    this(client, new RefusedTunnel());
+    this(client, new RefusalTracker());
   }
 
   /// @param refused tracks the refusals of the client's tunnels
-  public ClientRow(MasqueClient client, RefusedTunnel refused) {
+  public ClientRow(MasqueClient client, RefusalTracker refused) {
     this.client = client;
     this.refused = refused;
   }
@@ -41,7 +41,8 @@ public final class ClientRow implements ComponentSource {
   }
 
   /// The row of a client that is connected, but whose tunnels are refused.
-  private static ComponentStatus refusedStatus(ClientStatus status, RefusedTunnel.Refusal refusal) {
+  private static ComponentStatus refusedStatus(
+      ClientStatus status, RefusalTracker.Refusal refusal) {
     return new ComponentStatus(
         "MASQUE client",
         refusal.affectsAll() ? ComponentStatus.State.OFF : ComponentStatus.State.DEGRADED,

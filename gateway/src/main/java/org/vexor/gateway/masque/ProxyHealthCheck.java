@@ -164,12 +164,12 @@ final class ProxyHealthCheck implements TunnelListener {
 
   /// Classifies a refusal. Denying the unassigned address counts as healthy.
   private ProxyVerdict refused(ClientStatus status, TunnelState.Refused refused) {
-    RefusalMeaning meaning = RefusalMeaning.of(refused.status(), refused.proxyStatus());
-    if (meaning == RefusalMeaning.CREDENTIALS) {
+    RefusalCause cause = RefusalCause.of(refused.status(), refused.proxyStatus());
+    if (cause == RefusalCause.CREDENTIALS) {
       return new ProxyVerdict(
           Kind.REFUSED, status.version(), "credentials are not accepted: " + refused.reason());
     }
-    return echo.isEmpty() && meaning == RefusalMeaning.DESTINATION
+    return echo.isEmpty() && cause == RefusalCause.DESTINATION
         ? healthy(status)
         : new ProxyVerdict(
             Kind.SILENT, status.version(), tunnel.target() + ": " + refused.reason());

@@ -82,7 +82,7 @@ public final class OutboundRouter implements Router {
     return variables
         .proxyFor(target)
         .or(() -> jdk.route(target))
-        .or(() -> masque.flatMap(optional -> failover(target, optional)));
+        .or(() -> masque.flatMap(tunnel -> failover(target, tunnel)));
   }
 
   private Optional<HttpProxy> failover(Target target, Tunnel masque) {

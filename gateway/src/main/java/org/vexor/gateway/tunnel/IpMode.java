@@ -55,13 +55,13 @@ public final class IpMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> figures() {
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("packets_out", tunnel.packetsOut());
-    figures.put("packets_in", tunnel.packetsIn());
-    figures.put("packets_dropped", tunnel.packetsDropped());
-    figures.put("refused_by_kernel", port.refused());
-    return figures;
+  public Map<String, Number> metrics() {
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("packets_out", tunnel.packetsOut());
+    metrics.put("packets_in", tunnel.packetsIn());
+    metrics.put("packets_dropped", tunnel.packetsDropped());
+    metrics.put("refused_by_kernel", port.refused());
+    return metrics;
   }
 
   @Override

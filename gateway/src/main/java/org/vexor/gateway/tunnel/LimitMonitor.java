@@ -24,11 +24,11 @@ final class LimitMonitor implements ComponentSource {
   }
 
   /// Called once a second with the counters of a [TunnelMode].
-  void sample(Map<String, Number> figures) {
-    long refused = figures.getOrDefault("connections_refused", 0).longValue();
+  void sample(Map<String, Number> metrics) {
+    long refused = metrics.getOrDefault("connections_refused", 0).longValue();
     long evicted =
-        figures.getOrDefault("tunnels_evicted_early", 0).longValue()
-            + figures.getOrDefault("dropped_no_tunnel_left", 0).longValue();
+        metrics.getOrDefault("tunnels_evicted_early", 0).longValue()
+            + metrics.getOrDefault("dropped_no_tunnel_left", 0).longValue();
     if (refused > refusedBefore || evicted > evictedBefore) {
       String why =
           refused > refusedBefore

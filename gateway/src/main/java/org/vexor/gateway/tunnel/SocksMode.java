@@ -32,7 +32,7 @@ public final class SocksMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> figures() {
+  public Map<String, Number> metrics() {
     return listener.counters().metrics();
   }
 

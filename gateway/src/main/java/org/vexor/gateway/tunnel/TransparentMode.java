@@ -145,7 +145,7 @@ public final class TransparentMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> figures() {
+  public Map<String, Number> metrics() {
     return listener.counters().metrics();
   }
 

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.vexor.gateway.masque.RefusalMeaning;
-import org.vexor.gateway.masque.RefusedTunnel;
+import org.vexor.gateway.masque.RefusalCause;
+import org.vexor.gateway.masque.RefusalTracker;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.front.FrontListener;
@@ -27,7 +27,7 @@ public final class TunnelEvents implements FrontListener {
   private final String proxy;
   private final Consumer<Event> sink;
   private final Map<UdpTarget, String> lastReported = new HashMap<>();
-  private final RefusedTunnel refusals = new RefusedTunnel();
+  private final RefusalTracker refusals = new RefusalTracker();
   private final DatagramSizes sizes = new DatagramSizes();
 
   /// Something to report.
@@ -43,7 +43,7 @@ public final class TunnelEvents implements FrontListener {
     this.sink = sink;
   }
 
-  RefusedTunnel refusals() {
+  RefusalTracker refusals() {
     return refusals;
   }
 
@@ -108,8 +108,7 @@ public final class TunnelEvents implements FrontListener {
     switch (state) {
       case TunnelState.Refused refused -> {
         boolean concernsClient =
-            RefusalMeaning.of(refused.status(), refused.proxyStatus())
-                == RefusalMeaning.CREDENTIALS;
+            RefusalCause.of(refused.status(), refused.proxyStatus()) == RefusalCause.CREDENTIALS;
         warnOnce(concernsClient ? ANY_TARGET : target, target, refused.reason());
       }
       case TunnelState.Lost lost -> warnOnce(target, target, "lost: " + lost.reason());

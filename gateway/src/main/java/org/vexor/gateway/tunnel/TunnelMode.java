@@ -29,7 +29,7 @@ public interface TunnelMode extends AutoCloseable {
   default void tick() {}
 
   /// The counters, by name. Thread-safe.
-  Map<String, Number> figures();
+  Map<String, Number> metrics();
 
   @Override
   void close();

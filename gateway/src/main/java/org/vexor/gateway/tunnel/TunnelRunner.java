@@ -11,7 +11,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 
 /// A running tunnel: a proxy client, the mode that feeds it, and their status rows. Not
-/// thread-safe, except for [#components] and [#figures].
+/// thread-safe, except for [#components] and [#metrics].
 public final class TunnelRunner implements AutoCloseable {
   private static final int POLLS_PER_SECOND = 5;
 
@@ -43,8 +43,8 @@ public final class TunnelRunner implements AutoCloseable {
     return components;
   }
 
-  public Map<String, Number> figures() {
-    return mode.figures();
+  public Map<String, Number> metrics() {
+    return mode.metrics();
   }
 
   /// Runs the periodic work on the calling thread until `isDone`.
@@ -57,7 +57,7 @@ public final class TunnelRunner implements AutoCloseable {
       if (poll % POLLS_PER_SECOND == 0) {
         proxy.tick();
         mode.tick();
-        limits.sample(mode.figures());
+        limits.sample(mode.metrics());
       }
     }
   }

@@ -44,7 +44,7 @@ public final class UdpMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> figures() {
+  public Map<String, Number> metrics() {
     var sums = new LinkedHashMap<String, Number>();
     for (UdpFront listener : listeners) {
       listener

@@ -16,7 +16,7 @@ final class RefusedTunnelTest {
   private static final UdpTarget OTHER_TARGET = UdpTarget.of("b.test:1");
   private static final TunnelState OPEN = new TunnelState.Open(HttpVersion.HTTP_3, true, List.of());
 
-  private final RefusedTunnel refused = new RefusedTunnel();
+  private final RefusalTracker refused = new RefusalTracker();
 
   @Test
   void wrongCredentialsConcernEveryTunnel() {

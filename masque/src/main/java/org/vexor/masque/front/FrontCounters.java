@@ -71,27 +71,27 @@ public final class FrontCounters {
   /// Some error counters are omitted while they are zero, and the TCP connection metrics are
   /// omitted until the first connection arrives.
   public Map<String, Number> metrics() {
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("tunnels_opened", tunnelsOpened.sum());
-    figures.put("tunnels_now", tunnels());
-    figures.put("payloads_out", payloadsOut.sum());
-    figures.put("payloads_in", payloadsIn.sum());
-    figures.put("dropped_no_tunnel_left", tunnelsRefused.sum());
-    figures.put("tunnels_evicted", tunnelsEvicted.sum());
-    figures.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
-    figures.put("dropped_out", droppedOut.sum());
-    figures.put("dropped_in", droppedIn.sum());
-    putIfPositive(figures, "dropped_too_large", tooLarge);
-    putIfPositive(figures, "dropped_malformed", malformed);
-    putIfPositive(figures, "dropped_stranger", unexpectedSenders);
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("tunnels_opened", tunnelsOpened.sum());
+    metrics.put("tunnels_now", tunnels());
+    metrics.put("payloads_out", payloadsOut.sum());
+    metrics.put("payloads_in", payloadsIn.sum());
+    metrics.put("dropped_no_tunnel_left", tunnelsRefused.sum());
+    metrics.put("tunnels_evicted", tunnelsEvicted.sum());
+    metrics.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
+    metrics.put("dropped_out", droppedOut.sum());
+    metrics.put("dropped_in", droppedIn.sum());
+    putIfPositive(metrics, "dropped_too_large", tooLarge);
+    putIfPositive(metrics, "dropped_malformed", malformed);
+    putIfPositive(metrics, "dropped_stranger", unexpectedSenders);
     if (connectionsOpened.sum() > 0 || connectionsRefused.sum() > 0) {
-      figures.put("connections_opened", connectionsOpened.sum());
-      figures.put("connections_now", connectionsOpened.sum() - connectionsClosed.sum());
-      putIfPositive(figures, "connections_refused", connectionsRefused);
-      putIfPositive(figures, "log_ins_refused", authenticationFailures);
-      putIfPositive(figures, "requests_failed", requestsFailed);
+      metrics.put("connections_opened", connectionsOpened.sum());
+      metrics.put("connections_now", connectionsOpened.sum() - connectionsClosed.sum());
+      putIfPositive(metrics, "connections_refused", connectionsRefused);
+      putIfPositive(metrics, "log_ins_refused", authenticationFailures);
+      putIfPositive(metrics, "requests_failed", requestsFailed);
     }
-    return Collections.unmodifiableMap(figures);
+    return Collections.unmodifiableMap(metrics);
   }
 
   /// @deprecated use [#metrics]
@@ -100,9 +100,9 @@ public final class FrontCounters {
     return metrics();
   }
 
-  private static void putIfPositive(Map<String, Number> figures, String name, LongAdder count) {
+  private static void putIfPositive(Map<String, Number> metrics, String name, LongAdder count) {
     if (count.sum() > 0) {
-      figures.put(name, count.sum());
+      metrics.put(name, count.sum());
     }
   }
 }

@@ -33,7 +33,7 @@ final class ReceiveQueue {
   private final FrameLedger framePool;
   private final MemorySegment frames;
   private final FrameDatagram datagram;
-  private int lentFrame = FrameLedger.NONE;
+  private int borrowedFrame = FrameLedger.NONE;
 
   /// Receives the queued payloads.
   interface Handler {
@@ -109,20 +109,20 @@ final class ReceiveQueue {
       counters.dropped(DropReason.RECEIVE_TRUNCATED, 1);
       return null;
     }
-    lentFrame = framePool.take();
-    if (lentFrame == FrameLedger.NONE) {
+    borrowedFrame = framePool.take();
+    if (borrowedFrame == FrameLedger.NONE) {
       counters.dropped(DropReason.RECEIVE_NO_FRAME, 1);
       return null;
     }
-    long frameOffset = (long) lentFrame * frameBytes;
+    long frameOffset = (long) borrowedFrame * frameBytes;
     MemorySegment.copy(memory, offset, frames, frameOffset, length);
-    datagram.payload(lentFrame, frameOffset, length, nowNs);
+    datagram.payload(borrowedFrame, frameOffset, length, nowNs);
     return datagram;
   }
 
   /// Frees the frame from the last [#lend] call, unless the datagram handler has retained it.
   void endLoan() {
-    framePool.give(lentFrame);
+    framePool.give(borrowedFrame);
   }
 
   /// Frees a frame that a datagram handler retained beyond its callback. Thread-safe.

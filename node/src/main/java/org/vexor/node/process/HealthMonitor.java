@@ -93,7 +93,8 @@ public final class HealthMonitor {
 
   private void notifySystemd() {
     List<ComponentStatus> supervisorStatus = supervisor.status();
-    // The supervisor reports a failure or stall through obstacle(). It also counts the stalled
+    // The supervisor reports a failure or stall through notReadyReason(). It also counts the
+    // stalled
     // threads in the metric "stalled" of its component "threads".
     boolean isStalledOrFailed =
         supervisor.notReadyReason().isPresent()

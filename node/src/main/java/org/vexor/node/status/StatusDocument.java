@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.vexor.node.json.StatusJson;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.dashboard.PartsJson;
-import org.vexor.serve.json.StatusJson;
 
 /// Generates the JSON response of the status socket, which `vexor status` queries. It describes the
 /// process, the status of each component, and the packet engine (the UDP I/O layer) if there is

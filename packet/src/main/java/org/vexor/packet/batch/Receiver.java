@@ -201,8 +201,8 @@ final class Receiver {
         // Set the datagram's destination address. Unless the port is bound to a specific address,
         // the destination is read from the PKTINFO control message.
         boolean hasPacketInfo =
-            receivingPort.asksForTarget() && receiveBatch.readTarget(message, packetInfo);
-        receivingPort.tellTarget(datagram, packetInfo, hasPacketInfo);
+            receivingPort.needsPacketInfo() && receiveBatch.readTarget(message, packetInfo);
+        receivingPort.setTarget(datagram, packetInfo, hasPacketInfo);
         receivingPort.handler().onDatagram(receivingPort, datagram);
       } finally {
         ledger.give(frame);

@@ -75,7 +75,7 @@ public final class SocketPort extends RingPort {
   ///
   /// @param info the PKTINFO control message, which only a wildcard port needs
   /// @param hasPacketInfo whether the kernel supplied that message; if not, `info` is ignored
-  public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean hasPacketInfo) {
+  public void setTarget(FrameDatagram datagram, PacketInfo info, boolean hasPacketInfo) {
     if (hasSpecificAddress) {
       datagram.target(socket.local().high(), socket.local().low(), 0);
     } else if (hasPacketInfo) {
@@ -93,6 +93,12 @@ public final class SocketPort extends RingPort {
     }
   }
 
+  /// @deprecated use [#setTarget]
+  @Deprecated(since = "0.3.0")
+  public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean hasPacketInfo) {
+    setTarget(datagram, info, hasPacketInfo);
+  }
+
   /// Returns whether the port's allowlist permits a source address, and counts a drop if it does
   /// not. `high` and `low` are the upper and lower 64 bits of the address.
   public boolean admits(long high, long low) {
@@ -103,9 +109,15 @@ public final class SocketPort extends RingPort {
     return admitted;
   }
 
-  /// Returns whether [#tellTarget] needs the PKTINFO control message.
-  public boolean asksForTarget() {
+  /// Returns whether [#setTarget] needs the PKTINFO control message.
+  public boolean needsPacketInfo() {
     return !hasSpecificAddress;
+  }
+
+  /// @deprecated use [#needsPacketInfo]
+  @Deprecated(since = "0.3.0")
+  public boolean asksForTarget() {
+    return needsPacketInfo();
   }
 
   /// Sets UDP_GRO on the socket. Only an engine that splits coalesced buffers may call this.

@@ -309,8 +309,8 @@ final class UringReceiver {
           MultishotReceive.sourceLow(frames, offset),
           MultishotReceive.sourcePort(frames, offset));
       boolean hasPacketInfo =
-          port.asksForTarget() && MultishotReceive.readTarget(frames, offset, packetInfo);
-      port.tellTarget(datagram, packetInfo, hasPacketInfo);
+          port.needsPacketInfo() && MultishotReceive.readTarget(frames, offset, packetInfo);
+      port.setTarget(datagram, packetInfo, hasPacketInfo);
       port.handler().onDatagram(port, datagram);
     } finally {
       buffers.ledger().give(frame);

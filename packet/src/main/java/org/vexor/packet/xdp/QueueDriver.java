@@ -170,7 +170,7 @@ final class QueueDriver {
     long socketDrops = statistics.rxDropped() - countedStatistics.rxDropped();
     // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
     long noFrameDrops =
-        device.asked() == DeviceMode.ZERO_COPY
+        device.requestedMode() == DeviceMode.ZERO_COPY
             ? 0
             : statistics.fillRingEmpty() - countedStatistics.fillRingEmpty();
     addDrops(DropReason.RECEIVE_NO_FRAME, noFrameDrops);

@@ -35,7 +35,7 @@ final class XdpReport {
                     .map(XdpQueue::number)
                     .filter(queueId -> queueId < device.queues())
                     .toList(),
-                device.asked().label(),
+                device.requestedMode().label(),
                 state.mode()));
     Map<String, Long> kernelCounters = sumStatistics(queues);
     boolean isXdpActive = state.carrying();

@@ -56,10 +56,16 @@ public final class MovedPeers {
 
   /// Records that a packet has arrived from `sender`. If that is the initial address of a migrated
   /// peer, the address is in use again, so packets to it are no longer redirected.
-  public void heard(InetSocketAddress sender) {
+  public void onPacket(InetSocketAddress sender) {
     if (!redirects.isEmpty()) {
       redirects.remove(sender);
     }
+  }
+
+  /// @deprecated use [#onPacket]
+  @Deprecated(since = "0.3.0")
+  public void heard(InetSocketAddress sender) {
+    onPacket(sender);
   }
 
   /// Redirects an outgoing packet that is addressed to a migrated peer's initial address. Returns a

@@ -157,7 +157,7 @@ public final class PacketIntake {
   /// Ends a read batch, which is a group of packets that the event loop reads together. For each
   /// connection that received packets, it lets Netty process the events and streams, updates the
   /// connection IDs, and notifies the datagram sink if datagrams arrived.
-  public void turnOver(ChannelHandler codec) {
+  public void endReadBatch(ChannelHandler codec) {
     for (int i = 0; i < batchConnections.size(); i++) {
       DirectConnection connection = batchConnections.get(i);
       if (connection.address() != -1) {
@@ -171,6 +171,12 @@ public final class PacketIntake {
         connection.sink().get().datagramsRead();
       }
     }
+  }
+
+  /// @deprecated use [#endReadBatch]
+  @Deprecated(since = "0.3.0")
+  public void turnOver(ChannelHandler codec) {
+    endReadBatch(codec);
   }
 
   /// Sends the pending packets of each connection that received packets in this batch, and resets

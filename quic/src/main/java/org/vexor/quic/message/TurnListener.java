@@ -21,12 +21,18 @@ public interface TurnListener {
   /// Calls the listener of each connection that has received packets in the current read batch.
   ///
   /// @param codec Netty's QUIC codec, which owns the connections
-  static void tellAll(ChannelHandler codec) {
+  static void notifyListeners(ChannelHandler codec) {
     for (Object channel : CodecCalls.touched(codec)) {
       TurnListener listener = ((QuicChannel) channel).attr(KEY).get();
       if (listener != null) {
         listener.packetsCame();
       }
     }
+  }
+
+  /// @deprecated use [#notifyListeners]
+  @Deprecated(since = "0.3.0")
+  static void tellAll(ChannelHandler codec) {
+    notifyListeners(codec);
   }
 }

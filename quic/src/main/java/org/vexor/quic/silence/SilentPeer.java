@@ -87,9 +87,15 @@ public final class SilentPeer {
   }
 
   /// Records that a packet has arrived from the peer. One call per batch of packets is enough.
-  public void heard() {
+  public void onPacket() {
     packetReceived = true;
     unreachableErrors = 0;
+  }
+
+  /// @deprecated use [#onPacket]
+  @Deprecated(since = "0.3.0")
+  public void heard() {
+    onPacket();
   }
 
   /// Sends a probe if one is due, or closes the connection if the peer has timed out.

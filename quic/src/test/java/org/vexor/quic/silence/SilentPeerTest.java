@@ -98,7 +98,7 @@ final class SilentPeerTest {
   void doesNotProbeAnActivePeer() {
     for (int i = 0; i < 100; i++) {
       advance(500);
-      peer.heard();
+      peer.onPacket();
     }
     assertEquals(0, connection.probes);
   }
@@ -111,13 +111,13 @@ final class SilentPeerTest {
         advance(100);
         polls++;
       }
-      peer.heard();
+      peer.onPacket();
       advance(0);
     }
     // Six probe intervals of 0.6, 1.2, 2.4, 4.8, 5 and 5 s take 190 polls of 100 ms.
     assertEquals(190, polls);
     advance(100);
-    peer.heard();
+    peer.onPacket();
     advance(100);
     advance(600);
     assertEquals(7, connection.probes, "traffic from the peer resets the probe interval");
@@ -158,7 +158,7 @@ final class SilentPeerTest {
   void aPacketResetsTheIcmpErrorCount() {
     advance(600);
     failProbes(8);
-    peer.heard();
+    peer.onPacket();
     reportPortUnreachable(ID);
     advance(0);
     advance(1_200);
@@ -263,7 +263,7 @@ final class SilentPeerTest {
       }
       assertEquals(probes, idle.probes);
       advance(14_000);
-      idlePeer.heard();
+      idlePeer.onPacket();
       advance(0);
     }
     assertEquals(Optional.empty(), idle.closeReason);

@@ -17,7 +17,7 @@ public final class AlpenglowGenesis {
   /// @throws RpcException if the RPC node does not respond
   public static OptionalLong slot(RpcClient rpc) throws RpcException {
     try {
-      return told(rpc);
+      return fetch(rpc);
     } catch (RpcException e) {
       if (e.code() == RpcException.NO_ANSWER) {
         throw e;
@@ -30,10 +30,16 @@ public final class AlpenglowGenesis {
   /// method.
   ///
   /// @throws RpcException if the RPC node does not respond or returns an error
-  public static OptionalLong told(RpcClient rpc) throws RpcException {
+  public static OptionalLong fetch(RpcClient rpc) throws RpcException {
     JsonNode certificate = rpc.call("getAgGenesisCert");
     return certificate.isNull()
         ? OptionalLong.empty()
         : OptionalLong.of(certificate.at("/block/slot").asLong());
+  }
+
+  /// @deprecated use [#fetch]
+  @Deprecated(since = "0.3.0")
+  public static OptionalLong told(RpcClient rpc) throws RpcException {
+    return fetch(rpc);
   }
 }

@@ -69,7 +69,7 @@ public final class ClusterStartup {
         return follower;
       } catch (RpcException e) {
         // A missing method is retried: a validator that is starting serves only a few.
-        if (e.code() == RpcException.WRONG_CLUSTER || e.said().startsWith("HTTP status 401")) {
+        if (e.code() == RpcException.WRONG_CLUSTER || e.detail().startsWith("HTTP status 401")) {
           throw new ConfigException("--rpc: " + e.getMessage(), e);
         }
         backOff(attempt, "waiting for the RPC node (--rpc): " + e.getMessage());

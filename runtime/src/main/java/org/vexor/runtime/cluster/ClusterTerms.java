@@ -35,7 +35,7 @@ public final class ClusterTerms {
     }
     try {
       if (!(consensus instanceof Consensus.Alpenglow)) {
-        OptionalLong genesis = AlpenglowGenesis.told(rpc.client());
+        OptionalLong genesis = AlpenglowGenesis.fetch(rpc.client());
         consensus =
             genesis.isPresent()
                 ? new Consensus.Alpenglow(genesis.getAsLong())

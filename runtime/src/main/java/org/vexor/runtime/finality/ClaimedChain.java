@@ -43,7 +43,7 @@ final class ClaimedChain {
   /// Records that the footer of the block in `footerSlot` claims that `block` is finalized.
   void claim(BlockRef block, long footerSlot, long nowNs) {
     if (block.slot() < footerSlot && footerSlot - MAX_AHEAD_SLOTS <= head.getAsLong()) {
-      chain.prove(block, FinalizedChain.Proof.DESCENDANT, nowNs);
+      chain.prove(block, FinalizedChain.Proof.ANCESTOR, nowNs);
     }
   }
 

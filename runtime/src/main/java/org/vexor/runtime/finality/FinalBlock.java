@@ -49,7 +49,12 @@ public record FinalBlock(
     NAMED;
 
     Evidence toEvidence() {
-      return Evidence.values()[ordinal()];
+      return switch (this) {
+        case FAST -> Evidence.FAST;
+        case SLOW -> Evidence.SLOW;
+        case ANCESTOR -> Evidence.ANCESTOR;
+        case NAMED -> Evidence.UNVERIFIED;
+      };
     }
   }
 
@@ -69,7 +74,12 @@ public record FinalBlock(
   /// @deprecated use [#evidence]
   @Deprecated(since = "0.3.0")
   public How how() {
-    return How.values()[evidence.ordinal()];
+    return switch (evidence) {
+      case FAST -> How.FAST;
+      case SLOW -> How.SLOW;
+      case ANCESTOR -> How.ANCESTOR;
+      case UNVERIFIED -> How.NAMED;
+    };
   }
 
   /// @deprecated use [#certificateSlot]

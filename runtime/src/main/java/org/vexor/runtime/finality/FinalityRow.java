@@ -31,13 +31,13 @@ public final class FinalityRow implements ComponentSource {
 
   private record Problem(String why, String action) {}
 
-  private final FinalityFigures figures;
+  private final FinalityFigures statistics;
   private final RankSource ranks;
   private final LongSupplier head;
 
   /// @param head the cluster's current slot according to turbine
-  public FinalityRow(FinalityFigures figures, RankSource ranks, LongSupplier head) {
-    this.figures = figures;
+  public FinalityRow(FinalityFigures statistics, RankSource ranks, LongSupplier head) {
+    this.statistics = statistics;
     this.ranks = ranks;
     this.head = head;
   }
@@ -45,15 +45,17 @@ public final class FinalityRow implements ComponentSource {
   /// Why the node is not delivering the cluster's finalized blocks now; empty if it is, or if only
   /// blocks of Tower have arrived.
   public Optional<String> notReadyReason() {
-    if (figures.newestSlot() < 0) {
+    if (statistics.newestSlot() < 0) {
       // The TVU counts a block before the finality thread has seen it.
-      return figures.hasUntrackedBlock ? Optional.empty() : Optional.of("no block is complete yet");
+      return statistics.hasUntrackedBlock
+          ? Optional.empty()
+          : Optional.of("no block is complete yet");
     }
     return problem()
         .map(Problem::why)
         .or(
             () ->
-                figures.last().isEmpty()
+                statistics.last().isEmpty()
                     ? Optional.of("no block is finalized yet")
                     : Optional.empty());
   }
@@ -66,8 +68,8 @@ public final class FinalityRow implements ComponentSource {
 
   /// Slots between the cluster's head and the last finalized block delivered.
   public long lagSlots() {
-    ChainProgress progress = figures.progress();
-    long last = figures.lastVerified().map(block -> block.block().slot()).orElse(-1L);
+    ChainProgress progress = statistics.progress();
+    long last = statistics.lastVerified().map(block -> block.block().slot()).orElse(-1L);
     long delivered = progress.finalizedSlot() < 0 ? last : Math.max(last, progress.nextSlot() - 1);
     return delivered < 0
         ? 0
@@ -75,7 +77,7 @@ public final class FinalityRow implements ComponentSource {
   }
 
   private Optional<Problem> problem() {
-    if (figures
+    if (statistics
         .last()
         .filter(block -> block.evidence() == FinalBlock.Evidence.UNVERIFIED)
         .isPresent()) {
@@ -84,12 +86,12 @@ public final class FinalityRow implements ComponentSource {
               "unverified" + ranks.failure().map(why -> ": " + why).orElse(""),
               VALIDATOR_SET_REMEDY));
     }
-    if (figures.last().isEmpty() && figures.refusals() > 0) {
+    if (statistics.last().isEmpty() && statistics.refusals() > 0) {
       return Optional.of(
           new Problem(
-              "certificates failed verification: " + figures.refusals(), VALIDATOR_SET_REMEDY));
+              "certificates failed verification: " + statistics.refusals(), VALIDATOR_SET_REMEDY));
     }
-    Duration stall = figures.sinceAdvance();
+    Duration stall = statistics.sinceAdvance();
     boolean isStalled = stall.compareTo(MAX_STALL) > 0;
     if (!isStalled && lagSlots() <= MAX_LAG_SLOTS) {
       return Optional.empty();
@@ -98,7 +100,7 @@ public final class FinalityRow implements ComponentSource {
         isStalled
             ? "no block finalized for " + stall.toSeconds() + " s"
             : "finality lags by " + lagSlots() + " slots";
-    List<ChainProgress.Hole> holes = figures.progress().holes();
+    List<ChainProgress.Hole> holes = statistics.progress().holes();
     if (!holes.isEmpty()) {
       return Optional.of(
           new Problem(
@@ -111,23 +113,23 @@ public final class FinalityRow implements ComponentSource {
           new Problem(what + ": the validator set is unknown", VALIDATOR_SET_REMEDY));
     }
     return Optional.of(
-        figures.refusals() > 0
+        statistics.refusals() > 0
             ? new Problem(what + ", and certificates failed verification", VALIDATOR_SET_REMEDY)
             : new Problem(what, NO_CERTIFICATES_REMEDY));
   }
 
   @Override
   public List<ComponentStatus> status() {
-    if (figures.newestSlot() < 0) {
+    if (statistics.newestSlot() < 0) {
       return List
           .of(); // No Alpenglow block yet. Tower blocks have no certificates, so there is no row.
     }
-    Optional<FinalBlock> last = figures.lastVerified();
+    Optional<FinalBlock> last = statistics.lastVerified();
     Optional<Problem> problem =
         problem()
             .or(
                 () ->
-                    figures
+                    statistics
                         .gapWithin(GAP_DISPLAY_TIME)
                         .map(
                             gap ->
@@ -138,11 +140,11 @@ public final class FinalityRow implements ComponentSource {
     List<String> performance = new ArrayList<>();
     last.ifPresent(block -> metrics.put("final_slot", block.block().slot()));
     metrics.put("behind_slots", lagSlots());
-    metrics.put("refused_certificates", figures.refusals());
-    metrics.put("gaps", figures.gaps());
-    metrics.put("gap_slots", figures.gapSlots());
-    metrics.put("dropped", figures.drops());
-    figures
+    metrics.put("refused_certificates", statistics.refusals());
+    metrics.put("gaps", statistics.gaps());
+    metrics.put("gap_slots", statistics.gapSlots());
+    metrics.put("dropped", statistics.drops());
+    statistics
         .medianNs()
         .ifPresent(
             ns -> {

@@ -55,7 +55,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   private final int shredVersion;
   private final LongSupplier clockNs;
   private final List<ChainListener> listeners;
-  private final FinalityFigures figures;
+  private final FinalityFigures metrics;
   private final CompletedBlocks completed;
   private final FinalizedChain chain;
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>(MAX_TASKS);
@@ -88,8 +88,8 @@ public final class FinalityTracker implements Agent, BlockListener {
     this.limits = limits;
     this.shredVersion = shredVersion;
     this.clockNs = clockNs;
-    figures = new FinalityFigures(clockNs);
-    listeners = Stream.<ChainListener>concat(Stream.of(figures), outputs.stream()).toList();
+    metrics = new FinalityFigures(clockNs);
+    listeners = Stream.<ChainListener>concat(Stream.of(metrics), outputs.stream()).toList();
     completed = new CompletedBlocks(limits.maxLagSlots() + MAX_DEFERRED);
     nextEmitNs = clockNs.getAsLong();
     nextRetryNs = nextEmitNs;
@@ -151,7 +151,7 @@ public final class FinalityTracker implements Agent, BlockListener {
         || block.blockId().isEmpty()
         || block.parentBlockId().isEmpty()
         || block.parentSlot().isEmpty()) {
-      figures.hasUntrackedBlock = true;
+      metrics.hasUntrackedBlock = true;
       return;
     }
     long slot = block.slot();
@@ -162,7 +162,7 @@ public final class FinalityTracker implements Agent, BlockListener {
             clockNs.getAsLong());
     submit(
         () -> {
-          figures.complete(slot);
+          metrics.complete(slot);
           chain.complete(complete, clockNs.getAsLong());
           claims.ifPresent(claimed -> claimed.complete(complete, clockNs.getAsLong()));
           components.stream()
@@ -183,7 +183,7 @@ public final class FinalityTracker implements Agent, BlockListener {
 
   private void submit(Runnable task) {
     if (!tasks.offer(task)) {
-      figures.dropped();
+      metrics.dropped();
     }
     LockSupport.unpark(sleeper);
   }
@@ -207,7 +207,7 @@ public final class FinalityTracker implements Agent, BlockListener {
     }
     if (work > 0) {
       ChainProgress progress = chain.progress();
-      figures.progress(progress);
+      metrics.progress(progress);
       onProgress.accept(claims.map(ClaimedChain::progress).orElse(progress));
     }
     return work;
@@ -224,14 +224,14 @@ public final class FinalityTracker implements Agent, BlockListener {
 
   private void accept(Claim claim) {
     if (claim.certificate().slot() < 0) {
-      figures.refused();
+      metrics.refused();
     } else if (!verify(claim)) {
       deferred.addLast(claim);
       if (deferred.size() > MAX_DEFERRED) {
         deferred.removeFirst();
       }
       if (ranks.failure().isPresent()
-          && claim.certificate().slot() > figures.progress().finalizedSlot()) {
+          && claim.certificate().slot() > metrics.progress().finalizedSlot()) {
         reportUnverified(claim);
         var block = new BlockRef(claim.certificate().slot(), claim.certificate().blockId());
         claims.ifPresent(
@@ -269,7 +269,7 @@ public final class FinalityTracker implements Agent, BlockListener {
     }
     Optional<Finality> finality = FooterCertificates.verify(certificate, set.get(), shredVersion);
     if (finality.isEmpty()) {
-      figures.refused();
+      metrics.refused();
     } else {
       prove(finality.get(), OptionalLong.of(claim.certificateSlot()));
       onVerified.accept(finality.get());
@@ -296,7 +296,7 @@ public final class FinalityTracker implements Agent, BlockListener {
     long slot = block.slot();
     long after =
         Math.max(
-            figures.progress().finalizedSlot(),
+            metrics.progress().finalizedSlot(),
             Math.abs(slot - lastClaimed) < CLAIM_WINDOW_SLOTS
                 ? lastClaimed
                 : slot - CLAIM_WINDOW_SLOTS);
@@ -333,7 +333,7 @@ public final class FinalityTracker implements Agent, BlockListener {
 
   /// The chain's statistics, for status and metrics. Thread-safe.
   public FinalityFigures metrics() {
-    return figures;
+    return metrics;
   }
 
   /// @deprecated use [#metrics]

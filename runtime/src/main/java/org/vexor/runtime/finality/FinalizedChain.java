@@ -34,7 +34,7 @@ final class FinalizedChain {
   /// Why a block is finalized.
   record Proof(
       FinalBlock.Evidence evidence, long stake, long totalStake, OptionalLong certificateSlot) {
-    static final Proof DESCENDANT =
+    static final Proof ANCESTOR =
         new Proof(FinalBlock.Evidence.ANCESTOR, 0, 0, OptionalLong.empty());
   }
 
@@ -99,7 +99,7 @@ final class FinalizedChain {
   /// Whether the slot has not been emitted and has no certificate of its own yet.
   boolean needsCertificate(long slot) {
     Link link = links.get(slot);
-    return slot >= nextSlot && (link == null || link.proof().equals(Proof.DESCENDANT));
+    return slot >= nextSlot && (link == null || link.proof().equals(Proof.ANCESTOR));
   }
 
   /// Records a block as finalized, because its certificate was verified or, in a [ClaimedChain],
@@ -136,7 +136,7 @@ final class FinalizedChain {
       missing.remove(block.slot());
       block = completedBlock.parent();
       if (block.slot() < nextSlot
-          || links.putIfAbsent(block.slot(), new Link(block, Proof.DESCENDANT, nowNs)) != null) {
+          || links.putIfAbsent(block.slot(), new Link(block, Proof.ANCESTOR, nowNs)) != null) {
         return;
       }
     }

@@ -25,7 +25,7 @@ final class ResumePolicy {
     /// The chain continues after the earlier run.
     RESUME,
     /// The chain starts at the blocks of this run.
-    START_ANEW,
+    START_NEW_CHAIN,
     /// The earlier run has passed the block, so the chain does not start yet.
     IGNORE
   }
@@ -56,16 +56,16 @@ final class ResumePolicy {
   /// Decides what a finalized block means for a chain that has not started.
   Decision decide(BlockRef block) {
     if (block.slot() > resumeAfter) {
-      return resumeAfter < 0 ? Decision.START_ANEW : Decision.RESUME;
+      return resumeAfter < 0 ? Decision.START_NEW_CHAIN : Decision.RESUME;
     }
     if (sources.get().log().flatMap(FinalityLog::last).isEmpty()) {
       // Nothing is discarded, and resumeAfter may come from one shred for a distant slot.
       OptionalLong rpcSlot = sources.get().rpcSlot().get();
       if (isFarBehind(block.slot()) && isFarBehind(rpcSlot.orElse(block.slot()))) {
-        return Decision.START_ANEW;
+        return Decision.START_NEW_CHAIN;
       }
     } else if (reportIfOtherCluster(block)) {
-      return Decision.START_ANEW;
+      return Decision.START_NEW_CHAIN;
     }
     if (isFarBehind(block.slot()) && !hasWarned) {
       hasWarned = true;

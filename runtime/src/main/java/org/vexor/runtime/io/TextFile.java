@@ -39,10 +39,10 @@ public final class TextFile {
     }
   }
 
-  /// Splits a line into at most `most` words; the last keeps its inner spaces.
-  public static List<String> words(String line, int most) {
+  /// Splits a line into at most `limit` words; the last keeps its inner spaces.
+  public static List<String> words(String line, int limit) {
     String text = line.replaceAll("^" + SPACES + "|" + SPACES + "$", "");
-    return text.isEmpty() ? List.of() : List.of(text.split(SPACES, most));
+    return text.isEmpty() ? List.of() : List.of(text.split(SPACES, limit));
   }
 
   /// Decodes the content of a file; see [#read(Path)].

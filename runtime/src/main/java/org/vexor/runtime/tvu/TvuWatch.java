@@ -28,7 +28,7 @@ public final class TvuWatch {
   private final Consumer<BackendReport> onBackendChange;
   private final RateSampler rates;
   private final BackendWatch backend;
-  private final ReceiveHealth hearing;
+  private final ReceiveHealth receiveHealth;
   private String lastLoggedAction = "";
   private long lastLoggedNs;
   private long received;
@@ -48,13 +48,13 @@ public final class TvuWatch {
     this.onBackendChange = onBackendChange;
     rates = new RateSampler(receiver.engine().counters(), clockNs);
     backend = new BackendWatch(receiver.engine()::report);
-    hearing = new ReceiveHealth(receiver, clockNs);
+    receiveHealth = new ReceiveHealth(receiver, clockNs);
     lastLoggedNs = clockNs.getAsLong();
   }
 
   /// Whether usable shreds arrive, and if not, why. Thread-safe.
   public ReceiveHealth receiveHealth() {
-    return hearing;
+    return receiveHealth;
   }
 
   /// @deprecated use [#receiveHealth]
@@ -90,8 +90,8 @@ public final class TvuWatch {
               onBackendChange.accept(report);
               log.info(TvuText.change(report));
             });
-    hearing.tick();
-    Optional<ReceiveHealth.Trouble> trouble = hearing.trouble();
+    receiveHealth.tick();
+    Optional<ReceiveHealth.Trouble> trouble = receiveHealth.trouble();
     String action = trouble.map(ReceiveHealth.Trouble::action).orElse("");
     if (!action.equals(lastLoggedAction)) {
       lastLoggedAction = action;

@@ -19,9 +19,9 @@ final class VoterTable {
   private final long[] latenciesNs = new long[MAX_SAMPLES];
   private int votes;
 
-  /// @param heardStake the stake, in lamports, of the validators that voted recently
+  /// @param votedStake the stake, in lamports, of the validators that voted recently
   /// @param silent the other validators, by descending stake
-  record Participation(int recordVote, long heardStake, List<RankedValidator> silent) {}
+  record Participation(int recordVote, long votedStake, List<RankedValidator> silent) {}
 
   /// Records a vote.
   ///

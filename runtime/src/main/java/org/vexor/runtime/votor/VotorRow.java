@@ -62,7 +62,7 @@ public final class VotorRow implements ComponentSource {
               metrics));
     }
     VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
-    double percent = 100.0 * now.heardStake() / map.get().totalStake();
+    double percent = 100.0 * now.votedStake() / map.get().totalStake();
     metrics.put("heard", now.recordVote());
     metrics.put("heard_stake_percent", percent);
     String participationText =

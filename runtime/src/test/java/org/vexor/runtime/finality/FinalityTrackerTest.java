@@ -235,9 +235,9 @@ final class FinalityTrackerTest {
     receive(10, 12);
     knownRanks = Optional.empty();
     receive(13, 15);
-    FinalityFigures figures = tracker.metrics();
-    assertEquals(14, figures.last().orElseThrow().block().slot());
-    assertEquals(11, figures.lastVerified().orElseThrow().block().slot());
+    FinalityFigures metrics = tracker.metrics();
+    assertEquals(14, metrics.last().orElseThrow().block().slot());
+    assertEquals(11, metrics.lastVerified().orElseThrow().block().slot());
     assertEquals(11L, row().metrics().get("final_slot"));
     assertEquals(4L, row().metrics().get("behind_slots"));
   }

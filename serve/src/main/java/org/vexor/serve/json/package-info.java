@@ -1,5 +1,5 @@
-/// The JSON outputs that scripts depend on, as pure functions from records to Jackson trees. Field
-/// names are stable.
+/// The JSON that the servers share with the commands, as pure functions from records to Jackson
+/// trees. Scripts depend on the field names.
 @NullMarked
 package org.vexor.serve.json;
 

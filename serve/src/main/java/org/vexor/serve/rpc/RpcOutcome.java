@@ -68,8 +68,8 @@ public sealed interface RpcOutcome {
           Optional.of(JsonNodeFactory.instance.objectNode().put("retryAfter", seconds)));
     }
     return failure.code() == RpcException.NO_ANSWER
-        ? error(INTERNAL_ERROR, "the upstream RPC node is unavailable: " + failure.said())
-        : new Failure(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
+        ? error(INTERNAL_ERROR, "the upstream RPC node is unavailable: " + failure.detail())
+        : new Failure(failure.code(), failure.detail(), failure.data().flatMap(ErrorJson::read));
   }
 
   /// Returns how many seconds the client should wait if this is a [#TOO_MANY_REQUESTS] error, and

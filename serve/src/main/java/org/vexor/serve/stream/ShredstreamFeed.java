@@ -100,8 +100,8 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   }
 
   @Override
-  public boolean overrun(Call call) {
-    call.outbox.overrun();
+  public boolean onLagged(Call call) {
+    call.outbox.abortLagged();
     return true;
   }
 

@@ -179,7 +179,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   /// The number of repair requests that the validators have received.
   long repairRequestCount() {
-    return repairServers.stream().mapToLong(RepairServer::asked).sum();
+    return repairServers.stream().mapToLong(RepairServer::requestsServed).sum();
   }
 
   private boolean hasFault(FaultSchedule.Kind kind) {

@@ -51,7 +51,7 @@ public final class ClusterRpc {
 
   /// Returns the node's processed slot.
   public long slot() throws RpcException {
-    return client.ask("getSlot", ClusterRpc::number, PROCESSED);
+    return client.query("getSlot", ClusterRpc::number, PROCESSED);
   }
 
   /// The processed slot, for a caller that polls. If the preferred node is below `expected`, the
@@ -67,22 +67,22 @@ public final class ClusterRpc {
   ///
   /// @param commitment `processed`, `confirmed` or `finalized`
   public long slot(String commitment) throws RpcException {
-    return client.ask("getSlot", ClusterRpc::number, Map.of("commitment", commitment));
+    return client.query("getSlot", ClusterRpc::number, Map.of("commitment", commitment));
   }
 
   /// Returns the processed block height, in which blockhash expiry is measured.
   public long blockHeight() throws RpcException {
-    return client.ask("getBlockHeight", ClusterRpc::number, PROCESSED);
+    return client.query("getBlockHeight", ClusterRpc::number, PROCESSED);
   }
 
   /// Returns the block height at a commitment level.
   public long blockHeight(String commitment) throws RpcException {
-    return client.ask("getBlockHeight", ClusterRpc::number, Map.of("commitment", commitment));
+    return client.query("getBlockHeight", ClusterRpc::number, Map.of("commitment", commitment));
   }
 
   /// Returns the average slot duration of the latest performance sample, if there is one.
   public OptionalLong slotNs() throws RpcException {
-    return client.ask(
+    return client.query(
         "getRecentPerformanceSamples",
         samples -> {
           JsonNode last = samples.path(0);
@@ -97,7 +97,7 @@ public final class ClusterRpc {
 
   /// Returns the activation slots of the features that shorten slots.
   public SlotGates slotGates() throws RpcException {
-    return client.ask(
+    return client.query(
         "getMultipleAccounts",
         SlotGates::parse,
         SlotGates.ACCOUNTS,
@@ -121,12 +121,12 @@ public final class ClusterRpc {
 
   /// Returns the cluster's genesis hash.
   public Hash genesisHash() throws RpcException {
-    return client.ask("getGenesisHash", result -> Hash.fromBase58(result.asText()));
+    return client.query("getGenesisHash", result -> Hash.fromBase58(result.asText()));
   }
 
   /// Returns the cluster's epoch schedule.
   public Epochs epochs() throws RpcException {
-    return client.ask(
+    return client.query(
         "getEpochSchedule",
         result ->
             new Epochs(number(result.path("slotsPerEpoch")), result.path("warmup").asBoolean()));
@@ -151,13 +151,13 @@ public final class ClusterRpc {
   /// Returns each identity's active stake in lamports, summed over its current and delinquent vote
   /// accounts.
   public Map<Pubkey, Long> stakes() throws RpcException {
-    return client.ask("getVoteAccounts", StakesJson::parse, PROCESSED);
+    return client.query("getVoteAccounts", StakesJson::parse, PROCESSED);
   }
 
   /// Returns a vote account's active stake in lamports, or empty if the node does not know the
   /// account.
   public OptionalLong voteAccountStake(Pubkey voteAccount) throws RpcException {
-    return client.ask(
+    return client.query(
         "getVoteAccounts",
         result -> {
           for (String list : List.of("current", "delinquent")) {
@@ -185,7 +185,7 @@ public final class ClusterRpc {
   ///
   /// @param commitment the commitment level to query at
   public Validity blockhashValidity(Hash blockhash, String commitment) throws RpcException {
-    return client.ask(
+    return client.query(
         "isBlockhashValid",
         result -> {
           if (!result.path("value").isBoolean()) {
@@ -201,7 +201,7 @@ public final class ClusterRpc {
   ///
   /// @param commitment the commitment level to query at
   public Validity nonceValidity(Pubkey account, Hash nonce, String commitment) throws RpcException {
-    return client.ask(
+    return client.query(
         "getAccountInfo",
         result ->
             new Validity(
@@ -220,7 +220,7 @@ public final class ClusterRpc {
   /// Returns the nodes in the RPC node's gossip table. Entries without a valid key are omitted, and
   /// so are private addresses if most nodes have a public one.
   public List<ClusterNode> clusterNodes() throws RpcException {
-    return client.ask(
+    return client.query(
         "getClusterNodes",
         result -> {
           if (!result.isArray()) {
@@ -239,7 +239,7 @@ public final class ClusterRpc {
 
   /// Returns the latest blockhash at a commitment level.
   public LatestBlockhash latestBlockhash(String commitment) throws RpcException {
-    return client.ask(
+    return client.query(
         "getLatestBlockhash",
         result ->
             new LatestBlockhash(
@@ -261,7 +261,7 @@ public final class ClusterRpc {
   ///
   /// @return the result's JSON, with `err` and `logs`, if the transaction would fail
   public Optional<JsonNode> simulateTransaction(byte[] transaction) throws RpcException {
-    return client.ask(
+    return client.query(
         "simulateTransaction",
         result -> Optional.of(result.path("value")).filter(value -> value.hasNonNull("err")),
         Base64.getEncoder().encodeToString(transaction),
@@ -270,7 +270,7 @@ public final class ClusterRpc {
 
   /// Submits a signed transaction, skipping preflight checks.
   public Signature sendTransaction(byte[] transaction) throws RpcException {
-    return client.ask(
+    return client.query(
         "sendTransaction",
         result -> Signature.fromBase58(result.asText()),
         Base64.getEncoder().encodeToString(transaction),
@@ -316,7 +316,7 @@ public final class ClusterRpc {
   public Statuses signatureStatuses(List<Signature> signatures, boolean history)
       throws RpcException {
     List<String> names = signatures.stream().map(Signature::toString).toList();
-    return client.ask(
+    return client.query(
         "getSignatureStatuses",
         result -> {
           List<Optional<SignatureStatus>> each = new ArrayList<>();
@@ -377,7 +377,7 @@ public final class ClusterRpc {
 
   /// Returns an account's confirmed balance in lamports.
   public long balance(Pubkey account) throws RpcException {
-    return client.ask(
+    return client.query(
         "getBalance", result -> number(result.path("value")), account.toString(), CONFIRMED);
   }
 

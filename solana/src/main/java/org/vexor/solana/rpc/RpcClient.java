@@ -152,7 +152,7 @@ public final class RpcClient implements AutoCloseable {
   /// @return the `result`, which may be a JSON null node
   /// @throws RpcException with the node's error, or the reason why there was no response
   public JsonNode call(String method, Object... parameters) throws RpcException {
-    return ask(method, result -> result, parameters);
+    return query(method, result -> result, parameters);
   }
 
   /// Calls a method and converts its result. A result that `reader` rejects counts as a failure of
@@ -160,8 +160,14 @@ public final class RpcClient implements AutoCloseable {
   ///
   /// @param parameters as for [#call]
   /// @throws RpcException with the node's error, or the reason why there was no response
+  public <T> T query(String method, Reader<T> reader, Object... parameters) throws RpcException {
+    return query(method, reader, _ -> true, 0, parameters);
+  }
+
+  /// @deprecated use [#query]
+  @Deprecated(since = "0.3.0")
   public <T> T ask(String method, Reader<T> reader, Object... parameters) throws RpcException {
-    return ask(method, reader, _ -> true, 0, parameters);
+    return query(method, reader, parameters);
   }
 
   /// Calls a method for a client of a proxy. A long response is streamed instead of parsed, and
@@ -181,33 +187,33 @@ public final class RpcClient implements AutoCloseable {
     return withRetries(() -> failover.call(method, node -> node.forward(method, text), _ -> true));
   }
 
-  /// Like [#ask], but an empty result is returned only if no available node has a value.
+  /// Like [#query], but an empty result is returned only if no available node has a value.
   <T> Optional<T> find(String method, Reader<Optional<T>> reader, Object... parameters)
       throws RpcException {
-    return ask(method, reader, Optional::isPresent, 0, parameters);
+    return query(method, reader, Optional::isPresent, 0, parameters);
   }
 
-  /// Like [#ask], but rejects a response whose `context.slot` is below `minContextSlot`. The
+  /// Like [#query], but rejects a response whose `context.slot` is below `minContextSlot`. The
   /// parameters should carry that slot too; not every provider honors it.
   <T> T askAtSlot(long minContextSlot, String method, Reader<T> reader, Object... parameters)
       throws RpcException {
-    return ask(method, reader, _ -> true, minContextSlot, parameters);
+    return query(method, reader, _ -> true, minContextSlot, parameters);
   }
 
   /// Polls for a slot, and demotes the nodes that are far behind; see [Failover#pollSlot].
   long pollSlot(long expected, String method, Reader<Long> reader, Object... parameters)
       throws RpcException {
     if (local.isPresent()) {
-      return ask(method, reader, parameters);
+      return query(method, reader, parameters);
     }
     String text = request(method, parameters).toString();
     return withRetries(
         () ->
             failover.pollSlot(
-                expected, node -> read(node.url(), method, node.ask(method, text), reader, 0)));
+                expected, node -> read(node.url(), method, node.query(method, text), reader, 0)));
   }
 
-  private <T> T ask(
+  private <T> T query(
       String method,
       Reader<T> reader,
       Predicate<T> isConclusive,
@@ -224,7 +230,7 @@ public final class RpcClient implements AutoCloseable {
         () ->
             failover.call(
                 method,
-                node -> read(node.url(), method, node.ask(method, text), reader, minContextSlot),
+                node -> read(node.url(), method, node.query(method, text), reader, minContextSlot),
                 isConclusive));
   }
 

@@ -155,12 +155,12 @@ final class RpcEndpoint {
         || failure.getCause() instanceof HttpConnectTimeoutException;
   }
 
-  JsonNode ask(String method, String request) throws RpcException {
+  JsonNode query(String method, String request) throws RpcException {
     verifyGenesis();
     return post(method, request);
   }
 
-  /// Like [#ask], but a long response is returned as a stream as soon as it begins.
+  /// Like [#query], but a long response is returned as a stream as soon as it begins.
   RpcResponse forward(String method, String request) throws RpcException {
     verifyGenesis();
     return send(method, request, post -> stream(method, post));

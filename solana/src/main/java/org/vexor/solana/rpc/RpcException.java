@@ -25,7 +25,7 @@ public final class RpcException extends IOException {
   public static final int WRONG_CLUSTER = Integer.MIN_VALUE;
 
   private final int code;
-  private final String said;
+  private final String detail;
   private final String data;
   private final Duration retryAfter;
 
@@ -36,30 +36,30 @@ public final class RpcException extends IOException {
   public RpcException(String message, @Nullable Throwable cause) {
     super(message, cause);
     this.code = NO_ANSWER;
-    this.said = message;
+    this.detail = message;
     this.data = "";
     this.retryAfter = Duration.ZERO;
   }
 
   /// Creates an exception for a missing or invalid response.
   ///
-  /// @param said the reason, without the method and URL
-  RpcException(String message, String said, @Nullable Throwable cause) {
+  /// @param detail the reason, without the method and URL
+  RpcException(String message, String detail, @Nullable Throwable cause) {
     super(message, cause);
     this.code = NO_ANSWER;
-    this.said = said;
+    this.detail = detail;
     this.data = "";
     this.retryAfter = Duration.ZERO;
   }
 
   /// Creates an exception for a JSON-RPC error.
   ///
-  /// @param said the node's message, verbatim
+  /// @param detail the node's message, verbatim
   /// @param data the error's `data` as JSON, or empty
-  RpcException(String message, int code, String said, String data) {
+  RpcException(String message, int code, String detail, String data) {
     super(message);
     this.code = code;
-    this.said = said;
+    this.detail = detail;
     this.data = data;
     this.retryAfter = Duration.ZERO;
   }
@@ -69,12 +69,12 @@ public final class RpcException extends IOException {
   /// @param who the node's URL without secrets
   /// @param error the response's `error` object
   public static RpcException of(String who, JsonNode error) {
-    String said = error.path("message").asText("no reason given");
+    String detail = error.path("message").asText("no reason given");
     JsonNode data = error.path("data");
     return new RpcException(
-        who + ": " + said,
+        who + ": " + detail,
         error.path("code").asInt(),
-        said,
+        detail,
         data.isMissingNode() ? "" : data.toString());
   }
 
@@ -82,7 +82,7 @@ public final class RpcException extends IOException {
   RpcException(String message, Duration retryAfter) {
     super(message);
     this.code = NO_ANSWER;
-    this.said = "too many requests";
+    this.detail = "too many requests";
     this.data = "";
     this.retryAfter = retryAfter;
   }
@@ -94,8 +94,14 @@ public final class RpcException extends IOException {
 
   /// Returns the node's error message, or the reason why there was no response, without the method
   /// and URL.
+  public String detail() {
+    return detail;
+  }
+
+  /// @deprecated use [#detail]
+  @Deprecated(since = "0.3.0")
   public String said() {
-    return said;
+    return detail();
   }
 
   /// Returns the error's `data` as JSON, if present.

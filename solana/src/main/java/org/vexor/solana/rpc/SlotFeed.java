@@ -45,7 +45,7 @@ public final class SlotFeed implements AutoCloseable {
   private final LongConsumer slots;
   private final ReconnectingWebSocket socket;
   private final JsonMapper mapper = new JsonMapper();
-  private final AtomicLong heard = new AtomicLong();
+  private final AtomicLong notifications = new AtomicLong();
   private volatile Optional<String> trouble = Optional.empty();
 
   /// Set when the connection opens and by each notification; cleared by [#doWork].
@@ -94,8 +94,14 @@ public final class SlotFeed implements AutoCloseable {
   }
 
   /// Returns the number of slot notifications received.
+  public long notificationCount() {
+    return notifications.get();
+  }
+
+  /// @deprecated use [#notificationCount]
+  @Deprecated(since = "0.3.0")
   public long heard() {
-    return heard.get();
+    return notificationCount();
   }
 
   /// Returns the reason for the latest disconnect, until notifications resume.
@@ -129,7 +135,7 @@ public final class SlotFeed implements AutoCloseable {
       if (slot.isIntegralNumber() && slot.canConvertToLong() && slot.longValue() >= 0) {
         wasActive.set(true);
         trouble = Optional.empty();
-        heard.getAndIncrement();
+        notifications.getAndIncrement();
         slots.accept(slot.longValue());
       } else if (message.hasNonNull("error")) {
         socket.disconnect("slotSubscribe failed: " + message.path("error"));

@@ -94,7 +94,7 @@ final class MisbehavingNodesTest {
     List<RpcUrl> urls = List.of(node(200, error, new AtomicInteger()));
     try (RpcClient client = new RpcClient(urls, Duration.ofSeconds(5))) {
       RpcException e = assertThrows(RpcException.class, () -> client.call("getSlot"));
-      assertEquals("Minimum context slot has not been reached", e.said());
+      assertEquals("Minimum context slot has not been reached", e.detail());
       assertEquals("{\"contextSlot\":5}", e.data().orElseThrow());
       assertTrue(client.problems().isEmpty(), "an error is an answer");
     }

@@ -88,7 +88,7 @@ final class ProxyViewTest {
     second.blockStatus = NO_RESPONSE;
     RpcClient impatient = proxyBase.forProxy(Duration.ofMillis(50));
     RpcException timeout = assertThrows(RpcException.class, () -> impatient.call("getBlock"));
-    assertTrue(timeout.said().contains("timeout after 0 s"), timeout.said());
+    assertTrue(timeout.detail().contains("timeout after 0 s"), timeout.detail());
     assertEquals(List.of(), impatient.problems());
   }
 

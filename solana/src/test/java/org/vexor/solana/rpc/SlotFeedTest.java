@@ -8,12 +8,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.vexor.testkit.Await;
 
 /// The tests that need no node. Notifications are tested against the localnet's JSON-RPC server.
 final class SlotFeedTest {
-  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   @Test
   void derivesWebSocketUrl() {
@@ -35,15 +34,16 @@ final class SlotFeedTest {
     }
     try (SlotFeed feed = new SlotFeed(URI.create("ws://127.0.0.1:" + port), slot -> {})) {
       assertEquals(1, feed.doWork(0), "connects");
-      long startNs = System.nanoTime();
-      while (feed.trouble().isEmpty() && System.nanoTime() - startNs < TIMEOUT_NS) {
-        feed.doWork(5);
-        LockSupport.parkNanos(1_000_000);
-      }
+      Await.until(
+          "a failure",
+          () -> {
+            feed.doWork(5);
+            return feed.trouble().isPresent();
+          });
       assertTrue(feed.trouble().orElseThrow().startsWith("ws://127.0.0.1:" + port + ": "));
       assertEquals(0, feed.doWork(999_999_999), "pauses");
       assertEquals(1, feed.doWork(1_000_000_005), "connects again");
-      assertEquals(0, feed.heard());
+      assertEquals(0, feed.notificationCount());
     }
   }
 }

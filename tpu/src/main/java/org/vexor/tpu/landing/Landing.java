@@ -176,7 +176,7 @@ public final class Landing implements AutoCloseable {
 
   /// The number of slot notifications received over the WebSocket.
   public long slotNotifications() {
-    return slotFeed.map(SlotFeed::heard).orElse(0L);
+    return slotFeed.map(SlotFeed::notificationCount).orElse(0L);
   }
 
   /// @deprecated use [#slotNotifications]

@@ -96,7 +96,7 @@ final class StatusPoller {
     heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
     Height height =
         rpc.client()
-            .ask(
+            .query(
                 "getEpochInfo",
                 info ->
                     new Height(

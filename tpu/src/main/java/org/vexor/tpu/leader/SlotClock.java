@@ -81,7 +81,7 @@ public final class SlotClock {
     if (isRpcActive) {
       return Optional.of(estimate(rpcTrack, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
     }
-    if (isStandingStill(rpcTrack, nowNs)) {
+    if (isStalled(rpcTrack, nowNs)) {
       SlotTrack highest = shredTrack.slot() > rpcTrack.slot() ? shredTrack : rpcTrack;
       return Optional.of(estimate(highest, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
     }
@@ -129,14 +129,14 @@ public final class SlotClock {
 
   /// Returns whether `track` has not advanced, and the RPC node still answers with an unchanged
   /// slot.
-  private boolean isStandingStill(SlotTrack track, long nowNs) {
+  private boolean isStalled(SlotTrack track, long nowNs) {
     return hasRpcRepeatedSince(track) && nowNs - rpcTrack.repeatedNs() <= REPEAT_TIMEOUT_NS;
   }
 
   /// Returns the track's slot, extrapolated over the time in which it is not known to have stood
   /// still.
   private long slotAt(SlotTrack track, long nowNs) {
-    if (isStandingStill(track, nowNs)) {
+    if (isStalled(track, nowNs)) {
       return track.slot();
     }
     long sinceNs = hasRpcRepeatedSince(track) ? rpcTrack.repeatedNs() : track.advancedNs();

@@ -125,7 +125,7 @@ public final class LeaderPaths implements Connector, AutoCloseable {
                     result.complete(connection);
                     return;
                   }
-                  if (!wasAnswered(failure)) {
+                  if (!hasPeerResponded(failure)) {
                     handshakeLimiter.release(request.remote());
                   }
                   result.completeExceptionally(failure);
@@ -134,7 +134,7 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   }
 
   /// Returns whether the peer took part in a failed handshake on any route.
-  private static boolean wasAnswered(Throwable failure) {
+  private static boolean hasPeerResponded(Throwable failure) {
     if (failure instanceof ConnectException connectFailure) {
       return switch (connectFailure.reason().kind()) {
         case PEER_APPLICATION, PEER_TRANSPORT, PEER_TLS, HANDSHAKE_FAILED -> true;
@@ -142,7 +142,7 @@ public final class LeaderPaths implements Connector, AutoCloseable {
       };
     }
     return Stream.concat(Stream.ofNullable(failure.getCause()), Stream.of(failure.getSuppressed()))
-        .anyMatch(LeaderPaths::wasAnswered);
+        .anyMatch(LeaderPaths::hasPeerResponded);
   }
 
   @Override

@@ -91,8 +91,8 @@ public final class RepairClient implements Agent {
   private final SlotBackoff backoff = new SlotBackoff();
   private final StallDetector stall = new StallDetector();
   private final TokenBucket pacer;
-  private final AtomicLong asked = new AtomicLong();
-  private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong requestsSent = new AtomicLong();
+  private final AtomicLong shredsReceived = new AtomicLong();
   private final AtomicLong timeouts = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
   private volatile int peerCount;
@@ -131,7 +131,7 @@ public final class RepairClient implements Agent {
 
   private void onRepaired(byte[] shred, long slot) {
     stall.onResponse(slot);
-    (wiring.desk().deliver(shred) ? answered : dropped).incrementAndGet();
+    (wiring.desk().deliver(shred) ? shredsReceived : dropped).incrementAndGet();
   }
 
   @Override
@@ -275,7 +275,7 @@ public final class RepairClient implements Agent {
           },
           now);
       pacer.take(1, now);
-      asked.incrementAndGet();
+      requestsSent.incrementAndGet();
     }
   }
 
@@ -285,7 +285,7 @@ public final class RepairClient implements Agent {
       return false;
     }
     pacer.take(1, now);
-    asked.incrementAndGet();
+    requestsSent.incrementAndGet();
     send(shred, peer, handler, now);
     return true;
   }
@@ -359,7 +359,7 @@ public final class RepairClient implements Agent {
 
   /// Returns the number of requests sent. Thread-safe.
   public long requestsSent() {
-    return asked.get();
+    return requestsSent.get();
   }
 
   /// @deprecated use [#requestsSent]
@@ -370,7 +370,7 @@ public final class RepairClient implements Agent {
 
   /// Returns the number of shreds received and passed to the receiver. Thread-safe.
   public long shredsReceived() {
-    return answered.get();
+    return shredsReceived.get();
   }
 
   /// @deprecated use [#shredsReceived]

@@ -98,8 +98,8 @@ public final class RepairServer implements Agent {
   private final FixedWindow unverifiedChecks;
   private final VerificationBudget budget;
   private final TopSources rejected = new TopSources();
-  private final AtomicLong asked = new AtomicLong();
-  private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong requests = new AtomicLong();
+  private final AtomicLong responsesSent = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong shed = new AtomicLong();
   private Map<Pubkey, Long> stakes = Map.of();
@@ -218,11 +218,11 @@ public final class RepairServer implements Agent {
       send(packets.ping(queued.request.kind().pingTag(), token), to, now);
     }
     if (isVerified) {
-      asked.incrementAndGet();
+      requests.incrementAndGet();
       budget.useful(source);
       for (byte[] answer : responses.responsesTo(queued.request, queued.stake > 0)) {
         if (send(answer, to, now)) {
-          answered.incrementAndGet();
+          responsesSent.incrementAndGet();
         }
       }
     }
@@ -254,13 +254,25 @@ public final class RepairServer implements Agent {
   }
 
   /// Returns the number of requests served for verified requesters. Thread-safe.
+  public long requestsServed() {
+    return requests.get();
+  }
+
+  /// @deprecated use [#requestsServed]
+  @Deprecated(since = "0.3.0")
   public long asked() {
-    return asked.get();
+    return requestsServed();
   }
 
   /// Returns the number of response packets sent. Thread-safe.
+  public long responsesSent() {
+    return responsesSent.get();
+  }
+
+  /// @deprecated use [#responsesSent]
+  @Deprecated(since = "0.3.0")
   public long answered() {
-    return answered.get();
+    return responsesSent();
   }
 
   /// Returns the number of packets that were malformed, stale, addressed to another node or had an

@@ -76,8 +76,8 @@ public final class StoreContent {
   /// Opens a store without changing it.
   ///
   /// @throws IOException if it cannot be read, or a file has a format newer than this code
-  public static StoreContent open(Path folder) throws IOException {
-    return new StoreContent(folder);
+  public static StoreContent open(Path directory) throws IOException {
+    return new StoreContent(directory);
   }
 
   SegmentTable table() {

@@ -254,8 +254,8 @@ final class RepairClientTest {
     assertTrue(client.shredsReceived() > 100);
     assertTrue(client.requestsSent() < 2_000 * (nowNs[0] / 1_000_000_000 + 1), "budget");
     assertEquals(0, servers.stream().mapToLong(server -> server.server.refused()).sum());
-    assertTrue(servers.getFirst().server.answered() > 0);
-    assertEquals(0, servers.getLast().server.answered(), "has nothing");
+    assertTrue(servers.getFirst().server.responsesSent() > 0);
+    assertEquals(0, servers.getLast().server.responsesSent(), "has nothing");
     assertEquals(0, receiver.counters().unaccounted());
     assertEquals(client.shredsReceived(), receiver.counters().repairedShreds());
     receiver.onClose();

@@ -70,7 +70,7 @@ final class RepairServerTest {
       nowNs[0] += 1_000_000;
       engine.doWork();
       node.server.doWork();
-      clockStepNs = node.server.asked() > 0 ? 0 : clockStepNs;
+      clockStepNs = node.server.requestsServed() > 0 ? 0 : clockStepNs;
     }
     return List.copyOf(responses);
   }
@@ -137,7 +137,7 @@ final class RepairServerTest {
     assertEquals(List.of(), send(pong));
     assertEquals(1, node.server.refused(), "a pong to no ping of ours");
     assertEquals(132, send(request(8, 105, index(3))).getFirst().length);
-    assertEquals(0, node.server.answered());
+    assertEquals(0, node.server.responsesSent());
   }
 
   @Test

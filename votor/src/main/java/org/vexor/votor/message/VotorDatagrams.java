@@ -28,7 +28,11 @@ import org.vexor.votor.message.VotorReading.Refused;
 public final class VotorDatagrams {
   /// The maximum size of a message, in bytes. The largest certificate, which combines two vote
   /// types from 2,000 validators, has 644 bytes.
-  public static final int MOST_BYTES = 1_200;
+  public static final int MAX_BYTES = 1_200;
+
+  /// @deprecated use [#MAX_BYTES]
+  @Deprecated(since = "0.3.0")
+  public static final int MOST_BYTES = MAX_BYTES;
 
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 2 + Long.BYTES;
@@ -73,7 +77,7 @@ public final class VotorDatagrams {
     Optional<Hash> block = block(kind.isOfBlock(), reader);
     byte[] signature = new byte[BlsSignature.LENGTH];
     reader.bytes(signature);
-    byte[] signers = new byte[reader.vecLength(1, MOST_BYTES)];
+    byte[] signers = new byte[reader.vecLength(1, MAX_BYTES)];
     reader.bytes(signers);
     int shredVersion = reader.u16();
     reader.expectEnd();

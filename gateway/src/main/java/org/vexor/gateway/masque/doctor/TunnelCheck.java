@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.vexor.gateway.masque.RefusalMeaning;
+import org.vexor.gateway.masque.RefusalCause;
 import org.vexor.gateway.masque.doctor.TunnelProbe.Answer;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.http.HttpVersion;
@@ -131,8 +131,8 @@ final class TunnelCheck {
 
   private boolean refused(Answer.Answered answered, Optional<Integer> pathBytes) {
     var refusal = new TunnelState.Refused(answered.head().status(), answered.head().proxyStatus());
-    RefusalMeaning meaning = RefusalMeaning.of(refusal.status(), refusal.proxyStatus());
-    if (meaning == RefusalMeaning.DESTINATION && !isEchoTarget) {
+    RefusalCause meaning = RefusalCause.of(refusal.status(), refusal.proxyStatus());
+    if (meaning == RefusalCause.DESTINATION && !isEchoTarget) {
       report(
           "tunnel",
           State.OK,

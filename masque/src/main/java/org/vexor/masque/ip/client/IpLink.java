@@ -236,7 +236,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     if (rules.admits(header)) {
       tunnel.packetsIn.increment();
       port.send(packet);
-    } else if (LinkEcho.isAsked(packet, header)) {
+    } else if (LinkEcho.isRequest(packet, header)) {
       rules.sources().stream()
           .filter(each -> !Endpoint.isIpv4(each.high(), each.low()))
           .findFirst()

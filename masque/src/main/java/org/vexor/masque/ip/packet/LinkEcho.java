@@ -20,7 +20,7 @@ public final class LinkEcho {
   private LinkEcho() {}
 
   /// Returns whether a packet is an ICMPv6 echo request to all nodes or all routers on the link.
-  public static boolean isAsked(ByteBuf packet, IpHeader header) {
+  public static boolean isRequest(ByteBuf packet, IpHeader header) {
     return !header.isIpv4()
         && header.targetHigh() == MULTICAST_GROUP_HIGH
         && (header.targetLow() == 1 || header.targetLow() == 2)
@@ -28,6 +28,12 @@ public final class LinkEcho {
         && header.payloadOffset() == IPV6_HEADER_BYTES
         && packet.readableBytes() >= IPV6_HEADER_BYTES + ICMP_HEADER_BYTES
         && packet.getUnsignedByte(packet.readerIndex() + IPV6_HEADER_BYTES) == ECHO_REQUEST;
+  }
+
+  /// @deprecated use [#isRequest]
+  @Deprecated(since = "0.3.0")
+  public static boolean isAsked(ByteBuf packet, IpHeader header) {
+    return isRequest(packet, header);
   }
 
   /// Builds the echo reply.

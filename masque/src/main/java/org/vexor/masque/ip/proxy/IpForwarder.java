@@ -64,7 +64,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   void onClientPacket(ByteBuf packet, long nowNs) {
     if (!header.read(packet)) {
       drop(IpDrop.MALFORMED);
-    } else if (LinkEcho.isAsked(packet, header)) {
+    } else if (LinkEcho.isRequest(packet, header)) {
       sendEchoReply(packet, nowNs);
     } else {
       switch (rules.check(header)) {

@@ -186,11 +186,12 @@ final class IpSession implements IpFlowHandler {
 
   /// Returns the response to one requested address, which is the client's leased address of the
   /// same IP version. The request is rejected if the client has no such address, or if
-  /// `earlierAnswers` already contains it.
-  private AssignedAddress answer(AssignedAddress requested, List<AssignedAddress> earlierAnswers) {
+  /// `earlierResponses` already contains it.
+  private AssignedAddress answer(
+      AssignedAddress requested, List<AssignedAddress> earlierResponses) {
     return rules().sources().stream()
         .filter(each -> isIpv4(each) == isIpv4(requested.network()))
-        .filter(each -> earlierAnswers.stream().noneMatch(other -> other.network().equals(each)))
+        .filter(each -> earlierResponses.stream().noneMatch(other -> other.network().equals(each)))
         .findFirst()
         .map(each -> new AssignedAddress(requested.requestId(), each))
         .orElseGet(requested::refused);

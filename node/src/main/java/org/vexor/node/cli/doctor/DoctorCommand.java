@@ -35,7 +35,6 @@ import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.serve.json.DiagnosisJson;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;

@@ -7,7 +7,6 @@ import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
-import org.vexor.serve.json.FindingJson;
 
 /// Builds the output of `vexor doctor --proxy URL --json`. The field names, check identifiers
 /// (topics) and states are stable; the descriptive texts may change.

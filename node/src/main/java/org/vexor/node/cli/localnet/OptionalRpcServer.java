@@ -7,6 +7,8 @@ import java.net.ServerSocket;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.localnet.LocalnetRpc;
+import org.vexor.node.localnet.LocalnetSubscriptions;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.rpc.RpcServer;
 

@@ -1,9 +1,7 @@
 /// `vexor localnet`: runs a cluster in this process. Start with [LocalnetCommand]. [LocalnetOutput]
-/// prints a live table, plain lines or JSON lines, and [LocalnetRpc] implements the JSON-RPC
-/// methods.
+/// prints a live table, plain lines or JSON lines.
 ///
-/// The main thread runs the cluster and prints the output. RPC methods are called on the RPC
-/// server's threads.
+/// The main thread runs the cluster and prints the output.
 @NullMarked
 package org.vexor.node.cli.localnet;
 

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Optional;
+import org.vexor.node.json.BlockJson;
+import org.vexor.node.json.StatusJson;
 import org.vexor.packet.BackendReport;
 import org.vexor.runtime.NodeListener;
-import org.vexor.serve.json.BlockJson;
-import org.vexor.serve.json.StatusJson;
 import org.vexor.turbine.block.BlockSummary;
 
 /// Prints one line, as JSON or text, for each block that the node completes or abandons. In JSON

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.bootstrap.Bootstrap;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.JoinPlan;
-import org.vexor.serve.landing.ClusterLink;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 

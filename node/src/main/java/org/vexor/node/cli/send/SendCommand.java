@@ -16,7 +16,7 @@ import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.serve.landing.Broadcast;
+import org.vexor.node.sending.Broadcast;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.vexor.serve.json.BlockJson;
+import org.vexor.node.json.BlockJson;
 import org.vexor.solana.Pubkey;
 import org.vexor.turbine.block.BlockSummary;
 

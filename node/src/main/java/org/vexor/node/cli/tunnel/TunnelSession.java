@@ -118,7 +118,7 @@ final class TunnelSession {
     try (var _ = statusOptions.serve(components, proxyClient::engine, messages);
         var _ =
             metricsOption.serve(
-                monitoringSources(components, tunnel::figures),
+                monitoringSources(components, tunnel::metrics),
                 messages,
                 components,
                 Map.of(
@@ -129,7 +129,7 @@ final class TunnelSession {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(durationSeconds);
       tunnel.run(
           () -> stop.isRequested() || (durationSeconds != 0 && System.nanoTime() - endNs >= 0));
-      printSummary(tunnel.figures());
+      printSummary(tunnel.metrics());
     }
   }
 

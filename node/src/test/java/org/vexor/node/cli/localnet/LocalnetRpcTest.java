@@ -131,7 +131,7 @@ final class LocalnetRpcTest {
     // -32602 is the JSON-RPC code for invalid parameters; said() is the error message of the
     // server.
     assertEquals(-32602, error.code(), error.toString());
-    assertTrue(error.said().startsWith("invalid base58 encoding"), error.toString());
+    assertTrue(error.detail().startsWith("invalid base58 encoding"), error.toString());
   }
 
   /// Replays the recorded calls whose outcome does not depend on the cluster's state.

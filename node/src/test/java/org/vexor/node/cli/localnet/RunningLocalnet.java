@@ -6,8 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.EngineFactory;
 import org.vexor.localnet.Localnet;
@@ -17,8 +15,11 @@ import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.SlotReport;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.localnet.LocalnetRpc;
+import org.vexor.node.localnet.LocalnetSubscriptions;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
+import org.vexor.testkit.Await;
 
 /// A running localnet (a cluster in this process) for tests, with three nodes by default. The nodes
 /// have QUIC TPU ports, and JSON-RPC and WebSocket share one port. The localnet runs until it is
@@ -109,24 +110,14 @@ public final class RunningLocalnet implements AutoCloseable {
 
   /// Waits for the first block.
   public void awaitBlock() {
-    await("the first block", () -> localnet.view().blocks().latest().slot() > 0);
+    Await.until("the first block", () -> localnet.view().blocks().latest().slot() > 0);
   }
 
   /// Waits until a block contains the transaction.
   public void awaitBlockWith(Signature signature) {
-    await(
+    Await.until(
         "a block that contains the transaction",
         () -> localnet.view().slotOf(signature).isPresent());
-  }
-
-  private static void await(String description, BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNs > TIMEOUT_NS) {
-        throw new IllegalStateException("timed out after 20 s waiting for " + description);
-      }
-      LockSupport.parkNanos(5_000_000);
-    }
   }
 
   /// The JSON-RPC URL.

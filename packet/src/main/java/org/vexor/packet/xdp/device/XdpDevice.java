@@ -194,8 +194,14 @@ public final class XdpDevice {
   }
 
   /// Returns the XDP mode that was requested in [#join].
-  public DeviceMode asked() {
+  public DeviceMode requestedMode() {
     return requestedMode;
+  }
+
+  /// @deprecated use [#requestedMode]
+  @Deprecated(since = "0.3.0")
+  public DeviceMode asked() {
+    return requestedMode();
   }
 
   /// Returns the interface name.

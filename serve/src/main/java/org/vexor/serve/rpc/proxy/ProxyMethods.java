@@ -144,7 +144,7 @@ final class ProxyMethods implements RpcMethods {
       var _ = checking.call("getHealth");
     } catch (RpcException e) {
       if (e.code() == RpcException.NO_ANSWER && e.retryAfter().isEmpty()) {
-        return unhealthy("the upstream RPC node is unavailable: " + e.said());
+        return unhealthy("the upstream RPC node is unavailable: " + e.detail());
       }
       // Some providers do not offer getHealth; their response shows that they are up.
       if (e.code() != RpcException.METHOD_NOT_FOUND) {

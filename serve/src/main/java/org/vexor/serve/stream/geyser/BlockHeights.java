@@ -50,7 +50,7 @@ final class BlockHeights {
     static Source of(ClusterRpc rpc) {
       return () ->
           rpc.client()
-              .ask(
+              .query(
                   "getEpochInfo",
                   info ->
                       new Anchor(

@@ -128,8 +128,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   }
 
   @Override
-  public final boolean overrun(Subscriber subscriber) {
-    subscriber.outbox.overrun();
+  public final boolean onLagged(Subscriber subscriber) {
+    subscriber.outbox.abortLagged();
     return true;
   }
 

@@ -179,7 +179,7 @@ public final class Outbox {
   }
 
   /// Ends the call because it is so far behind that its next events are no longer available.
-  public void overrun() {
+  public void abortLagged() {
     abortSlowClient(Disconnect.LAGGED, "the next updates are no longer buffered");
   }
 

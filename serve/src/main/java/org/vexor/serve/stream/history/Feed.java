@@ -172,7 +172,7 @@ public final class Feed<S> {
     }
     deliverToRecipients(event);
     // Without a prefetch, a consumer that is behind waits for one RPC round trip per block.
-    if (shouldPrefetch && event instanceof StreamEvent.Batch batch && batch.isArrival()) {
+    if (shouldPrefetch && event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
       boolean _ = history.requestTables(batch.slot(), batch.bytes());
     }
     replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
@@ -291,7 +291,7 @@ public final class Feed<S> {
       position.ledgerWaitTicks = 0;
       return evicted.header().withBytes(bytes.get());
     }
-    if (history.stored().isEmpty() && output.overrun(position.consumer)) {
+    if (history.stored().isEmpty() && output.onLagged(position.consumer)) {
       stop(position.consumer);
     } else if (position.isRetractedLater(evicted.header(), log)) {
       skipRetracted(position, evicted);
@@ -367,7 +367,7 @@ public final class Feed<S> {
         wake();
       } else if (history.stored().isEmpty()
           && position.sequence < log.firstInMemory()
-          && output.overrun(position.consumer)) {
+          && output.onLagged(position.consumer)) {
         stop(position.consumer);
       } else if (++position.stalledTicks % RELEASE_TICKS == 0 || isShortOfMemory) {
         position.releaseMemory();
@@ -386,14 +386,14 @@ public final class Feed<S> {
   }
 
   /// Moves all consumers to at least `sequence`, so that the log can drop earlier events. A
-  /// consumer that would miss events is disconnected or receives a gap, as [Output#overrun]
+  /// consumer that would miss events is disconnected or receives a gap, as [Output#onLagged]
   /// decides.
-  void overrun(long sequence) {
+  void skipTo(long sequence) {
     for (Position<S> position : List.copyOf(positions.values())) {
       if (position.sequence >= sequence) {
         continue;
       }
-      if (output.overrun(position.consumer)) {
+      if (output.onLagged(position.consumer)) {
         stop(position.consumer);
         continue;
       }

@@ -82,7 +82,7 @@ public final class History {
     // If the log is full, drop its oldest quarter, even if consumers still need those events.
     if (log.end() - log.first() == EventLog.CAPACITY) {
       long sequence = log.first() + EventLog.CAPACITY / 4;
-      feeds.forEach(feed -> feed.overrun(sequence));
+      feeds.forEach(feed -> feed.skipTo(sequence));
       log.trim(sequence);
     }
     if (event instanceof StreamEvent.Gap(var gap, boolean isInOrder)

@@ -150,13 +150,13 @@ public final class LiveBlocks implements EntryListener {
   }
 
   private StreamEvent.Batch batchEvent(
-      StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
+      StreamBlock block, StreamBlock.Batch batch, boolean isFirstEvent) {
     return new StreamEvent.Batch(
         block.slot(),
         bankId(block.slot()),
         batch.firstShred(),
         batch.lastShred(),
-        isArrival,
+        isFirstEvent,
         batch.firstEntry(),
         batch.firstTransaction(),
         batch.bytes());

@@ -27,7 +27,7 @@ public interface Output<S> {
   ///
   /// @return true if this output has disconnected the consumer; false if the consumer should
   ///   receive a gap and continue
-  boolean overrun(S consumer);
+  boolean onLagged(S consumer);
 
   /// Called when the feed has removed the consumer because of a failure. Subscribing again may
   /// succeed.

@@ -136,7 +136,8 @@ final class Position<S> {
     return switch (event) {
       case StreamEvent.Dead _, StreamEvent.Gap _ -> true;
       case StreamEvent.Evicted evicted -> accepts(evicted.header(), isOrdered);
-      case StreamEvent.Batch batch when isOrdered ? batch.firstEntry() < 0 : !batch.isArrival() ->
+      case StreamEvent.Batch batch
+          when isOrdered ? batch.firstEntry() < 0 : !batch.isFirstEvent() ->
           false;
       case StreamEvent.Completed block when incompleteBankIds.contains(block.bankId()) -> false;
       default -> withheldSlots.isEmpty() || !withheldSlots.contains(event.slot());

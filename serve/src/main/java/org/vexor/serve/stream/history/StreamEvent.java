@@ -20,7 +20,7 @@ public sealed interface StreamEvent {
   /// A batch of entries. A batch that arrives before an earlier one produces two events: one on
   /// arrival, and one when its position in the block is known.
   ///
-  /// @param isArrival whether this is the first event of the batch
+  /// @param isFirstEvent whether this is the first event of the batch
   /// @param firstEntry the index of the batch's first entry in the block; negative if it is not
   ///   known yet
   /// @param firstTransaction the index of its first transaction in the block; negative if it is not
@@ -32,14 +32,21 @@ public sealed interface StreamEvent {
       long bankId,
       int firstShred,
       int lastShred,
-      boolean isArrival,
+      boolean isFirstEvent,
       int firstEntry,
       int firstTransaction,
       byte[] bytes)
       implements StreamEvent {
     Batch withBytes(byte[] contents) {
       return new Batch(
-          slot, bankId, firstShred, lastShred, isArrival, firstEntry, firstTransaction, contents);
+          slot,
+          bankId,
+          firstShred,
+          lastShred,
+          isFirstEvent,
+          firstEntry,
+          firstTransaction,
+          contents);
     }
 
     /// The CRC-32C of the contents.

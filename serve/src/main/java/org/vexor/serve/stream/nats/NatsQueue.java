@@ -180,7 +180,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   }
 
   @Override
-  public boolean overrun(Lane lane) {
+  public boolean onLagged(Lane lane) {
     return false;
   }
 

@@ -121,7 +121,7 @@ public final class SseFeed implements Output<SseConnection> {
   }
 
   @Override
-  public boolean overrun(SseConnection connection) {
+  public boolean onLagged(SseConnection connection) {
     eventLoop.execute(() -> connection.disconnect(Disconnect.LAGGED, "fell behind; read faster"));
     return true;
   }

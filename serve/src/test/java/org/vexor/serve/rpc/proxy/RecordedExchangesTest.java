@@ -121,8 +121,8 @@ final class RecordedExchangesTest {
               assertThrows(RpcException.class, () -> call(client, agave), agave::toString);
           RpcException expected = RpcException.of("", error);
           assertEquals(
-              List.of(expected.code(), expected.said(), expected.data()),
-              List.of(actual.code(), actual.said(), actual.data()),
+              List.of(expected.code(), expected.detail(), expected.data()),
+              List.of(actual.code(), actual.detail(), actual.data()),
               agave::toString);
           compared++;
         }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +38,7 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.solana.rpc.SlotFeed;
+import org.vexor.testkit.Await;
 
 /// Tests the users of the reconnecting WebSocket against two nodes on loopback, with a manual
 /// clock.
@@ -105,12 +105,15 @@ final class WebSocketFailoverTest {
   }
 
   private void await(BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), () -> log + " " + received);
-      work.accept(nowNs);
-      LockSupport.parkNanos(1_000_000);
-    }
+    Await.until(
+        () -> log + " " + received,
+        () -> {
+          if (condition.getAsBoolean()) {
+            return true;
+          }
+          work.accept(nowNs);
+          return false;
+        });
   }
 
   private SlotFeed slotFeed(Optional<Hash> genesis) {
@@ -132,7 +135,7 @@ final class WebSocketFailoverTest {
     second.stub.publish("slot", "{\"slot\":8}");
     await(() -> received.contains("slot 8"));
     assertEquals(Optional.empty(), feed.trouble());
-    assertEquals(2, feed.heard());
+    assertEquals(2, feed.notificationCount());
   }
 
   @Test

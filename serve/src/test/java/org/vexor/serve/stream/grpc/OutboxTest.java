@@ -155,7 +155,7 @@ final class OutboxTest {
     outbox.retain(message(1 << 20));
     assertTrue(budget.isExceeded());
     assertTrue(outbox.hasRoom(), "the rest of the block must still be delivered");
-    outbox.overrun();
+    outbox.abortLagged();
     assertEquals(0, budget.usedBytes());
     assertTrue(outbox.lingeringBytes() > 1 << 20);
   }

@@ -203,7 +203,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   @Override
-  public boolean overrun(Consumer consumer) {
+  public boolean onLagged(Consumer consumer) {
     if (consumer.isDisconnectable) {
       consumer.events.add("overrun");
     }

@@ -1,4 +1,4 @@
-package org.vexor.serve.json;
+package org.vexor.node.cli.doctor;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -11,12 +11,12 @@ import org.vexor.packet.select.Prospect;
 
 /// The output of `vexor doctor --json`. Topics, states and field names are stable; the descriptive
 /// texts may change.
-public final class DiagnosisJson {
+final class DiagnosisJson {
   private DiagnosisJson() {}
 
   /// Converts a diagnosis: its findings, the packet backend that would be used, and the outcome for
   /// each candidate backend.
-  public static ObjectNode of(Diagnosis diagnosis) {
+  static ObjectNode of(Diagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     AsRoot asRoot = diagnosis.surroundings().root();
     json.put("uid", diagnosis.surroundings().privileges().uid());
@@ -38,7 +38,7 @@ public final class DiagnosisJson {
   /// Converts findings alone, without the fields about packet backends.
   ///
   /// @param asRoot how this user runs a command as root, such as with `sudo`
-  public static ObjectNode of(List<Finding> results, AsRoot asRoot) {
+  static ObjectNode of(List<Finding> results, AsRoot asRoot) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode findings = json.putArray("findings");
     results.forEach(finding -> findings.add(FindingJson.of(finding, "interface", asRoot)));

@@ -1,4 +1,4 @@
-package org.vexor.serve.landing;
+package org.vexor.node.sending;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -3,6 +3,6 @@
 /// [ClusterLink] joins gossip and optionally receives blocks, and [Broadcast] sends without an RPC
 /// node.
 @NullMarked
-package org.vexor.serve.landing;
+package org.vexor.node.sending;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,31 +1,21 @@
-package org.vexor.node.cli.localnet;
+package org.vexor.node.localnet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.vexor.localnet.chain.ChainView;
 import org.vexor.localnet.chain.RecentBlocks;
-import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.serve.rpc.RpcParams;
+import org.vexor.serve.version.BuildInfo;
 import org.vexor.solana.Hash;
 
 /// The slot at which a localnet answers a JSON-RPC call.
 record RpcContext(ChainView chain, long slot) {
   /// This program's version, which a localnet reports in place of Agave's.
-  static final String VERSION = readVersion();
-
-  private static String readVersion() {
-    try {
-      return BuildVersion.version();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
+  static final String VERSION = BuildInfo.CURRENT.version();
 
   /// The highest slot with this commitment.
   static RpcContext at(ChainView chain, Commitment commitment) {

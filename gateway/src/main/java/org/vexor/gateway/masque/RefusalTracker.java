@@ -6,7 +6,7 @@ import org.vexor.masque.uri.UdpTarget;
 
 /// Remembers the proxy's last refusal of a tunnel, until an opened tunnel shows that it no longer
 /// applies. Thread-safe.
-public final class RefusedTunnel {
+public final class RefusalTracker {
   private Optional<Refusal> last = Optional.empty();
 
   /// A refusal.
@@ -23,8 +23,8 @@ public final class RefusedTunnel {
                   new Refusal(
                       target,
                       refused.reason(),
-                      RefusalMeaning.of(refused.status(), refused.proxyStatus())
-                          == RefusalMeaning.CREDENTIALS));
+                      RefusalCause.of(refused.status(), refused.proxyStatus())
+                          == RefusalCause.CREDENTIALS));
       case TunnelState.Open _ ->
           last = last.filter(each -> !each.affectsAll() && !each.target().equals(target));
       case TunnelState.Opening _, TunnelState.Lost _, TunnelState.Closed _ -> {

@@ -1,4 +1,4 @@
-package org.vexor.serve.json;
+package org.vexor.node.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -1,4 +1,4 @@
-package org.vexor.serve.landing;
+package org.vexor.node.sending;
 
 import java.util.Comparator;
 import java.util.List;

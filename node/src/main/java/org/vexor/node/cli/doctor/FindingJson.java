@@ -1,4 +1,4 @@
-package org.vexor.serve.json;
+package org.vexor.node.cli.doctor;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -8,7 +8,7 @@ import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.probe.AsRoot;
 
 /// Converts a finding, the result of one check of `vexor doctor`, to JSON.
-public final class FindingJson {
+final class FindingJson {
   private FindingJson() {}
 
   /// Converts a finding.
@@ -16,7 +16,7 @@ public final class FindingJson {
   /// @param subjectField the name of the JSON field that holds the finding's subject, such as
   ///   `interface`
   /// @param asRoot how this user runs a command as root, such as with `sudo`
-  public static ObjectNode of(Finding finding, String subjectField, AsRoot asRoot) {
+  static ObjectNode of(Finding finding, String subjectField, AsRoot asRoot) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());
     finding

@@ -1,4 +1,4 @@
-package org.vexor.node.cli.localnet;
+package org.vexor.node.localnet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;

@@ -1,4 +1,4 @@
-package org.vexor.node.cli.localnet;
+package org.vexor.node.localnet;
 
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
@@ -11,11 +11,11 @@ import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Signature;
 
 /// Serves slot and signature subscriptions from the state of the first node of a localnet.
-final class LocalnetSubscriptions implements SubscriptionSource {
+public final class LocalnetSubscriptions implements SubscriptionSource {
   private final ChainView chainView;
   private final LocalnetRpc rpc;
 
-  LocalnetSubscriptions(Localnet localnet) {
+  public LocalnetSubscriptions(Localnet localnet) {
     chainView = localnet.view();
     rpc = new LocalnetRpc(localnet);
   }

@@ -6,7 +6,7 @@ import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
 
 /// The cause of a proxy's refusal of a tunnel.
-public enum RefusalMeaning {
+public enum RefusalCause {
   /// The client's credentials are missing or rejected.
   CREDENTIALS,
   /// The destination is prohibited or unroutable.
@@ -19,7 +19,7 @@ public enum RefusalMeaning {
   private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
 
   /// Classifies a response by its status and its `Proxy-Status` members.
-  public static RefusalMeaning of(int status, List<ProxyStatus> proxyStatus) {
+  public static RefusalCause of(int status, List<ProxyStatus> proxyStatus) {
     boolean isDestination =
         proxyStatus.stream()
             .map(ProxyStatus::error)
