@@ -94,8 +94,7 @@ public final class HealthMonitor {
   private void notifySystemd() {
     List<ComponentStatus> supervisorStatus = supervisor.status();
     // The supervisor reports a failure or stall through notReadyReason(). It also counts the
-    // stalled
-    // threads in the metric "stalled" of its component "threads".
+    // stalled threads in the metric "stalled" of its component "threads".
     boolean isStalledOrFailed =
         supervisor.notReadyReason().isPresent()
             || supervisorStatus.stream()

@@ -21,7 +21,7 @@ final class VoterTable {
 
   /// @param votedStake the stake, in lamports, of the validators that voted recently
   /// @param silent the other validators, by descending stake
-  record Participation(int recordVote, long votedStake, List<RankedValidator> silent) {}
+  record Participation(int voters, long votedStake, List<RankedValidator> silent) {}
 
   /// Records a vote.
   ///

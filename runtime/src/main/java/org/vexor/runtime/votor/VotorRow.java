@@ -63,11 +63,11 @@ public final class VotorRow implements ComponentSource {
     }
     VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.votedStake() / map.get().totalStake();
-    metrics.put("heard", now.recordVote());
+    metrics.put("heard", now.voters());
     metrics.put("heard_stake_percent", percent);
     String participationText =
         "votes from %d of %d validators, %.0f %% of stake"
-            .formatted(now.recordVote(), map.get().validators().size(), percent);
+            .formatted(now.voters(), map.get().validators().size(), percent);
     String silent =
         now.silent().stream()
             .limit(MAX_NAMED_VALIDATORS)

@@ -25,7 +25,7 @@ public final class RpcException extends IOException {
   public static final int WRONG_CLUSTER = Integer.MIN_VALUE;
 
   private final int code;
-  private final String detail;
+  private final String said; // The name is part of the serialized form.
   private final String data;
   private final Duration retryAfter;
 
@@ -36,7 +36,7 @@ public final class RpcException extends IOException {
   public RpcException(String message, @Nullable Throwable cause) {
     super(message, cause);
     this.code = NO_ANSWER;
-    this.detail = message;
+    this.said = message;
     this.data = "";
     this.retryAfter = Duration.ZERO;
   }
@@ -47,7 +47,7 @@ public final class RpcException extends IOException {
   RpcException(String message, String detail, @Nullable Throwable cause) {
     super(message, cause);
     this.code = NO_ANSWER;
-    this.detail = detail;
+    this.said = detail;
     this.data = "";
     this.retryAfter = Duration.ZERO;
   }
@@ -59,7 +59,7 @@ public final class RpcException extends IOException {
   RpcException(String message, int code, String detail, String data) {
     super(message);
     this.code = code;
-    this.detail = detail;
+    this.said = detail;
     this.data = data;
     this.retryAfter = Duration.ZERO;
   }
@@ -82,7 +82,7 @@ public final class RpcException extends IOException {
   RpcException(String message, Duration retryAfter) {
     super(message);
     this.code = NO_ANSWER;
-    this.detail = "too many requests";
+    this.said = "too many requests";
     this.data = "";
     this.retryAfter = retryAfter;
   }
@@ -95,7 +95,7 @@ public final class RpcException extends IOException {
   /// Returns the node's error message, or the reason why there was no response, without the method
   /// and URL.
   public String detail() {
-    return detail;
+    return said;
   }
 
   /// @deprecated use [#detail]
