@@ -7,6 +7,7 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -96,7 +97,8 @@ public final class MasqueLab implements AutoCloseable {
   }
 
   public static void await(Supplier<String> description, BooleanSupplier condition) {
-    Await.until(description, condition::getAsBoolean);
+    // Shorter than QUIC's idle timeout, which would end a connection whose close was missed.
+    Await.until(Duration.ofSeconds(TIMEOUT_SECONDS), description, condition::getAsBoolean);
   }
 
   @Override

@@ -28,7 +28,7 @@ final class PacketIoHandlerTest {
 
   @Test
   void aSleepingLoopIsWokenByEveryTask() throws Exception {
-    int tasks = 200;
+    int tasks = 2_000;
     try (TestLoops loops =
         new TestLoops(1, () -> new BatchEngine(TestLoops.OPTIONS), IdleMode.BLOCK)) {
       loops.bind(new Inbox());

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,9 +27,6 @@ import org.vexor.testkit.Await;
 public abstract class PacketPortContract {
   /// 64 receive buffers (frames) per engine, and a send queue of 32 datagrams per port.
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
-
-  /// Longer than the timeout of [Await], so that a missed wakeup fails the test.
-  private static final long LONG_WAIT_NS = 150_000_000_000L;
 
   private PacketEngine near;
   private PacketEngine far;
@@ -476,7 +474,7 @@ public abstract class PacketPortContract {
   @Test
   void wakeupFromAnotherThreadEndsAwait() {
     openReceiver();
-    Thread waitingThread = Thread.ofPlatform().daemon().start(() -> far.await(LONG_WAIT_NS));
+    Thread waitingThread = Thread.ofPlatform().daemon().start(() -> far.await(Await.LONG_SLEEP_NS));
     far.wakeup();
     Await.until("await to return on wakeup", () -> !waitingThread.isAlive());
   }
@@ -486,15 +484,18 @@ public abstract class PacketPortContract {
     PacketPort receiver = openReceiver();
     assertTrue(send(openSender(), bytes(3, 3), receiver.localEndpoint()));
     near.doWork();
+    // Waiting and receiving are separate steps, so that the timeout is checked between them.
+    var steps = new AtomicInteger();
     Await.drive(
         () -> "await to return when a datagram arrives",
         () -> !received.isEmpty(),
         () -> {
-          if (far.doWork() == 0) {
-            far.await(LONG_WAIT_NS);
+          if (steps.getAndIncrement() % 2 == 0) {
+            far.await(Await.LONG_SLEEP_NS);
+          } else {
+            far.doWork();
           }
         });
-
     assertEquals(1, received.size());
   }
 

@@ -9,6 +9,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -114,7 +115,8 @@ public final class Lab implements AutoCloseable {
 
   /// Waits until `condition` is true, and fails with the description after a timeout.
   public static void await(String description, BooleanSupplier condition) {
-    Await.until(description, condition::getAsBoolean);
+    // Shorter than QUIC's idle timeout, which would end a connection whose close was missed.
+    Await.until(Duration.ofSeconds(TIMEOUT_SECONDS), () -> description, condition::getAsBoolean);
   }
 
   /// Registers an endpoint that was created elsewhere, so that it is closed with this fixture.

@@ -1,5 +1,6 @@
 package org.vexor.testkit;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -9,7 +10,11 @@ import java.util.function.Supplier;
 ///
 /// Conditions run on the calling thread, so they may use its network namespace and its engines.
 public final class Await {
-  private static final long TIMEOUT_SECONDS = 120;
+  /// Longer than the default timeout. A test that sleeps this long for a wakeup fails if it misses
+  /// one.
+  public static final long LONG_SLEEP_NS = TimeUnit.SECONDS.toNanos(150);
+
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
   private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// A condition that may fail the test by throwing.
@@ -32,9 +37,16 @@ public final class Await {
 
   /// Like [#until(Condition)], and describes the state at the timeout in the failure.
   public static void until(Supplier<String> description, Condition condition) {
+    until(DEFAULT_TIMEOUT, description, condition);
+  }
+
+  /// Waits with a shorter timeout, for a condition that a protocol's own timeout would also
+  /// satisfy.
+  public static void until(Duration timeout, Supplier<String> description, Condition condition) {
     long startNs = System.nanoTime();
     // The pause grows with the wait, which it thus lengthens by an eighth at most.
     drive(
+        timeout,
         description,
         condition,
         () -> LockSupport.parkNanos(Math.min(MAX_PAUSE_NS, (System.nanoTime() - startNs) / 8)));
@@ -42,13 +54,19 @@ public final class Await {
 
   /// Repeats `step`, such as polling an engine, without a pause until the condition holds.
   public static void drive(Supplier<String> description, Condition condition, Runnable step) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+    drive(DEFAULT_TIMEOUT, description, condition, step);
+  }
+
+  private static void drive(
+      Duration timeout, Supplier<String> description, Condition condition, Runnable step) {
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
     while (!evaluate(condition)) {
       if (Thread.currentThread().isInterrupted()) {
         throw new AssertionError("interrupted while waiting: " + description.get());
       }
       if (System.nanoTime() - deadlineNs > 0) {
-        throw new AssertionError("timeout after " + TIMEOUT_SECONDS + " s: " + description.get());
+        throw new AssertionError(
+            "timeout after " + timeout.toSeconds() + " s: " + description.get());
       }
       step.run();
     }

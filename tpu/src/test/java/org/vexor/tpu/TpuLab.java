@@ -3,6 +3,7 @@ package org.vexor.tpu;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -236,7 +237,8 @@ public final class TpuLab implements AutoCloseable {
   }
 
   public static void await(String description, BooleanSupplier condition) {
-    Await.until(description, condition::getAsBoolean);
+    // Shorter than QUIC's idle timeout, which would end a connection whose close was missed.
+    Await.until(Duration.ofSeconds(20), () -> description, condition::getAsBoolean);
   }
 
   @Override

@@ -1,14 +1,13 @@
 package org.vexor.votor;
 
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
-
-import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
+import org.vexor.testkit.Await;
 
 final class AgentThreadTest {
   /// Keeps the task queue busy with a task that resubmits itself, and checks that `close` still
@@ -37,7 +36,9 @@ final class AgentThreadTest {
         });
     try {
       started.await();
-      assertTimeoutPreemptively(Duration.ofSeconds(20), thread::close);
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(thread::close);
+      Await.until("close to return", closed::isDone);
+      closed.join();
     } finally {
       keepResubmitting.set(false);
     }

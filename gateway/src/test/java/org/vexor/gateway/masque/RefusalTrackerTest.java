@@ -11,7 +11,7 @@ import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UdpTarget;
 
-final class RefusedTunnelTest {
+final class RefusalTrackerTest {
   private static final UdpTarget TARGET = UdpTarget.of("a.test:1");
   private static final UdpTarget OTHER_TARGET = UdpTarget.of("b.test:1");
   private static final TunnelState OPEN = new TunnelState.Open(HttpVersion.HTTP_3, true, List.of());

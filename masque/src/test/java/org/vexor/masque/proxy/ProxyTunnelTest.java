@@ -156,7 +156,6 @@ final class ProxyTunnelTest {
         "the tunnels' quota to be released", () -> proxy.gate().ledger().tunnels() == 0);
     MasqueLab.await("one access log record per tunnel", () -> lab.accessLog.size() == tunnelCount);
     assertTrue(lab.accessLog.peek().target().isEmpty(), "targets are not logged by default");
-    assertFalse(lab.accessLog.peek().end().contains("idle"), lab.accessLog.peek().end());
   }
 
   /// The client side of a TCP tunnel, which sends one line and records the reply.

@@ -37,7 +37,6 @@ import org.vexor.testkit.Await;
 /// Tests [TunnelEngine], a packet engine that sends through one CONNECT-UDP tunnel per destination.
 final class TunnelEngineTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
-  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   private final TunnelLab lab = new TunnelLab();
   private final PacketEngine targetEngine = new ChannelEngine(OPTIONS);
@@ -243,16 +242,17 @@ final class TunnelEngineTest {
     assertEchoes(port, target.localEndpoint(), 10);
     assertTrue(send(port, new byte[5], target.localEndpoint()));
     tunnelEngine.doWork();
-    long startNs = System.nanoTime();
-    while (received.size() < 2) {
-      targetEngine.doWork();
-      tunnelEngine.await(1_000_000);
-      tunnelEngine.doWork();
-    }
-    Thread waker = new Thread(tunnelEngine::wakeup);
-    waker.start();
-    tunnelEngine.await(TIMEOUT_NS);
-    waker.join();
-    assertTrue(System.nanoTime() - startNs < TIMEOUT_NS / 2);
+    Await.drive(
+        () -> "two datagrams",
+        () -> received.size() >= 2,
+        () -> {
+          targetEngine.doWork();
+          tunnelEngine.await(1_000_000);
+          tunnelEngine.doWork();
+        });
+    Thread waiter =
+        Thread.ofPlatform().daemon().start(() -> tunnelEngine.await(Await.LONG_SLEEP_NS));
+    tunnelEngine.wakeup();
+    Await.until("await to return on wakeup", () -> !waiter.isAlive());
   }
 }

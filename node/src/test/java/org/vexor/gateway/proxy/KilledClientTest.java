@@ -61,7 +61,9 @@ final class KilledClientTest {
 
   @Test
   void closesTheTunnelAndConnectionOfAKilledClientQuickly() throws Exception {
-    try (MasqueProxy proxy = LocalProxy.start(directory, /* port= */ 0, /* extraConfig= */ "");
+    // With this liveness timeout, only an ICMP Port Unreachable message ends the connection in
+    // time.
+    try (MasqueProxy proxy = LocalProxy.start(directory, /* port= */ 0, "silence_seconds = 600");
         var target = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         VexorProcess client =
             VexorProcess.start(
@@ -85,7 +87,6 @@ final class KilledClientTest {
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());
       Await.until(() -> proxy.gate().ledger().tunnels() == 0);
-      // Only an ICMP Port Unreachable message ends a connection this way.
       Await.until(
           () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       assertEquals(0, proxy.connections());

@@ -76,7 +76,7 @@ public final class RunningCommand implements AutoCloseable {
         .toArray(String[]::new);
   }
 
-  /// Polls until the condition holds, and fails after a minute.
+  /// Polls until the condition holds, and fails after a timeout.
   public static void await(Supplier<String> description, BooleanSupplier condition) {
     Await.until(description, condition::getAsBoolean);
   }

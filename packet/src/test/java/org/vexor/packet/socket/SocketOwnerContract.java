@@ -94,14 +94,13 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     }
   }
 
-  /// Sleeps for longer than the timeout of [Await], so that one missed wakeup fails the test.
   private static void sleepUntil(PacketEngine engine, Await.Condition condition) {
     Await.drive(
         () -> "a waiting thread was not woken",
         condition,
         () -> {
           if (engine.doWork() == 0) {
-            engine.await(150_000_000_000L);
+            engine.await(Await.LONG_SLEEP_NS);
           }
         });
   }

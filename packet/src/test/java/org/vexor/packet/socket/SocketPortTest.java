@@ -27,7 +27,6 @@ import org.vexor.testkit.Await;
 
 /// Tests the socket options and the multicast membership of kernel socket ports.
 final class SocketPortTest {
-  private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(16, 16);
 
   private final List<Integer> receivedLengths = new ArrayList<>();
@@ -123,7 +122,7 @@ final class SocketPortTest {
         () -> receivedLengths.size() >= datagrams,
         () -> {
           if (engine.doWork() == 0) {
-            engine.await(TIMEOUT_NS);
+            engine.await(Await.LONG_SLEEP_NS);
           }
         });
   }

@@ -128,8 +128,7 @@ final class LocalnetRpcTest {
   void simulatingInvalidBase58IsAnInvalidParamsError() {
     RpcException error =
         assertThrows(RpcException.class, () -> client.call("simulateTransaction", "0OIl"));
-    // -32602 is the JSON-RPC code for invalid parameters; said() is the error message of the
-    // server.
+    // -32602 is the JSON-RPC code for invalid parameters.
     assertEquals(-32602, error.code(), error.toString());
     assertTrue(error.detail().startsWith("invalid base58 encoding"), error.toString());
   }
