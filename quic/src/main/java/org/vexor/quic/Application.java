@@ -24,17 +24,11 @@ public sealed interface Application {
   ///
   /// @param handlers creates one handler per connection
   /// @param maxBytes the maximum message size in bytes, from 1 to 65,535
-  /// @param timeout the message timeout, measured from the first byte of a message. It is enforced
+  /// @param patience the message timeout, measured from the first byte of a message. It is enforced
   ///   only when the application calls [org.vexor.quic.message.MessageReceiver#expire]
-  record Messages(Function<QuicConnection, MessageHandler> handlers, int maxBytes, Duration timeout)
-      implements Application {
-
-    /// @deprecated use [#timeout]
-    @Deprecated(since = "0.3.0")
-    public Duration patience() {
-      return timeout;
-    }
-  }
+  record Messages(
+      Function<QuicConnection, MessageHandler> handlers, int maxBytes, Duration patience)
+      implements Application {}
 
   /// Returns an application that ignores incoming streams and datagrams.
   static Application sendOnly() {
