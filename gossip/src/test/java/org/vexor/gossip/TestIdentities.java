@@ -32,6 +32,13 @@ public final class TestIdentities {
     return Pubkey.of(bytes);
   }
 
+  /// Returns 32 copies of a byte, as in the seeds and hashes of the recorded vectors.
+  public static byte[] repeated(int value) {
+    byte[] bytes = new byte[32];
+    Arrays.fill(bytes, (byte) value);
+    return bytes;
+  }
+
   public static GossipSigner signer(int number) {
     Pubkey key = key(number);
     return new GossipSigner() {

@@ -179,11 +179,8 @@ final class VexorNodeTest {
       assertEquals(Set.copyOf(THREADS), agents);
       blocked.await();
       skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
-      Await.until(
-          () ->
-              !row(node, "threads")
-                  .reason()
-                  .contains(";")); // Only the blocked thread is still reported as stalled.
+      // Only the blocked thread is still reported as stalled.
+      Await.until(() -> !row(node, "threads").reason().contains(";"));
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
       assertTrue(row.reason().contains("thread " + thread + " has been stalled"), row.reason());

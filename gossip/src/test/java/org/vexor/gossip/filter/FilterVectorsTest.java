@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gossip.TestIdentities.repeated;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -84,12 +84,6 @@ final class FilterVectorsTest {
       falsePositives += bloom.contains(hash(random)) ? 1 : 0;
     }
     assertTrue(falsePositives > 500 && falsePositives < 1500, "one in ten: " + falsePositives);
-  }
-
-  private static byte[] repeated(int value) {
-    byte[] bytes = new byte[Hash.LENGTH];
-    Arrays.fill(bytes, (byte) value);
-    return bytes;
   }
 
   private static Hash hash(Random random) {

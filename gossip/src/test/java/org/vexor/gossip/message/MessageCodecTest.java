@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gossip.TestIdentities.repeated;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -49,12 +49,6 @@ final class MessageCodecTest {
     assertEquals(vectors.path("ping").asText(), hexWithoutTag(ping));
     assertEquals(vectors.path("pong").asText(), hexWithoutTag(pong));
     assertTrue(verifier.verify(ping.signed()));
-  }
-
-  private static byte[] repeated(int value) {
-    byte[] bytes = new byte[32];
-    Arrays.fill(bytes, (byte) value);
-    return bytes;
   }
 
   private static String hexWithoutTag(GossipMessage message) {

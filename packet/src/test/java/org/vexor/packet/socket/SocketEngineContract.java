@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.FileDescriptor;
@@ -277,6 +278,19 @@ public abstract class SocketEngineContract {
 
   static boolean send(PacketPort port, int length, Endpoint to) {
     return port.send(MemorySegment.ofArray(new byte[length]), 0, length, to);
+  }
+
+  /// Sleeps in the engine between polls, for so long that one missed wakeup fails the test.
+  static void sleepUntil(
+      PacketEngine engine, Supplier<String> description, Await.Condition condition) {
+    Await.drive(
+        description,
+        condition,
+        () -> {
+          if (engine.doWork() == 0) {
+            engine.await(Await.LONG_SLEEP_NS);
+          }
+        });
   }
 
   /// Polls the engines until the condition holds, and fails after a timeout.

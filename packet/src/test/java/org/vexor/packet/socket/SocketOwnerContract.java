@@ -19,7 +19,6 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.testkit.Allocations;
-import org.vexor.testkit.Await;
 
 /// The threading and resource contract of kernel socket engines: ownership can be transferred,
 /// frames and descriptors never leak, and the steady state does not allocate.
@@ -82,27 +81,22 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       var replies = new int[1];
       PacketPort client = open(clientEngine, (_, _) -> replies[0]++);
       Thread serverThread =
-          new Thread(() -> sleepUntil(serverEngine, () -> echoPort.counters().sent() == rounds));
+          new Thread(
+              () ->
+                  sleepUntil(
+                      serverEngine,
+                      () -> "a waiting thread was not woken",
+                      () -> echoPort.counters().sent() == rounds));
       serverThread.start();
       for (int round = 1; round <= rounds; round++) {
         int expected = round;
         assertTrue(send(client, 40, echoPort.localEndpoint()));
-        sleepUntil(clientEngine, () -> replies[0] == expected);
+        sleepUntil(
+            clientEngine, () -> "a waiting thread was not woken", () -> replies[0] == expected);
       }
       serverThread.join();
       assertEquals(rounds, replies[0]);
     }
-  }
-
-  private static void sleepUntil(PacketEngine engine, Await.Condition condition) {
-    Await.drive(
-        () -> "a waiting thread was not woken",
-        condition,
-        () -> {
-          if (engine.doWork() == 0) {
-            engine.await(Await.LONG_SLEEP_NS);
-          }
-        });
   }
 
   /// After another thread closes the engine, its port numbers can be bound again. Binding may fail

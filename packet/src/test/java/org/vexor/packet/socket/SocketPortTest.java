@@ -23,7 +23,6 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.batch.BatchEngine;
-import org.vexor.testkit.Await;
 
 /// Tests the socket options and the multicast membership of kernel socket ports.
 final class SocketPortTest {
@@ -117,13 +116,9 @@ final class SocketPortTest {
 
   /// Polls the engine until the given total number of datagrams has been received.
   private void pollUntilReceived(PacketEngine engine, int datagrams) {
-    Await.drive(
+    SocketEngineContract.sleepUntil(
+        engine,
         () -> "received only " + receivedLengths,
-        () -> receivedLengths.size() >= datagrams,
-        () -> {
-          if (engine.doWork() == 0) {
-            engine.await(Await.LONG_SLEEP_NS);
-          }
-        });
+        () -> receivedLengths.size() >= datagrams);
   }
 }
