@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -59,14 +61,24 @@ final class TvuRecord implements AutoCloseable {
     this.background = background;
     this.log = log;
     file = plan.contacts().map(contacts -> Path.of(contacts + ".tvu"));
-    previous = file.filter(Files::isRegularFile).flatMap(this::take);
+    previous = file.filter(TvuRecord::mayBeRecord).flatMap(this::take);
+  }
+
+  private static boolean mayBeRecord(Path path) {
+    try {
+      return Files.readAttributes(path, BasicFileAttributes.class).isRegularFile();
+    } catch (IOException e) {
+      return !(e instanceof NoSuchFileException);
+    }
   }
 
   private Optional<Entry> take(Path path) {
-    Matcher line = LINE.matcher(read(path));
-    if (!delete(path)) {
+    mayExist = true;
+    Optional<String> text = read(path);
+    if (!delete(path) || text.isEmpty()) {
       return Optional.empty();
     }
+    Matcher line = LINE.matcher(text.get());
     if (!line.matches()) {
       log.warn("ignoring " + path + ": it is corrupt, or has an unknown version");
       return Optional.empty();
@@ -74,15 +86,15 @@ final class TvuRecord implements AutoCloseable {
     return Optional.of(new Entry(line.group(1), Long.parseLong(line.group(2))));
   }
 
-  /// Returns an empty string if the file is unreadable or not text.
-  private String read(Path path) {
+  /// Returns empty if the file is unreadable.
+  private Optional<String> read(Path path) {
     try {
-      return UserFile.SETTINGS.read(path);
+      return Optional.of(UserFile.SETTINGS.read(path));
     } catch (IOException e) {
       warn("read", path, e);
-      return "";
+      return Optional.empty();
     } catch (IllegalArgumentException _) {
-      return ""; // The caller reports the file as corrupt.
+      return Optional.of(""); // The caller reports the file as corrupt.
     }
   }
 

@@ -210,6 +210,15 @@ final class FastRestartTest {
   }
 
   @Test
+  void reportsAndDeletesARecordThatCannotBeChecked() throws IOException {
+    Files.createSymbolicLink(file, file); // Fails with ELOOP, for root too.
+    assertFalse(advertises(start()));
+    assertFalse(Files.isSymbolicLink(file));
+    assertTrue(log.toString().contains("cannot read " + file), log::toString);
+    assertFalse(log.toString().contains("corrupt"), log::toString);
+  }
+
+  @Test
   void ignoresABinaryRecordWithAWarning() throws IOException {
     Files.write(file, new byte[] {0, (byte) 0xc3, 0, 0});
     assertFalse(advertises(start()));
