@@ -51,7 +51,8 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
 
   /// Returns the default configuration file of `vexor config`.
   Optional<Path> defaultFile() {
-    return fileVariable().or(() -> service.map(ServiceLayout::file).filter(Files::exists));
+    return fileVariable()
+        .or(() -> service.map(ServiceLayout::file).filter(file -> !Files.notExists(file)));
   }
 
   /// Returns the file that `VEXOR_CONFIG` names.

@@ -18,7 +18,7 @@ final class DefaultFile {
   /// Whether `file` may have settings for the top-level command `command`.
   static boolean concerns(Path file, String command) {
     return switch (command) {
-      case "doctor" -> Files.exists(file);
+      case "doctor" -> !Files.notExists(file);
       case "status" -> Files.isReadable(file) && mentionsStatus(file);
       default -> false;
     };
