@@ -20,6 +20,9 @@ public final class TransactionFiles {
   /// An argument of this length or more is treated as an encoded transaction, never as a path.
   private static final int PATH_LENGTH_LIMIT = 1_024;
 
+  /// The length in base64 of the smallest signed transaction, which has 134 bytes.
+  private static final int MIN_ENCODED_LENGTH = 179;
+
   /// The maximum number of characters of an argument that an error message quotes.
   private static final int MAX_EXCERPT_LENGTH = 60;
 
@@ -52,7 +55,8 @@ public final class TransactionFiles {
       // Reading it reports the error. In an inaccessible working directory, every name is denied.
       return path.isAbsolute() || Files.isExecutable(Path.of("."));
     } catch (IOException _) {
-      return false; // An encoded transaction may exceed the length of a file name.
+      // An encoded transaction may exceed the length of a file name.
+      return path.isAbsolute() || path.toString().length() < MIN_ENCODED_LENGTH;
     }
   }
 
@@ -61,7 +65,8 @@ public final class TransactionFiles {
   /// @param source a file, `-` for standard input, or the encoded text itself
   static List<TransactionView> transactions(String source, InputStream standardInput)
       throws UserException {
-    boolean isFile = source.length() < PATH_LENGTH_LIMIT && mayBeFile(Path.of(source));
+    boolean isFile =
+        !source.equals("-") && source.length() < PATH_LENGTH_LIMIT && mayBeFile(Path.of(source));
     // The name is empty if the argument is the encoded text itself.
     String sourceName = source.equals("-") ? "standard input" : isFile ? source : "";
     try {
@@ -73,7 +78,7 @@ public final class TransactionFiles {
               ? UserFile.SETTINGS.bytes(Path.of(source))
               : UserFile.SETTINGS.bytes(standardInput));
     } catch (IOException e) {
-      throw new UserException(sourceName + " cannot be read: " + e.getMessage(), e);
+      throw new UserException(sourceName + " cannot be read: " + UserFile.reason(e), e);
     } catch (IllegalArgumentException e) {
       if (!sourceName.isEmpty()) {
         throw new UserException(sourceName + ": " + e.getMessage(), e);

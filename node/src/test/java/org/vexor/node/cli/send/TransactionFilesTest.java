@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -96,6 +97,29 @@ final class TransactionFilesTest {
     Arrays.fill(unsigned, 1, 65, (byte) 0);
     assertTrue(
         errorMessage(Base64.getEncoder().encodeToString(unsigned)).contains("sign it first"));
+  }
+
+  @Test
+  void reportsWhyAFileCannotBeChecked() throws Exception {
+    Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+    String message = errorMessage(loop.toString());
+    assertTrue(message.startsWith(loop + " cannot be read: Too many levels"), message);
+    String relative = errorMessage(Path.of("").toAbsolutePath().relativize(loop).toString());
+    assertTrue(relative.contains("cannot be read: Too many levels"), relative);
+  }
+
+  @Test
+  void reportsAnInaccessibleDirectory() throws Exception {
+    Path locked =
+        Files.createDirectory(
+            directory.resolve("locked"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Path file = locked.resolve("transaction");
+    // Root can search the directory regardless.
+    String reason =
+        Files.isExecutable(locked) ? "no such file" : "cannot be read: permission denied";
+    String message = errorMessage(file.toString());
+    assertTrue(message.endsWith(reason), message);
   }
 
   @Test
