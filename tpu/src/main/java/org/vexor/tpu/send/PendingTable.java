@@ -42,10 +42,12 @@ final class PendingTable {
     if (pending.size() >= capacity) {
       return Submission.FULL;
     }
-    boolean isDuplicate =
-        recentSignatures.contains(transaction.signature())
-            || pending.putIfAbsent(transaction.signature(), transaction) != null;
-    return isDuplicate ? Submission.DUPLICATE : Submission.ACCEPTED;
+    // A signature becomes recent before it leaves the map, so this atomic check cannot miss both.
+    PendingTransaction current =
+        pending.computeIfAbsent(
+            transaction.signature(),
+            signature -> recentSignatures.contains(signature) ? null : transaction);
+    return transaction.equals(current) ? Submission.ACCEPTED : Submission.DUPLICATE;
   }
 
   Optional<PendingTransaction> find(Signature signature) {
@@ -75,10 +77,10 @@ final class PendingTable {
     if (!transaction.end()) {
       return false;
     }
-    boolean _ = pending.remove(transaction.signature(), transaction);
     if (ending == Ending.LANDED || (ending == Ending.DELIVERED && !transaction.isOneShot())) {
       recentSignatures.add(transaction.signature());
     }
+    boolean _ = pending.remove(transaction.signature(), transaction);
     counters.add(ending);
     listener.ended(transaction.signature(), ending);
     return true;
