@@ -77,7 +77,10 @@ public final class QuicSender implements TransactionSender {
             reason -> CloseCode.of(reason).reconnectDelay(),
             timer,
             random,
-            observer);
+            (event, target, detail) -> {
+              targetQueues.onCacheEvent(event, target, detail);
+              observer.on(event, target, detail);
+            });
   }
 
   /// Starts a sender.

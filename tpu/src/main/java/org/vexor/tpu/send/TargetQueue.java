@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.ConnectionCache;
-import org.vexor.quic.cache.Lookup;
 import org.vexor.quic.cache.Target;
 
 /// The queue of send attempts for one target leader, and the leader's connection (a [Session]) if
@@ -16,6 +15,8 @@ import org.vexor.quic.cache.Target;
 final class TargetQueue {
   /// The minimum interval between lookups in the connection cache, which take a lock.
   private static final long TOUCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final String HANDSHAKE_PENDING = "the handshake has not completed";
 
   private final Target target;
   private final PendingTable table;
@@ -28,7 +29,7 @@ final class TargetQueue {
 
   private volatile @Nullable Session active;
   private volatile long touchedNs;
-  private volatile String lastFailure = "";
+  private volatile String lastFailure = HANDSHAKE_PENDING;
 
   TargetQueue(Target target, PendingTable table, SenderOptions options, long nowNs) {
     this.target = target;
@@ -69,12 +70,12 @@ final class TargetQueue {
       return;
     }
     touchedNs = nowNs;
-    lastFailure =
-        switch (cache.find(target)) {
-          case Lookup.Open _, Lookup.Connecting _ -> lastFailure;
-          case Lookup.BackedOff backedOff -> backedOff.why();
-          case Lookup.Closed _ -> "the sender is closed";
-        };
+    var _ = cache.find(target);
+  }
+
+  /// Records the cause to report for attempts that time out without a connection.
+  void connectionFailed(String cause) {
+    lastFailure = cause;
   }
 
   /// Makes the active session drain the queue.
@@ -88,7 +89,7 @@ final class TargetQueue {
   /// Makes a new connection the active one.
   void opened(Session session) {
     synchronized (sessions) {
-      lastFailure = "";
+      lastFailure = HANDSHAKE_PENDING;
       sessions.add(session);
       active = session;
     }

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.vexor.quic.Application;
+import org.vexor.quic.cache.CacheEvent;
 import org.vexor.quic.cache.Target;
 import org.vexor.quic.tls.Ed25519Key;
 
@@ -62,6 +63,12 @@ final class TargetQueues {
   /// Returns the QUIC application that creates a [Session] for each new connection to `target`.
   Application application(Target target) {
     return new Application.Callbacks(_ -> new Session(queueFor(target), isAllowed));
+  }
+
+  void onCacheEvent(CacheEvent event, Target target, String detail) {
+    if (event == CacheEvent.CONNECT_FAILED || event == CacheEvent.LOST) {
+      queueFor(target).connectionFailed(detail);
+    }
   }
 
   void forEach(Consumer<TargetQueue> action) {

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.vexor.quic.cache.CacheOptions;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
@@ -190,6 +189,7 @@ final class QuicSenderTest {
     TpuLab.await(
         "the transaction to end as undelivered", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
     assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
+    assertFalse(String.join("", lab.events.lossDetails).isEmpty());
     assertCountersBalance(sender);
   }
 
@@ -211,18 +211,7 @@ final class QuicSenderTest {
     var wrongIdentityTarget = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
     SenderOptions strictOptions =
         NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
-    // The sender reads the cause of a connection failure only during the backoff.
-    CacheOptions cache = strictOptions.cache();
-    var longBackoff =
-        new CacheOptions(
-            cache.capacity(),
-            cache.connectTimeout(),
-            cache.unusedAfter(),
-            cache.keepAliveInterval(),
-            Duration.ofMinutes(1),
-            Duration.ofMinutes(1));
-    QuicSender sender =
-        lab.senderExpectingRefusal(lab.clientKey, strictOptions.withCache(longBackoff));
+    QuicSender sender = lab.senderExpectingRefusal(lab.clientKey, strictOptions);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrongIdentityTarget)));
     TpuLab.await("the connection failure", () -> lab.events.losses(LossReason.NO_CONNECTION) == 1);
     assertEquals(0, lab.received.count.get());
