@@ -150,12 +150,10 @@ public final class LocalnetCommand implements Callable<Integer> {
     MonitoringSources monitoring = LocalnetMonitoring.of(localnet, clusterStatus);
     try (var _ = entrypoint.ipEcho();
         OptionalRpcServer rpcServer =
-            OptionalRpcServer.open(
-                rpcPort == null
-                    ? OptionalRpcServer.findFreePair(ClusterOption.LOCALNET_RPC_PORT)
-                    : rpcPort,
-                localnet,
-                monitoring);
+            rpcPort == null
+                ? OptionalRpcServer.openOnFreePair(
+                    ClusterOption.LOCALNET_RPC_PORT, localnet, monitoring)
+                : OptionalRpcServer.open(rpcPort, localnet, monitoring);
         var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {
       output.start(options, localnet);
       rpcServer.address().ifPresent(output::rpc);

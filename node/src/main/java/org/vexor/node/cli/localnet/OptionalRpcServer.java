@@ -3,13 +3,13 @@ package org.vexor.node.cli.localnet;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.localnet.LocalnetRpc;
 import org.vexor.node.localnet.LocalnetSubscriptions;
 import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.rpc.RpcServer;
 
 /// The JSON-RPC server of a localnet, or a placeholder that does nothing if JSON-RPC is disabled.
@@ -37,38 +37,39 @@ final class OptionalRpcServer implements AutoCloseable {
           "--rpc-port " + port + " is out of range: must be 1 to 65534, or 0 to disable JSON-RPC");
     }
     try {
-      return new OptionalRpcServer(
-          Optional.of(
-              RpcServer.start(
-                  new LocalnetRpc(localnet),
-                  new LocalnetSubscriptions(localnet),
-                  new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                  monitoring.site())));
+      return bind(port, localnet, monitoring);
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  /// Finds two consecutive free TCP ports on loopback, one for HTTP and one for WebSocket. It tries
-  /// [#MAX_PAIRS_TO_TRY] pairs, starting at `firstPort`.
-  ///
-  /// @return the lower port of the first free pair, or 0 (which disables JSON-RPC) if there is none
-  static int findFreePair(int firstPort) {
+  /// Starts the server on the first pair of consecutive ports that it can bind, beginning at
+  /// `firstPort`. JSON-RPC is disabled if [#MAX_PAIRS_TO_TRY] pairs fail.
+  static OptionalRpcServer openOnFreePair(
+      int firstPort, Localnet localnet, MonitoringSources monitoring) throws UserException {
     for (int port = firstPort; port < firstPort + 2 * MAX_PAIRS_TO_TRY; port += 2) {
-      if (isFree(port) && isFree(port + 1)) {
-        return port;
+      try {
+        return bind(port, localnet, monitoring);
+      } catch (IOException _) {
+        // Try the next pair.
       }
     }
-    return 0;
+    return new OptionalRpcServer(Optional.empty());
   }
 
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket()) {
-      probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
+  private static OptionalRpcServer bind(int port, Localnet localnet, MonitoringSources monitoring)
+      throws IOException, UserException {
+    HttpSite site;
+    try {
+      site = monitoring.site();
     } catch (IOException e) {
-      return false;
+      throw new UserException(String.valueOf(e.getMessage()), e);
     }
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    return new OptionalRpcServer(
+        Optional.of(
+            RpcServer.start(
+                new LocalnetRpc(localnet), new LocalnetSubscriptions(localnet), address, site)));
   }
 
   /// Returns the HTTP address of the server, or empty if JSON-RPC is disabled.

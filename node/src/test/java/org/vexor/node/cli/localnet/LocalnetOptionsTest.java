@@ -26,6 +26,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.cluster.AlpenglowGenesis;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.testkit.EffectOf;
+import org.vexor.testkit.net.FreePorts;
 
 /// The options of `vexor localnet`.
 final class LocalnetOptionsTest {
@@ -77,7 +78,7 @@ final class LocalnetOptionsTest {
   })
   void runsTheChosenClusterAndReportsToAnAggregator() throws Exception {
     Path token = Files.writeString(directory.resolve("token"), "secret");
-    int rpcPort = OptionalRpcServer.findFreePair(23_800);
+    int rpcPort = FreePorts.reserve();
     try (var httpProxy = new OfficeProxy();
         var aggregator = RunningCommand.start("aggregate", "--listen=0", "--token=" + token);
         var localnet =
