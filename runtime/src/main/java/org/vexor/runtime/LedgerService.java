@@ -1,9 +1,6 @@
 package org.vexor.runtime;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -36,17 +33,10 @@ final class LedgerService extends ReportingService {
               node.rpcClient().flatMap(rpc -> genesisHash(rpc, node)),
               node.environment()::nanoTime,
               node.environment()::currentTimeMillis);
-    } catch (IOException | IllegalArgumentException e) {
-      String why =
-          switch (e) {
-            case FileAlreadyExistsException _ -> "not a directory";
-            case AccessDeniedException _ -> "Permission denied";
-            case FileSystemException failure when failure.getReason() != null ->
-                failure.getReason();
-            default -> e.getMessage();
-          };
-      throw new ConfigException(
-          "--ledger " + directory + ": " + StoredFiles.entryPrefix(directory, e) + why, e);
+    } catch (IOException e) {
+      throw new ConfigException("--ledger " + StoredFiles.describe(directory, e), e);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("--ledger " + directory + ": " + e.getMessage(), e);
     }
     node.ledger = Optional.of(ledger);
     node.supervisor().add(ledger.worker());

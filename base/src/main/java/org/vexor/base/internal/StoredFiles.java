@@ -3,6 +3,7 @@ package org.vexor.base.internal;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,6 +12,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.vexor.base.text.UserFile;
 
 /// Checks and lists files whose absence has a meaning, such as a marker or saved state.
 public final class StoredFiles {
@@ -45,6 +47,19 @@ public final class StoredFiles {
       throw Objects.requireNonNull(e.getCause());
     }
     return paths;
+  }
+
+  /// Describes a failure to use `directory` as "DIRECTORY: REASON" or "DIRECTORY: NAME: REASON".
+  public static String describe(Path directory, IOException failure) {
+    String entry = entryPrefix(directory, failure);
+    boolean isOtherFile =
+        Files.isRegularFile(directory)
+            || (entry.isEmpty() && failure instanceof FileAlreadyExistsException);
+    String reason = isOtherFile ? "not a directory" : entry + UserFile.reason(failure);
+    boolean hasPath =
+        entry.isEmpty()
+            && (reason.startsWith(directory + ":") || reason.startsWith(directory + "/"));
+    return hasPath ? reason : directory + ": " + reason;
   }
 
   /// Returns "NAME: " if the failure concerns a file inside `directory`, and else an empty string.

@@ -1,12 +1,10 @@
 package org.vexor.node.cli.ledger;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.vexor.base.internal.StoredFiles;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,12 +84,6 @@ public final class LedgerCommand implements Runnable {
 
   /// Converts an I/O error into an exception whose message names the ledger directory.
   static UserException ioFailure(Path directory, IOException cause) {
-    String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.reason(cause);
-    String entry = StoredFiles.entryPrefix(directory, cause);
-    return new UserException(
-        entry.isEmpty() && message.contains(directory.toString())
-            ? message
-            : directory + ": " + entry + message,
-        cause);
+    return new UserException(StoredFiles.describe(directory, cause), cause);
   }
 }
