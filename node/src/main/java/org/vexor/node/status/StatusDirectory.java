@@ -1,8 +1,6 @@
 package org.vexor.node.status;
 
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.vexor.base.internal.StoredFiles;
 
 /// The private directory of a user's status sockets, the Unix sockets that `vexor status` queries.
 /// By default, a process creates its socket there as `PID.sock`. The directory is `/run/vexor` for
@@ -59,13 +57,12 @@ final class StatusDirectory {
   }
 
   private static List<Path> list(Path directory, String glob) {
-    var paths = new ArrayList<Path>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
-      entries.forEach(paths::add);
-    } catch (IOException | DirectoryIteratorException _) {
+    var matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
+    try {
+      return StoredFiles.list(directory, entry -> matcher.matches(entry.getFileName()));
+    } catch (IOException _) {
       return List.of(); // The directory does not exist on this host, or is unreadable.
     }
-    return paths;
   }
 
   /// Returns the path of the socket directory for a user.
@@ -164,15 +161,14 @@ final class StatusDirectory {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    List<Path> paths = new ArrayList<>();
-    try (DirectoryStream<Path> sockets = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-      sockets.forEach(paths::add);
-    } catch (IOException | DirectoryIteratorException e) {
+    try {
+      return StoredFiles.list(directory, entry -> entry.toString().endsWith(SUFFIX)).stream()
+          .sorted()
+          .toList();
+    } catch (IOException e) {
       throw new StatusException(
           "cannot list the status socket directory " + directory + ": " + e, e);
     }
-    paths.sort(null);
-    return paths;
   }
 
   private static boolean isStale(Path socket) {
