@@ -3,7 +3,6 @@ package org.vexor.tpu;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.AgavePeer;
+import org.vexor.testkit.net.FreePorts;
 import org.vexor.tpu.send.Ending;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
@@ -63,12 +63,6 @@ final class AgaveTest {
     }
   }
 
-  private static int freePort() throws Exception {
-    try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
   /// Returns the value of the server's `--stake` option that gives the test client 1 SOL of stake.
   private String stakeArgument() {
     return lab.clientKey.publicKey() + "=1000000000";
@@ -99,7 +93,7 @@ final class AgaveTest {
 
   @Test
   void everyTransactionOfAStakedClientArrives() throws Exception {
-    AgaveServer server = AgaveServer.start(freePort(), 4, "--stake", stakeArgument());
+    AgaveServer server = AgaveServer.start(FreePorts.reserve(), 4, "--stake", stakeArgument());
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(4_000, server.target());
       submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
@@ -114,7 +108,7 @@ final class AgaveTest {
   /// credit.
   @Test
   void everyTransactionOfAnUnstakedClientArrivesEventually() throws Exception {
-    AgaveServer server = AgaveServer.start(freePort(), 5);
+    AgaveServer server = AgaveServer.start(FreePorts.reserve(), 5);
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
       submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
@@ -127,7 +121,7 @@ final class AgaveTest {
 
   @Test
   void reconnectsAfterAServerRestart() throws Exception {
-    int port = freePort();
+    int port = FreePorts.reserve();
     QuicSender sender =
         lab.sender(NO_RETRIES.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
     AgaveServer originalServer = AgaveServer.start(port, 20, "--stake", stakeArgument());
@@ -159,7 +153,7 @@ final class AgaveTest {
   void backsOffAtTheConnectionLimit() throws Exception {
     AgaveServer server =
         AgaveServer.start(
-            freePort(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
+            FreePorts.reserve(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(2, server.target());
       QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);

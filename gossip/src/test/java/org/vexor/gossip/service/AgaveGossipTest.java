@@ -32,6 +32,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.FreePorts;
 
 /// Tests interoperability with Agave's gossip, with each side as the entrypoint. Skipped unless the
 /// directory given by `-Dvexor.peers=DIR` contains the program `gossip-peer`, built from
@@ -63,7 +64,7 @@ final class AgaveGossipTest {
 
   @Test
   void joinsThroughAgaveAndAdvertisesTvu() throws IOException {
-    Endpoint entrypoint = freePort();
+    Endpoint entrypoint = Endpoint.loopback(FreePorts.reserve());
     startPeer("--bind", entrypoint.toString());
     await(() -> peerOutput.stream().anyMatch(line -> line.contains("listening")));
     assertEquals(
@@ -87,7 +88,12 @@ final class AgaveGossipTest {
     Endpoint entrypoint = service.node().port().localEndpoint();
     resources.add(IpEchoServer.start(entrypoint, SHRED_VERSION));
     startPeer(
-        "--bind", freePort().toString(), "--entrypoint", entrypoint.toString(), "--until", "2");
+        "--bind",
+        Endpoint.loopback(FreePorts.reserve()).toString(),
+        "--entrypoint",
+        entrypoint.toString(),
+        "--until",
+        "2");
     await(() -> service.node().contacts().size() == 1);
     await(() -> peerOutput.stream().anyMatch(line -> line.contains(TVU.toString())));
     assertNothingRejected(service);
@@ -126,13 +132,6 @@ final class AgaveGossipTest {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     Thread.ofVirtual().start(() -> lines.lines().forEach(peerOutput::add));
-  }
-
-  /// Returns a loopback port that was free for TCP a moment ago.
-  private static Endpoint freePort() throws IOException {
-    try (var socket = new java.net.ServerSocket(0)) {
-      return Endpoint.loopback(socket.getLocalPort());
-    }
   }
 
   private void await(BooleanSupplier condition) {

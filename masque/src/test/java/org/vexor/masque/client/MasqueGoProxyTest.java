@@ -30,6 +30,7 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
+import org.vexor.testkit.net.FreePorts;
 
 /// Tests our client against the proxy of masque-go, a third-party implementation in Go.
 final class MasqueGoProxyTest {
@@ -40,7 +41,7 @@ final class MasqueGoProxyTest {
 
   @BeforeEach
   void startProxy() throws Exception {
-    port = PeerProgram.freePort();
+    port = FreePorts.reserve();
     proxy = launchProxy("-self-signed", directory.toString());
     MasqueLab.await("the proxy's CA certificate", () -> Files.exists(directory.resolve("ca.pem")));
   }
@@ -77,7 +78,7 @@ final class MasqueGoProxyTest {
 
   /// Starts a UDP echo server and returns its address as `host:port`.
   private String startEchoServer(String host) throws Exception {
-    String target = host + ":" + PeerProgram.freePort();
+    String target = host + ":" + FreePorts.reserve();
     String bind = target.replace("localhost", "127.0.0.1");
     lab.register(PeerProgram.start("udp-echo", "-b", bind), PeerProgram::close);
     return target;

@@ -1,9 +1,6 @@
 package org.vexor.masque.client;
 
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,14 +32,6 @@ final class PeerProgram implements AutoCloseable {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start());
-  }
-
-  /// Returns a UDP port that was free when checked.
-  static int freePort() throws IOException {
-    try (var socket =
-        new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-      return socket.getLocalPort();
-    }
   }
 
   /// Sends SIGKILL and waits for the exit.
