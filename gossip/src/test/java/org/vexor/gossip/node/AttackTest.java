@@ -33,7 +33,7 @@ final class AttackTest {
   /// The number of forged identities; 100,000 take a few seconds.
   private static final int FORGED_IDENTITY_COUNT = Integer.getInteger("vexor.gossip.forged", 5_000);
 
-  private final NodeFixture fixture = new NodeFixture();
+  private final NodeFixture fixture = new NodeFixture(4096);
   private final GossipNode node = fixture.node;
   private final List<GossipMessage> received = new ArrayList<>();
   private long receivedBytes;

@@ -36,7 +36,7 @@ final class NodeFixture implements AutoCloseable {
 
   long nowMs = START_MS;
   final MemoryNetwork network = new MemoryNetwork(1, () -> nowMs * 1_000_000);
-  final PacketEngine peerEngine = network.engine(ENGINE_OPTIONS);
+  final PacketEngine peerEngine;
   final VerifyQueue queue = new VerifyQueue(VERIFY_QUEUE_CAPACITY);
   final VerifierAgent verifier =
       new VerifierAgent(queue, TestIdentities.verifier(), new VerifiedValues(1000), () -> {});
@@ -45,6 +45,12 @@ final class NodeFixture implements AutoCloseable {
   private long sentBytes;
 
   NodeFixture() {
+    this(64);
+  }
+
+  /// @param peerSendFrames the capacity of the send ring that each peer's port allocates
+  NodeFixture(int peerSendFrames) {
+    peerEngine = network.engine(ENGINE_OPTIONS.withFrames(64, peerSendFrames));
     node =
         new GossipNode(
             engine,
