@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
@@ -47,11 +48,13 @@ final class MixedOrderSignatures {
   static List<SignedMessage> generate(boolean valid) throws NoSuchAlgorithmException {
     var sha512 = MessageDigest.getInstance("SHA-512");
     List<SignedMessage> signatures = new ArrayList<>();
+    List<byte[]> keys = withEachTorsionComponent(BASE);
+    List<byte[]> commitments = withEachTorsionComponent(BASE.plus(1, BASE));
     for (int n = 0; signatures.size() < 64; n++) {
       int i = 1 + n % 7;
       int j = n % 8;
-      byte[] key = BASE.plus(i, ORDER_8).encode();
-      byte[] r = BASE.plus(1, BASE).plus(j, ORDER_8).encode();
+      byte[] key = keys.get(i);
+      byte[] r = commitments.get(j);
       byte[] message = BigInteger.valueOf(n).toByteArray();
       sha512.update(r);
       sha512.update(key);
@@ -66,6 +69,11 @@ final class MixedOrderSignatures {
       }
     }
     return signatures;
+  }
+
+  /// The encodings of `point` + iT, for i from 0 to 7.
+  private static List<byte[]> withEachTorsionComponent(Point point) {
+    return IntStream.range(0, 8).mapToObj(i -> point.plus(i, ORDER_8).encode()).toList();
   }
 
   /// The point with an even x (RFC 8032, section 5.1.3).

@@ -46,6 +46,8 @@ public final class StubRpc implements AutoCloseable {
           "getMultipleAccounts",
           "getAgGenesisCert");
 
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   private final HttpServer server;
 
   /// The generator of G1: the public key of the secret key 1.
@@ -67,7 +69,7 @@ public final class StubRpc implements AutoCloseable {
     server.createContext(
         "/",
         exchange -> {
-          JsonNode request = new ObjectMapper().readTree(exchange.getRequestBody());
+          JsonNode request = JSON.readTree(exchange.getRequestBody());
           String method = request.path("method").asText();
           calls.add(method);
           byte[] body =

@@ -42,6 +42,8 @@ final class RetransmitterTest {
   private static final int SLOTS = 4;
   private static final int TOTAL_SHREDS = SLOTS * 2 * 64;
   private static final long UNLIMITED = 1 << 30;
+  private static final List<Keypair> KEYS =
+      IntStream.rangeClosed(0, NODES).mapToObj(RetransmitterTest::deriveKey).toList();
 
   private final long[] nowNs = {0};
   private final MemoryNetwork network = new MemoryNetwork(5, () -> nowNs[0]);
@@ -95,6 +97,10 @@ final class RetransmitterTest {
   }
 
   private static Keypair key(int number) {
+    return KEYS.get(number);
+  }
+
+  private static Keypair deriveKey(int number) {
     byte[] seed = new byte[32];
     seed[0] = (byte) number;
     return Keypair.fromSeed(seed);
