@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -130,6 +131,8 @@ final class ArchitectureTest {
 
   @BeforeAll
   static void importClasses() {
+    // The rules need only the names of the JDK's and the libraries' classes.
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
     vexorClasses =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -279,6 +282,7 @@ final class ArchitectureTest {
     String fileReadingMethods =
         "java\\.nio\\.file\\.Files\\.(read(AllBytes|AllLines|String)|lines|new(BufferedReader|InputStream))\\(.*"
             + "|java\\.io\\.File(InputStream|Reader)\\..*|java\\.nio\\.file\\.Path\\.toFile\\(.*";
+    Pattern readsFile = Pattern.compile(fileReadingMethods);
     // Exempt are the base module (which contains UserFile), the development tools, and the classes
     // that read only kernel files, system files or binary formats.
     String exemptClasses =
@@ -289,7 +293,7 @@ final class ArchitectureTest {
         vexorClasses.stream()
             .filter(type -> !type.getName().matches(exemptClasses))
             .flatMap(type -> type.getAccessesFromSelf().stream())
-            .filter(access -> access.getTarget().getFullName().matches(fileReadingMethods))
+            .filter(access -> readsFile.matcher(access.getTarget().getFullName()).matches())
             .map(access -> access.getDescription())
             .toList(),
         "user-supplied files must be read with org.vexor.base.text.UserFile");
