@@ -9,20 +9,15 @@ import org.vexor.turbine.shred.ShredView;
 /// groups in a direct-mapped table. A collision in the table only delays a batch until the next
 /// wake-up.
 final class ArrivalMasks {
-  enum Outcome {
-    /// The shred cannot complete a batch, so no wake-up is needed.
-    NOTHING,
-    /// Wake the thread: the shred is the first of a new slot, or may complete a batch.
-    WAKE,
-    /// The shred is the 31st of its group, and only the group's last shred is still missing.
-    ONE_LEFT
-  }
-
   private static final int TABLE_SIZE = 8_192;
 
   /// The distance in the table between the first groups of consecutive slots. It is prime, and
   /// larger than the number of groups in a typical block.
   private static final int GROUPS_PER_SLOT = 67;
+
+  /// The thread also wakes when a group lacks only its last three shreds. It buffers the others
+  /// while those arrive, which leaves less to do once the batch is complete.
+  private static final int NEARLY_COMPLETE = -1 >>> 3;
 
   private final long[] keys = new long[TABLE_SIZE];
   private final int[] present = new int[TABLE_SIZE];
@@ -30,7 +25,7 @@ final class ArrivalMasks {
   private long newestSlot = -1;
 
   /// Records the arrival of a data shred, and returns whether to wake the thread.
-  Outcome add(ShredView shred) {
+  boolean add(ShredView shred) {
     int group = shred.index() / Integer.SIZE;
     long key = shred.slot() << Short.SIZE | group;
     int tableIndex = (int) (shred.slot() * GROUPS_PER_SLOT + group) & (TABLE_SIZE - 1);
@@ -49,11 +44,9 @@ final class ArrivalMasks {
     int upToEnd = (Integer.lowestOneBit(batchEnds[tableIndex] & -bit) << 1) - 1;
     int previousEnd = Integer.highestOneBit(batchEnds[tableIndex] & (bit - 1));
     int batchMask = previousEnd == 0 ? upToEnd : upToEnd & -(previousEnd << 1);
-    if (isNewSlot || shred.isDataComplete() || (present[tableIndex] & batchMask) == batchMask) {
-      return Outcome.WAKE;
-    }
-    return present[tableIndex] == Integer.MAX_VALUE && bit == 1 << 30
-        ? Outcome.ONE_LEFT
-        : Outcome.NOTHING;
+    return isNewSlot
+        || shred.isDataComplete()
+        || (present[tableIndex] & batchMask) == batchMask
+        || present[tableIndex] == NEARLY_COMPLETE;
   }
 }

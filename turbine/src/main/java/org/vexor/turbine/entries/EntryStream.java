@@ -9,7 +9,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
@@ -61,11 +60,6 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int MAX_FINALITY_EVENTS = 65_536;
   private static final int DROP_TABLE_SIZE = 1_024;
 
-  /// How long the listener's thread spins while it waits for the last data shred of an FEC set,
-  /// because a wake-up takes longer than processing a batch. This is the interval between two
-  /// shreds on mainnet.
-  private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(400);
-
   // The record types.
   private static final int SHRED = 1;
   private static final int FINISHED = 2;
@@ -98,9 +92,6 @@ public final class EntryStream implements ShredSink, BlockListener {
   private final AtomicBoolean isScheduled = new AtomicBoolean();
   private final Runnable work = this::workOnce;
   private final ByteRing.Reader processRecord = this::processRecord;
-
-  /// Set while shreds arrive in order and only the last one of an FEC set is missing.
-  private final AtomicBoolean isLastShredPending = new AtomicBoolean();
 
   // Accessed only by the verifying thread.
   private final ShredView incomingShred = new ShredView();
@@ -155,9 +146,7 @@ public final class EntryStream implements ShredSink, BlockListener {
     MemorySegment.copy(
         bytes, offset, memory, ValueLayout.JAVA_BYTE, recordOffset + CONTENT, length);
     ring.commit(recordOffset, CONTENT + length);
-    ArrivalMasks.Outcome outcome = arrivals.add(incomingShred);
-    isLastShredPending.setRelease(outcome == ArrivalMasks.Outcome.ONE_LEFT);
-    if (outcome != ArrivalMasks.Outcome.NOTHING || isCongested()) {
+    if (arrivals.add(incomingShred) || isCongested()) {
       schedule();
     }
   }
@@ -258,23 +247,9 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   private void workOnce() {
     isScheduled.set(false); // reset first, so that a later record schedules another run
-    int workCount = doWork();
-    if (workCount < MAX_WORK_PER_RUN && isLastShredPending.getAndSet(false)) {
-      workCount = awaitWork();
-    }
-    if (workCount >= MAX_WORK_PER_RUN) {
+    if (doWork() >= MAX_WORK_PER_RUN) {
       schedule(); // not a loop, so that the executor's other tasks can run
     }
-  }
-
-  private int awaitWork() {
-    long startNs = System.nanoTime();
-    int workCount = 0;
-    while (workCount == 0 && System.nanoTime() - startNs < SPIN_NS) {
-      Thread.onSpinWait();
-      workCount = doWork();
-    }
-    return workCount;
   }
 
   /// Processes a bounded number of records and finality events, and calls the listener.
