@@ -6,10 +6,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.vexor.bench.turbine.SyntheticSlots;
 
 /// Sends the same shreds to two local programs, to compare their streams: `RATE SECONDS PORT PORT`.
-/// The program that gets a shred first alternates. Prints `sending` once the shreds are signed.
+/// Prints `sending` once the shreds are signed.
 public final class SameShreds {
   private static final int BATCHES = 16;
 
@@ -23,12 +24,16 @@ public final class SameShreds {
     try (var one = to(arguments[2]);
         var other = to(arguments[3])) {
       System.out.println("sending");
+      var random = new SplittableRandom(1);
       var rate = new EvenRate(perSecond);
       for (int i = 0; i < shreds.size(); i++) {
         rate.await(i);
         ByteBuffer shred = ByteBuffer.wrap(shreds.get(i));
-        int _ = (i % 2 == 0 ? one : other).write(shred.duplicate());
-        int _ = (i % 2 == 0 ? other : one).write(shred);
+        // Alternating would always give the last data shred of an FEC set to the same program
+        // first.
+        boolean isOneFirst = random.nextBoolean();
+        int _ = (isOneFirst ? one : other).write(shred.duplicate());
+        int _ = (isOneFirst ? other : one).write(shred);
       }
     }
   }
