@@ -84,12 +84,15 @@
 
     <!-- JVM options of the tests. -->
     <vexor.jvm.arguments>--enable-native-access=ALL-UNNAMED --add-modules jdk.incubator.vector -XX:+EnableDynamicAgentLoading -Xshare:auto</vexor.jvm.arguments>
+    <!-- Tests are short and allocate large buffers, so concurrent collection and page faults cost much of their CPU time. -->
+    <vexor.jvm.memory>-Xmx3g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</vexor.jvm.memory>
     <!-- Set by the profile "coverage". -->
     <vexor.coverage.agent/>
     <!-- The Automatic-Module-Name; each library overrides it. -->
     <module.name>org.vexor</module.name>
     <format.mode>check</format.mode>
-    <vexor.useJdk>Never</vexor.useJdk>
+    <!-- If Maven runs on JDK 25, javac runs in its JVM instead of starting twice per module. -->
+    <vexor.useJdk>IfMatch</vexor.useJdk>
     <vexor.labs>${maven.multiModuleProjectDirectory}/build-tools/labs.txt</vexor.labs>
     <vexor.test.timeout>5 m</vexor.test.timeout>
     <!-- Replaying a fuzz corpus needs no instrumentation, which would slow all later tests of the module. -->
@@ -442,7 +445,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- The node's inlining limit, so that the allocation tests cover the code as it is compiled there. -->
-            <argLine>${vexor.jvm.arguments} -XX:FreqInlineSize=50 -Xmx3g @{vexor.coverage.agent}</argLine>
+            <argLine>${vexor.jvm.arguments} -XX:FreqInlineSize=50 ${vexor.jvm.memory} @{vexor.coverage.agent}</argLine>
             <!-- As in the launcher: the JVM takes the encoding of file names from the locale. -->
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL>
@@ -464,6 +467,10 @@
               <id>default-test</id>
               <configuration>
                 <excludesFile>${vexor.labs}</excludesFile>
+                <environmentVariables>
+                  <!-- Huge pages for native buffers too. -->
+                  <GLIBC_TUNABLES>glibc.malloc.hugetlb=1</GLIBC_TUNABLES>
+                </environmentVariables>
               </configuration>
             </execution>
           </executions>
@@ -597,16 +604,19 @@
       </build>
     </profile>
     <profile>
-      <!-- -Dexec.skip skips the format check, which needs a toolchain. If Maven runs on JDK 25, javac can then run in its JVM. -->
-      <id>no-format-check</id>
+      <!-- The format check runs in the root module unless -Dexec.skip is set, and needs a toolchain. -->
+      <id>format-check</id>
       <activation>
         <property>
           <name>exec.skip</name>
-          <value>true</value>
+          <value>!true</value>
         </property>
+        <file>
+          <exists>${basedir}/build-tools/Format.java</exists>
+        </file>
       </activation>
       <properties>
-        <vexor.useJdk>IfMatch</vexor.useJdk>
+        <vexor.useJdk>Never</vexor.useJdk>
       </properties>
     </profile>
     <profile>
