@@ -84,8 +84,12 @@
 
     <!-- JVM options of the tests. -->
     <vexor.jvm.arguments>--enable-native-access=ALL-UNNAMED --add-modules jdk.incubator.vector -XX:+EnableDynamicAgentLoading -Xshare:auto</vexor.jvm.arguments>
-    <!-- Tests are short and allocate large buffers, so concurrent collection and page faults cost much of their CPU time. -->
-    <vexor.jvm.memory>-Xmx3g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</vexor.jvm.memory>
+    <!-- The node's inlining limit, so that the allocation tests cover the code as it is compiled there. -->
+    <vexor.test.arguments>${vexor.jvm.arguments} -XX:FreqInlineSize=50 -Xmx3g @{vexor.coverage.agent}</vexor.test.arguments>
+    <!-- Most code runs too briefly in a test to repay the C2 compiler. Modules with allocation tests clear this. -->
+    <vexor.test.jit>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=10000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000</vexor.test.jit>
+    <!-- The number of test JVMs, except for the labs. -->
+    <vexor.test.forks>1</vexor.test.forks>
     <!-- Set by the profile "coverage". -->
     <vexor.coverage.agent/>
     <!-- The Automatic-Module-Name; each library overrides it. -->
@@ -444,8 +448,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- The node's inlining limit, so that the allocation tests cover the code as it is compiled there. -->
-            <argLine>${vexor.jvm.arguments} -XX:FreqInlineSize=50 ${vexor.jvm.memory} @{vexor.coverage.agent}</argLine>
+            <argLine>${vexor.test.arguments}</argLine>
             <!-- As in the launcher: the JVM takes the encoding of file names from the locale. -->
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL>
@@ -467,8 +470,10 @@
               <id>default-test</id>
               <configuration>
                 <excludesFile>${vexor.labs}</excludesFile>
+                <forkCount>${vexor.test.forks}</forkCount>
+                <!-- These tests are short and allocate large buffers: the serial collector and huge pages save CPU time. The labs keep the JVM's defaults. -->
+                <argLine>${vexor.test.arguments} ${vexor.test.jit} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>
                 <environmentVariables>
-                  <!-- Huge pages for native buffers too. -->
                   <GLIBC_TUNABLES>glibc.malloc.hugetlb=1</GLIBC_TUNABLES>
                 </environmentVariables>
               </configuration>

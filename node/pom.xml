@@ -14,7 +14,8 @@
 
   <properties>
     <module.name>org.vexor.node</module.name>
-    <!-- These tests mostly wait, and no other module builds beside them, so use two JVMs. -->
+    <!-- These tests mostly wait, and no other module builds beside them, so use several JVMs. forkCount applies to the labs. -->
+    <vexor.test.forks>3</vexor.test.forks>
     <forkCount>2</forkCount>
   </properties>
 

@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>org.vexor.packet</module.name>
+    <vexor.test.jit/>
   </properties>
 
   <dependencies>

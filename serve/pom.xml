@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>org.vexor.serve</module.name>
+    <vexor.test.forks>2</vexor.test.forks>
   </properties>
 
   <dependencies>
