@@ -78,6 +78,10 @@ final class TargetQueue {
     lastFailure = cause;
   }
 
+  void clearFailure() {
+    lastFailure = HANDSHAKE_PENDING;
+  }
+
   /// Makes the active session drain the queue.
   void wake() {
     Session session = active;
@@ -89,7 +93,7 @@ final class TargetQueue {
   /// Makes a new connection the active one.
   void opened(Session session) {
     synchronized (sessions) {
-      lastFailure = HANDSHAKE_PENDING;
+      clearFailure();
       sessions.add(session);
       active = session;
     }

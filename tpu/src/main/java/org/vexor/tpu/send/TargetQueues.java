@@ -66,8 +66,10 @@ final class TargetQueues {
   }
 
   void onCacheEvent(CacheEvent event, Target target, String detail) {
-    if (event == CacheEvent.CONNECT_FAILED || event == CacheEvent.LOST) {
-      queueFor(target).connectionFailed(detail);
+    switch (event) {
+      case CONNECT_FAILED, LOST -> queueFor(target).connectionFailed(detail);
+      case UNUSED, EVICTED -> queueFor(target).clearFailure();
+      default -> {}
     }
   }
 
