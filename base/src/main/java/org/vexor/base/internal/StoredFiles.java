@@ -63,10 +63,10 @@ public final class StoredFiles {
   }
 
   /// Returns "NAME: " if the failure concerns a file inside `directory`, and else an empty string.
-  public static String entryPrefix(Path directory, Exception failure) {
-    String file = failure instanceof FileSystemException system ? system.getFile() : null;
-    return file != null && file.startsWith(directory + "/")
-        ? file.substring(directory.toString().length() + 1) + ": "
-        : "";
+  public static String entryPrefix(Path directory, IOException failure) {
+    String name = failure instanceof FileSystemException system ? system.getFile() : null;
+    Path parent = directory.toAbsolutePath();
+    Path file = name == null ? parent : directory.getFileSystem().getPath(name).toAbsolutePath();
+    return file.startsWith(parent) && !file.equals(parent) ? parent.relativize(file) + ": " : "";
   }
 }

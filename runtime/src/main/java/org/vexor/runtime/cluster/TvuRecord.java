@@ -91,7 +91,9 @@ final class TvuRecord implements AutoCloseable {
     try {
       return Optional.of(UserFile.SETTINGS.read(path));
     } catch (IOException e) {
-      warn("read", path, e);
+      log.warn(
+          "cannot read %s: %s; this start waits for peer discovery"
+              .formatted(path, FileFailure.reason(e)));
       return Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.of(""); // The caller reports the file as corrupt.

@@ -215,6 +215,7 @@ final class FastRestartTest {
     assertFalse(advertises(start()));
     assertFalse(Files.isSymbolicLink(file));
     assertTrue(log.toString().contains("cannot read " + file), log::toString);
+    assertFalse(log.toString().contains("writable"), log::toString);
     assertFalse(log.toString().contains("corrupt"), log::toString);
   }
 

@@ -50,7 +50,9 @@ public final class LedgerCommand implements Runnable {
   static StoreContent open(Path directory) throws UserException {
     try {
       if (!StoredFiles.isDirectory(directory)) {
-        throw new UserException(directory + ": no such directory");
+        throw new UserException(
+            directory
+                + (StoredFiles.exists(directory) ? ": not a directory" : ": no such directory"));
       }
       StoreContent content = StoreContent.open(directory);
       if (content.files() == 0) {

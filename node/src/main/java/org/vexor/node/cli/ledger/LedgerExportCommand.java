@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
+import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.Progress;
 import org.vexor.turbine.capture.CaptureWriter;
@@ -81,7 +83,11 @@ final class LedgerExportCommand implements Callable<Integer> {
         progress.add(1);
       }
     } catch (IOException e) {
-      throw new UserException(file + ": export failed: " + e.getMessage(), e);
+      throw new UserException(
+          "cannot export %s to %s: %s"
+              .formatted(
+                  directory, file, StoredFiles.entryPrefix(directory, e) + UserFile.reason(e)),
+          e);
     }
     String omitted =
         omittedCount == 0 ? "" : ", %,d altered copies omitted".formatted(omittedCount);

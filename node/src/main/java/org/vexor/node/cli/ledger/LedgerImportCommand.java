@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
 import org.vexor.solana.Signature;
@@ -112,6 +113,9 @@ final class LedgerImportCommand implements Callable<Integer> {
         spooled.add(source);
         try (InputStream in = Files.newInputStream(file)) {
           Files.copy(in, source, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+          throw new UserException(
+              "cannot copy %s to %s: %s".formatted(file, directory, UserFile.reason(e)), e);
         }
       }
       sources.add(source);

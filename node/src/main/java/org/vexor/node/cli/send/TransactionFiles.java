@@ -56,8 +56,12 @@ public final class TransactionFiles {
       return path.isAbsolute() || Files.isExecutable(Path.of("."));
     } catch (IOException _) {
       // An encoded transaction may exceed the length of a file name.
-      return path.isAbsolute() || path.toString().length() < MIN_ENCODED_LENGTH;
+      return looksLikePath(path.toString()) || path.toString().length() < MIN_ENCODED_LENGTH;
     }
+  }
+
+  private static boolean looksLikePath(String source) {
+    return (source.contains(".") || source.startsWith("/")) && source.length() < PATH_LENGTH_LIMIT;
   }
 
   /// Reads and sanitizes one or more transactions, in any encoding that [TransactionText] supports.
@@ -87,12 +91,8 @@ public final class TransactionFiles {
           source.length() < MAX_EXCERPT_LENGTH
               ? source
               : source.substring(0, MAX_EXCERPT_LENGTH) + "...";
-      // An argument with a dot or a leading slash was probably meant as a path.
       throw new UserException(
-          (source.contains(".") || source.startsWith("/")) && source.length() < PATH_LENGTH_LIMIT
-              ? excerpt + ": no such file"
-              : excerpt + ": " + e.getMessage(),
-          e);
+          looksLikePath(source) ? excerpt + ": no such file" : excerpt + ": " + e.getMessage(), e);
     }
   }
 }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,11 +130,25 @@ final class LedgerCommandTest {
   }
 
   @Test
+  void namesAnInputThatCannotBeOpened() throws IOException {
+    Path socket = directory.resolve("socket");
+    try (var channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      channel.bind(UnixDomainSocketAddress.of(socket));
+      String error =
+          CliRun.of("ledger", "import", directory.resolve("ledger").toString(), socket.toString())
+              .err();
+      assertTrue(error.startsWith("vexor: cannot copy " + socket), error);
+    }
+  }
+
+  @Test
   void reportsMissingAndCorruptData() throws IOException {
     String ledger = directory.resolve("ledger").toString();
     assertEquals(
         "vexor: " + ledger + ": no such directory\n", CliRun.of("ledger", "info", ledger).err());
     String capture = Fixtures.solana("alpenglow/tower.shreds.gz").toString();
+    assertEquals(
+        "vexor: " + capture + ": not a directory\n", CliRun.of("ledger", "info", capture).err());
     runSuccessfully("ledger", "import", ledger, capture);
     // Slot 5 is not stored, and 9-5 is not a valid range.
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "5").exitCode());

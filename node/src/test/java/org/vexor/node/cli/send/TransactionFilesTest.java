@@ -104,7 +104,9 @@ final class TransactionFilesTest {
     Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
     String message = errorMessage(loop.toString());
     assertTrue(message.startsWith(loop + " cannot be read: Too many levels"), message);
-    String relative = errorMessage(Path.of("").toAbsolutePath().relativize(loop).toString());
+    String relative =
+        errorMessage(
+            Path.of("").toAbsolutePath().relativize(loop) + "/" + "a".repeat(180) + ".bin");
     assertTrue(relative.contains("cannot be read: Too many levels"), relative);
   }
 
