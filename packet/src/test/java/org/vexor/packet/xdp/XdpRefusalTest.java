@@ -96,10 +96,34 @@ final class XdpRefusalTest {
         assertEquals(
             "generic, copy", autoModeEngine.report().mode(), "must fall back to generic mode");
         assertEquals("auto", autoModeEngine.report().device().orElseThrow().requestedMode());
+        assertExplainsGenericMode(autoModeEngine);
       }
     } finally {
       hosts.right().ip("link", "set", "v0", "mtu", "1500");
     }
+  }
+
+  @Test
+  void explainsGenericModeWithoutDriverSupport() {
+    // veth has no native XDP if its peer has more transmit queues than it has receive queues.
+    hosts
+        .left()
+        .ip(
+            "link add w0 numrxqueues 1 numtxqueues 1 type veth peer name w1 numrxqueues 4 numtxqueues 4"
+                .split(" ", -1));
+    hosts.left().ip("link", "set", "w0", "up");
+    hosts.left().ip("link", "set", "w1", "up");
+    try (XdpEngine engine =
+        open(new XdpOptions("w0", DeviceMode.AUTO, List.of(0), 64, 64, 64, 0, 0))) {
+      assertExplainsGenericMode(engine);
+    } finally {
+      hosts.left().ip("link", "delete", "w0");
+    }
+  }
+
+  private static void assertExplainsGenericMode(XdpEngine engine) {
+    String notes = engine.report().notes().toString();
+    assertTrue(notes.contains("generic mode, because the driver"), notes);
   }
 
   @Test

@@ -43,6 +43,12 @@ final class ModeNotes {
               "generic mode, because " + policy.evidence(),
               "to try native mode, with console access to the host: --xdp-mode native"));
     }
+    if (!isUpperDevice && ModePolicy.isNativeUnsupported(link)) {
+      return List.of(
+          new Note(
+              "generic mode, because the driver does not support native mode on " + link.name(),
+              ""));
+    }
     return isUpperDevice
         ? List.of(
             new Note(

@@ -87,6 +87,11 @@ final class ModePolicy {
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());
   }
 
+  /// Returns whether the driver reports that the interface cannot redirect in native mode.
+  static boolean isNativeUnsupported(Link link) {
+    return features(link.index()).filter(reported -> !reported.hasRedirect()).isPresent();
+  }
+
   /// Returns the XDP features that an interface's driver advertises, or empty if they are unknown.
   private static Optional<NetdevFeatures> features(int interfaceIndex) {
     try {
