@@ -116,6 +116,7 @@ final class XdpRefusalTest {
     try (XdpEngine engine =
         open(new XdpOptions("w0", DeviceMode.AUTO, List.of(0), 64, 64, 64, 0, 0))) {
       assertExplainsGenericMode(engine);
+      assertTrue(engine.report().notes().toString().contains("ethtool -L PEER tx 1"));
     } finally {
       hosts.left().ip("link", "delete", "w0");
     }

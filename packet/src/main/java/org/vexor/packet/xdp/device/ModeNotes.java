@@ -46,8 +46,9 @@ final class ModeNotes {
     if (!isUpperDevice && ModePolicy.isNativeUnsupported(link)) {
       return List.of(
           new Note(
-              "generic mode, because the driver does not support native mode on " + link.name(),
-              ""));
+              "generic mode, because the driver has no native mode for %s as it is configured"
+                  .formatted(link.name()),
+              remedy(Errno.EOPNOTSUPP, link, driver)));
     }
     return isUpperDevice
         ? List.of(
@@ -77,6 +78,8 @@ final class ModeNotes {
           "use fewer channels: ethtool -L %s combined N".formatted(name);
       // mlx5e_xdp_allowed: native mode needs LRO and hardware GRO to be off.
       case "mlx5_core" -> "ethtool -K " + name + " lro off rx-gro-hw off";
+      // veth_xdp_set: native mode needs a receive queue for each transmit queue of the peer.
+      case "veth" -> "reduce the peer's transmit queues: ethtool -L PEER tx 1";
       default -> "";
     };
   }
