@@ -58,7 +58,12 @@ public sealed interface Capture {
       }
       return reasons.entrySet().stream()
           .sorted(Map.Entry.comparingByKey())
-          .map(e -> "not a " + e.getKey().title() + ": " + e.getValue())
+          .map(
+              e ->
+                  (e.getKey() == CaptureFormat.AR ? "not an " : "not a ")
+                      + e.getKey().title()
+                      + ": "
+                      + e.getValue())
           .collect(Collectors.joining("; "));
     }
   }

@@ -66,6 +66,10 @@ final class LedgerExportCommand implements Callable<Integer> {
     if (Files.exists(file)) {
       throw new UserException(file + ": already exists; choose another name");
     }
+    Path parent = file.getParent();
+    if (parent != null && Files.notExists(parent)) {
+      throw new UserException(parent + ": no such directory; create it first");
+    }
     StoreContent content = LedgerCommand.open(directory);
     long slotCount;
     try {

@@ -119,11 +119,12 @@ final class LedgerImportCommand implements Callable<Integer> {
         }
       }
       sources.add(source);
-      Capture.Recognised capture = read(source, datagram -> validate(validator, file, datagram));
+      Capture.Recognised capture =
+          read(file, source, datagram -> validate(validator, file, datagram));
       CaptureFiles.warnIfTruncated(file, capture, spec.commandLine().getErr());
     }
-    for (Path source : sources) {
-      var _ = read(source, datagram -> importDatagram(store, datagram));
+    for (int i = 0; i < files.size(); i++) {
+      var _ = read(files.get(i), sources.get(i), datagram -> importDatagram(store, datagram));
     }
   }
 
@@ -132,11 +133,13 @@ final class LedgerImportCommand implements Callable<Integer> {
   }
 
   /// Passes a file's datagrams to `handler` until it fails, and then throws that failure.
-  private Capture.Recognised read(Path file, DatagramHandler handler) throws UserException {
+  private Capture.Recognised read(Path file, Path source, DatagramHandler handler)
+      throws UserException {
     List<UserException> failures = new ArrayList<>();
     Capture.Recognised capture =
         CaptureFiles.read(
             file,
+            source,
             datagram -> {
               try {
                 if (failures.isEmpty()) {

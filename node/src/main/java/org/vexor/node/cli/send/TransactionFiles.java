@@ -92,7 +92,7 @@ public final class TransactionFiles {
               ? source
               : source.substring(0, MAX_EXCERPT_LENGTH) + "...";
       throw new UserException(
-          looksLikePath(source) ? excerpt + ": no such file" : excerpt + ": " + e.getMessage(), e);
+          looksLikePath(source) ? source + ": no such file" : excerpt + ": " + e.getMessage(), e);
     }
   }
 }

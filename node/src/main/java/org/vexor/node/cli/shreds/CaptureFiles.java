@@ -2,12 +2,11 @@ package org.vexor.node.cli.shreds;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.Progress;
 import org.vexor.turbine.capture.Capture;
@@ -26,6 +25,12 @@ public final class CaptureFiles {
   /// @return a description of the capture, which [#warnIfTruncated] accepts
   /// @throws UserException if the file is unreadable or its format unknown
   public static Capture.Recognised read(Path file, DatagramSink sink) throws UserException {
+    return read(file, file, sink);
+  }
+
+  /// Like [#read(Path, DatagramSink)], but reads `copy`. Errors name `file`.
+  public static Capture.Recognised read(Path file, Path copy, DatagramSink sink)
+      throws UserException {
     if (Files.isDirectory(file)) {
       throw new UserException(file + ": is a directory; specify the capture files in it");
     }
@@ -36,17 +41,13 @@ public final class CaptureFiles {
             sink.datagram(datagram);
             progress.add(1);
           };
-      return switch (CaptureReader.read(file, countingSink)) {
+      return switch (CaptureReader.read(copy, countingSink)) {
         case Capture.Recognised capture -> capture;
         case Capture.NotRecognised unrecognized ->
             throw new UserException(file + ": not a shred capture: " + unrecognized.message());
       };
-    } catch (NoSuchFileException e) {
-      throw new UserException(file + ": no such file", e);
-    } catch (AccessDeniedException e) {
-      throw new UserException(file + ": permission denied", e);
     } catch (IOException e) {
-      throw new UserException(file + ": " + e.getMessage(), e);
+      throw new UserException(file + ": " + UserFile.reason(e), e);
     }
   }
 

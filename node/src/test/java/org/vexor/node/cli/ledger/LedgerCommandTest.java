@@ -142,6 +142,19 @@ final class LedgerCommandTest {
   }
 
   @Test
+  void namesThePathThatTheUserGave() throws IOException {
+    String ledger = directory.resolve("ledger").toString();
+    String device = CliRun.of("ledger", "import", ledger, "/dev/null").err();
+    assertTrue(device.startsWith("vexor: /dev/null: not a shred capture"), device);
+    Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+    String unreadable = CliRun.of("ledger", "import", ledger, loop.toString()).err();
+    assertTrue(unreadable.startsWith("vexor: " + loop + ": Too many levels"), unreadable);
+    Path missing = directory.resolve("missing");
+    String export = CliRun.of("ledger", "export", ledger, missing + "/out.pcap").err();
+    assertTrue(export.startsWith("vexor: " + missing + ": no such directory"), export);
+  }
+
+  @Test
   void reportsMissingAndCorruptData() throws IOException {
     String ledger = directory.resolve("ledger").toString();
     assertEquals(

@@ -111,6 +111,12 @@ final class TransactionFilesTest {
   }
 
   @Test
+  void namesAMissingFileInFull() {
+    String path = directory.resolve("a".repeat(70) + ".bin").toString();
+    assertEquals(path + ": no such file", errorMessage(path));
+  }
+
+  @Test
   void reportsAnInaccessibleDirectory() throws Exception {
     Path locked =
         Files.createDirectory(
