@@ -471,7 +471,7 @@
               <configuration>
                 <excludesFile>${vexor.labs}</excludesFile>
                 <forkCount>${vexor.test.forks}</forkCount>
-                <!-- These tests are short and allocate large buffers: the serial collector and huge pages save CPU time. The labs keep the JVM's defaults. -->
+                <!-- These tests are short and allocate large buffers: the serial collector and huge pages save CPU time. The profile "labs" uses neither. -->
                 <argLine>${vexor.test.arguments} ${vexor.test.jit} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>
                 <environmentVariables>
                   <GLIBC_TUNABLES>glibc.malloc.hugetlb=1</GLIBC_TUNABLES>
