@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.base.text.PathResolver;
 import org.vexor.gateway.config.TomlTable;
+import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.ServiceLayout;
@@ -113,8 +114,7 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
       try {
         allArguments = withSettings(arguments);
       } catch (ConfigException e) {
-        getErr().println("vexor: " + e.getMessage());
-        getErr().flush();
+        ErrorLine.print(getErr(), e.getMessage());
         return ExitCode.USAGE;
       }
     }

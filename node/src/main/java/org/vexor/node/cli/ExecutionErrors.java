@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.text.Printable;
 import org.vexor.node.cli.common.AddressWait;
+import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.settings.Settings;
@@ -28,24 +29,20 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
     PrintWriter err = command.getErr();
     // Exit with 1, so that a service is restarted: its clients may have held the descriptors.
     if (FileDescriptors.isCausedByLimit(error)) {
-      err.println("vexor: " + describeExhaustion(error));
-      err.flush();
+      ErrorLine.print(err, describeExhaustion(error));
       return CommandLine.ExitCode.SOFTWARE;
     }
     if (error instanceof NodeFailure failure) {
-      err.println(
-          "vexor: "
-              + error.getMessage()
+      ErrorLine.print(
+          err,
+          error.getMessage()
               + (error.getCause() == null ? "" : "; details " + saveStackTrace(error)));
-      err.flush();
       return failure.isRestartable() ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.USAGE;
     }
     if (error instanceof UserException || error instanceof ConfigException) {
-      err.println(
-          "vexor: "
-              + Printable.line(
-                  Settings.explain(command.getCommandSpec(), FileFailure.explain(error))));
-      err.flush();
+      ErrorLine.print(
+          err,
+          Printable.line(Settings.explain(command.getCommandSpec(), FileFailure.explain(error))));
       // A service must be restarted, because the address can come back, or its name resolve.
       return LogOptions.isLongRunning(command.getCommandSpec())
               && (AddressWait.isCausedByMissingAddress(error)
@@ -53,9 +50,8 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
           ? CommandLine.ExitCode.SOFTWARE
           : CommandLine.ExitCode.USAGE;
     }
-    err.println(
-        "vexor: unexpected failure: " + firstLine(error) + "; details " + saveStackTrace(error));
-    err.flush();
+    ErrorLine.print(
+        err, "unexpected failure: " + firstLine(error) + "; details " + saveStackTrace(error));
     return CommandLine.ExitCode.SOFTWARE;
   }
 

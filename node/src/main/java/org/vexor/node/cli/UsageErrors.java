@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.settings.ParseErrorMessages;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -16,14 +17,8 @@ final class UsageErrors implements IParameterExceptionHandler {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
     String message = ParseErrorMessages.simplify(String.valueOf(error.getMessage()));
-    err.println(
-        "vexor: "
-            + message
-            + suggestionHint(error)
-            + "; see '"
-            + qualifiedName(command)
-            + " --help'");
-    err.flush();
+    ErrorLine.print(
+        err, message + suggestionHint(error) + "; see '" + qualifiedName(command) + " --help'");
     return CommandLine.ExitCode.USAGE;
   }
 

@@ -102,15 +102,7 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         option.longestName().matches(".*(auth|token|password|secret|header).*")
             && !Path.class.equals(option.type());
     return values.stream()
-        .map(
-            value ->
-                isSecret && !isFlag(option)
-                    ? "***"
-                    : value
-                        .replaceFirst("^(.*?://)[^?#]*@", "$1***@")
-                        .replaceFirst("^[^/]*:[^/]*@", "***@")
-                        .replaceFirst("(://[^/?#]*)[/?#].+", "$1/***")
-                        .replaceFirst("\\?.+", "?***"))
+        .map(value -> isSecret && !isFlag(option) ? "***" : Secrets.redactValue(value))
         .collect(Collectors.joining(" "));
   }
 

@@ -12,6 +12,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validation;
 import org.vexor.node.cli.run.NodeNetwork;
 import org.vexor.node.cli.run.ReceiveSettings;
+import org.vexor.node.settings.Secrets;
 import org.vexor.node.status.StatusClient;
 import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
@@ -33,7 +34,9 @@ record NodeCheck(ParseResult run, NodeNetwork network, ClusterReport report) {
       }
     } catch (ConfigException e) {
       report.addProblem(
-          check, String.valueOf(e.getMessage()), "correct it, or 'vexor run' exits with status 2");
+          check,
+          Secrets.redact(String.valueOf(e.getMessage())),
+          "correct it, or 'vexor run' exits with status 2");
     }
   }
 

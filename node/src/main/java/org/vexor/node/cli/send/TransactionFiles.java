@@ -23,8 +23,8 @@ public final class TransactionFiles {
   /// The length in base64 of the smallest signed transaction, which has 134 bytes.
   private static final int MIN_ENCODED_LENGTH = 179;
 
-  /// The maximum number of characters of an argument that an error message quotes.
-  private static final int MAX_EXCERPT_LENGTH = 60;
+  /// Longer inline text is not quoted in an error message, since it may be a secret key.
+  private static final int MAX_QUOTED_LENGTH = 40;
 
   private TransactionFiles() {}
 
@@ -87,12 +87,14 @@ public final class TransactionFiles {
       if (!sourceName.isEmpty()) {
         throw new UserException(sourceName + ": " + e.getMessage(), e);
       }
-      String excerpt =
-          source.length() < MAX_EXCERPT_LENGTH
+      if (looksLikePath(source)) {
+        throw new UserException(source + ": no such file", e);
+      }
+      String name =
+          source.length() <= MAX_QUOTED_LENGTH
               ? source
-              : source.substring(0, MAX_EXCERPT_LENGTH) + "...";
-      throw new UserException(
-          looksLikePath(source) ? source + ": no such file" : excerpt + ": " + e.getMessage(), e);
+              : "the argument of " + source.length() + " characters";
+      throw new UserException(name + ": " + e.getMessage(), e);
     }
   }
 }

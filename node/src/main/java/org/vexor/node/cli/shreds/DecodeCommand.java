@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
@@ -66,7 +67,7 @@ public final class DecodeCommand implements Callable<Integer> {
         anyFileFailed |= decoded.blocks().isEmpty();
         blocks.addAll(decoded.blocks());
       } catch (UserException e) {
-        err.println("vexor: " + e.getMessage());
+        ErrorLine.print(err, e.getMessage());
         anyFileFailed = true;
       }
     }

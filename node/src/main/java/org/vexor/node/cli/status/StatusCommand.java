@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.config.TomlTable;
+import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
@@ -76,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
       return failIfUnhealthy && isUnhealthy ? 1 : 0;
     } catch (StatusException e) {
       // Printed here, because the list of processes has several lines.
-      spec.commandLine().getErr().println("vexor: " + e.getMessage());
+      ErrorLine.print(spec.commandLine().getErr(), e.getMessage());
       spec.commandLine().getErr().flush();
       return ExitCode.USAGE;
     }
