@@ -15,6 +15,7 @@ import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.xdp.device.DriverPolicy;
+import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// Checks whether a network interface is set up well for AF_XDP: link state, driver, XDP program,
 /// MTU, queues, RSS, offloads, VLANs and NUMA node. Each check yields a [Finding], which may
@@ -129,7 +130,9 @@ final class DeviceFindings {
       supported.add("multi-buffer");
     }
     String observation =
-        driver + ": " + (supported.isEmpty() ? "no native XDP" : String.join(", ", supported));
+        driver
+            + ": "
+            + (supported.isEmpty() ? "no native XDP as configured" : String.join(", ", supported));
     // The policy allows native mode only for drivers that are known to be reliable in it.
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
@@ -142,7 +145,14 @@ final class DeviceFindings {
             "driver",
             State.WARN,
             observation,
-            "AF_XDP in generic mode: works, at a higher cost per packet");
+            "AF_XDP in generic mode: works, at a higher cost per packet",
+            nativeModeRemedies());
+  }
+
+  /// Returns the known fixes for a device that does not offer native XDP.
+  private Remedy[] nativeModeRemedies() {
+    String fix = NativeModeFix.of(device.driverName(), device.link().name());
+    return fix.isEmpty() ? new Remedy[0] : new Remedy[] {Remedy.advice(fix)};
   }
 
   /// Checks that no other XDP program is attached to the interface.

@@ -98,7 +98,7 @@ final class ValidatorFindings {
         : finding(
             "driver",
             nativeXdp ? State.OK : State.WARN,
-            driver + (nativeXdp ? ": native XDP" : ": no native XDP"),
+            driver + (nativeXdp ? ": native XDP" : ": no native XDP as configured"),
             nativeXdp
                 ? "net.xdp.xdp_mode = \"drv\", without zero-copy"
                 : "net.xdp.xdp_mode = \"skb\": works, at a higher cost per packet");

@@ -8,6 +8,7 @@ import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.packet.xdp.device.DriverPolicy;
+import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// Predicts from the properties of a network interface ([DeviceFacts]) whether and in which mode
 /// Vexor's XDP program would attach. It does not try to attach the program, because that would
@@ -95,7 +96,10 @@ public final class DeviceProbe {
     }
     NetdevFeatures features = device.features().get();
     if (!features.hasNativeXdp() || !features.hasRedirect()) {
-      return new Probe.Unsupported(Cause.DRIVER, driver + " has no native XDP", "");
+      return new Probe.Unsupported(
+          Cause.DRIVER,
+          driver + " has no native XDP as it is configured",
+          NativeModeFix.of(device.driverName(), device.link().name()));
     }
     boolean multiBuffer =
         features.hasFragments() && DriverPolicy.of(device.driverName()).multiBuffer();

@@ -205,6 +205,14 @@ final class DeviceFindingsTest {
   }
 
   @Test
+  void givesTheDriversFixIfItOffersNoNativeMode() {
+    DeviceFacts ixgbe = device(healthy().link(), Optional.of(NO_XDP_FEATURES), List.of());
+    String fix = "ethtool -L eth7 combined N";
+    assertTrue(find(ixgbe, "driver").remedies().getFirst().text().contains(fix));
+    assertTrue(new DeviceProbe(AsRoot.SUDO).nativeMode(ixgbe).toString().contains(fix));
+  }
+
+  @Test
   void predictsGenericModeForAnUntestedDriver() {
     DeviceFacts ixgbe =
         device(

@@ -8,6 +8,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
+import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// Creates notes for the operator about the XDP mode of an interface. In generic mode, a note says
 /// why native mode is not used and, if known, how to enable it. In native mode, a note warns if
@@ -48,7 +49,7 @@ final class ModeNotes {
           new Note(
               "generic mode, because the driver has no native mode for %s as it is configured"
                   .formatted(link.name()),
-              remedy(Errno.EOPNOTSUPP, link, driver)));
+              NativeModeFix.of(driver, link.name())));
     }
     return isUpperDevice
         ? List.of(
@@ -60,27 +61,12 @@ final class ModeNotes {
         : List.of();
   }
 
-  /// Returns a fix for a driver's rejection of native mode, based on the checks in that driver's
-  /// `ndo_bpf` function, or an empty string if none is known.
+  /// Returns a fix for a driver's rejection of native mode, or an empty string if none is known.
   private static String remedy(int errno, Link link, String driver) {
     String name = ShellWord.quoteIfNeeded(link.name());
     if (errno == Errno.ERANGE) {
       return "lower the MTU, for veth on both ends: ip link set dev " + name + " mtu 1500";
     }
-    return switch (driver) {
-      // ena_xdp_set, gve_xdp_set: native mode needs a transmit queue for each receive queue.
-      case "ena", "gve" ->
-          "use half of the channels that 'ethtool -l %s' allows: ethtool -L %s combined N"
-              .formatted(name, name);
-      // ixgbe_xdp_setup, ice_xdp_setup_prog, bnxt_xdp_set: native mode needs an extra queue per
-      // CPU.
-      case "ixgbe", "ice", "bnxt_en" ->
-          "use fewer channels: ethtool -L %s combined N".formatted(name);
-      // mlx5e_xdp_allowed: native mode needs LRO and hardware GRO to be off.
-      case "mlx5_core" -> "ethtool -K " + name + " lro off rx-gro-hw off";
-      // veth_xdp_set: native mode needs a receive queue for each transmit queue of the peer.
-      case "veth" -> "reduce the peer's transmit queues: ethtool -L PEER tx 1";
-      default -> "";
-    };
+    return NativeModeFix.of(driver, link.name());
   }
 }

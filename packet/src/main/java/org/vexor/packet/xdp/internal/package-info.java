@@ -1,0 +1,8 @@
+/// Driver details that AF_XDP, the probes and the doctor share. Not a public API. The entry point
+/// is [org.vexor.packet.xdp.internal.NativeModeFix].
+@NullMarked
+@API(status = API.Status.INTERNAL)
+package org.vexor.packet.xdp.internal;
+
+import org.apiguardian.api.API;
+import org.jspecify.annotations.NullMarked;
