@@ -15,6 +15,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -53,9 +54,12 @@ public final class DurableFile {
     replace(file, out -> out.write(bytes), attributes);
   }
 
-  /// Creates or replaces a file with streamed content.
+  /// Creates or replaces a file with streamed content. A device, pipe or socket is not replaced.
   public static void replace(Path file, Content content, FileAttribute<?>... attributes)
       throws IOException {
+    if (Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+      throw new FileSystemException(file.toString(), null, "not a regular file");
+    }
     Path temporary = temporaryFor(file);
     write(temporary, content, attributes);
     try {

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +36,16 @@ class DurableFileTest {
 
     assertEquals("first", Files.readString(file));
     assertArrayEquals(new String[] {"state"}, directory.toFile().list());
+  }
+
+  @Test
+  void aSpecialFileIsNotReplaced() throws IOException {
+    Path socket = directory.resolve("socket");
+    try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      var error = assertThrows(IOException.class, () -> DurableFile.replace(socket, new byte[1]));
+      assertEquals(socket + ": not a regular file", error.getMessage());
+    }
   }
 
   @Test

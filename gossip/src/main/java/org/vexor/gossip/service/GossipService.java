@@ -71,6 +71,9 @@ public final class GossipService implements AutoCloseable {
   private volatile boolean stopped;
   private volatile @Nullable Thread parkedVerifier;
 
+  /// False if the contact file has unknown content, since it may be another file of the user's.
+  private boolean maySaveContacts = true;
+
   private long savedNs;
   private long savePeriodMs = FIRST_SAVE_MS;
 
@@ -117,7 +120,8 @@ public final class GossipService implements AutoCloseable {
   /// Opens the port and starts the threads.
   ///
   /// @param engine used only by this service, and closed with it
-  /// @param contactFile persists known contacts across restarts; loaded now if it exists
+  /// @param contactFile persists known contacts across restarts; loaded now if it exists, and never
+  ///   replaced if that fails
   /// @throws org.vexor.packet.PortException if the port cannot be bound; the engine is then closed
   public static GossipService start(
       PacketEngine engine,
@@ -205,23 +209,28 @@ public final class GossipService implements AutoCloseable {
     if (contactFile.isEmpty() || Files.notExists(contactFile.get())) {
       return;
     }
+    Path file = contactFile.get();
     try {
-      switch (ContactFile.read(contactFile.get())) {
+      if (Files.isRegularFile(file) && Files.size(file) == 0) {
+        return;
+      }
+      switch (ContactFile.read(file)) {
         case ContactFile.Reading.Read read -> node.offer(read.values());
         case ContactFile.Reading.Refused refused ->
-            LOG.log(
-                System.Logger.Level.WARNING,
-                "ignoring the saved gossip contacts: {0} is corrupt, reason={1}",
-                contactFile.get(),
-                refused.why());
+            disableSaving(file, "corrupt, or not a contact file (" + refused.why() + ")");
       }
     } catch (IOException e) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "cannot read the saved gossip contacts: {0}: {1}",
-          contactFile.get(),
-          UserFile.reason(e));
+      disableSaving(file, UserFile.reason(e));
     }
+  }
+
+  private void disableSaving(Path file, String reason) {
+    maySaveContacts = false;
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "cannot read the saved gossip contacts: {0}: {1}; to save contacts, choose another file or move this one, and restart",
+        file,
+        reason);
   }
 
   /// Runs one duty cycle of the protocol and returns the work count. Not thread-safe.
@@ -279,7 +288,7 @@ public final class GossipService implements AutoCloseable {
   }
 
   private void saveContacts() {
-    if (contactFile.isEmpty()) {
+    if (contactFile.isEmpty() || !maySaveContacts) {
       return;
     }
     List<CrdsValue> contacts = node.contactsToSave();

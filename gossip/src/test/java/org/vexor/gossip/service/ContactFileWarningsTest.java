@@ -60,6 +60,6 @@ final class ContactFileWarningsTest {
     } finally {
       logger.setFilter(null);
     }
-    assertTrue(messages.contains(expected), messages::toString);
+    assertTrue(messages.stream().anyMatch(text -> text.startsWith(expected)), messages::toString);
   }
 }

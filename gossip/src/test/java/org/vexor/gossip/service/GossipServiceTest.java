@@ -123,6 +123,20 @@ final class GossipServiceTest {
   }
 
   @Test
+  void replacesAnEmptyFileButNotOneWithOtherContent() throws IOException {
+    Path other = Files.writeString(directory.resolve("id.json"), "[1,2,3,4,5]");
+    Path empty = Files.createFile(directory.resolve("empty"));
+    start(0, List.of(), Optional.empty());
+    Endpoint entrypoint = services.getFirst().node().port().localEndpoint();
+    start(1, List.of(entrypoint), Optional.of(other));
+    start(2, List.of(entrypoint), Optional.of(empty));
+    Await.until(() -> services.stream().allMatch(each -> each.node().contacts().size() == 2));
+    close();
+    assertEquals("[1,2,3,4,5]", Files.readString(other));
+    assertInstanceOf(ContactFile.Reading.Read.class, ContactFile.read(empty));
+  }
+
+  @Test
   void keepsSavedContactsUntilOneAnswers() throws IOException {
     Path file = directory.resolve("contact-info.bin");
     GossipService peer = start(0, List.of(), Optional.empty());
