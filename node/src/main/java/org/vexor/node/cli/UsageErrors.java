@@ -16,10 +16,17 @@ final class UsageErrors implements IParameterExceptionHandler {
   public int handleParseException(ParameterException error, String[] arguments) {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    String message = ParseErrorMessages.simplify(String.valueOf(error.getMessage()));
+    String message = ParseErrorMessages.simplify(describe(error));
     ErrorLine.print(
         err, message + suggestionHint(error) + "; see '" + qualifiedName(command) + " --help'");
     return CommandLine.ExitCode.USAGE;
+  }
+
+  /// Omits what follows an unknown option, which may be a password or a token.
+  private static String describe(ParameterException error) {
+    return error instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()
+        ? "Unknown option: '" + unmatched.getUnmatched().getFirst().split("=", 2)[0] + "'"
+        : String.valueOf(error.getMessage());
   }
 
   private static String suggestionHint(ParameterException error) {

@@ -6,9 +6,9 @@ public final class ParseErrorMessages {
   private ParseErrorMessages() {}
 
   /// Returns the first line of `message`. If it reports an invalid value, it is reduced to the
-  /// option, the value and the reason.
+  /// option, the value and the reason. Keys are redacted first, since they may span lines.
   public static String simplify(String message) {
-    return message
+    return Secrets.redactKeys(message)
         .lines()
         .findFirst()
         .orElse(message)

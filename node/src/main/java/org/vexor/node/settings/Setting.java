@@ -1,5 +1,6 @@
 package org.vexor.node.settings;
 
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,7 +80,16 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         option.type() == Path.class
             || (option.paramLabel().matches("(.*\\|)?(FILE|PATH)(\\|.*)?")
                 && !value.matches("-|none|.*:.*"));
-    return isPath ? paths.resolve(value).toString() : value;
+    String resolved = isPath ? paths.resolve(value).toString() : value;
+    // A secret that has become part of an absolute path could no longer be recognized.
+    if (takesSecret()
+        && paths.workingDirectory().isAbsolute()
+        && isPath
+        && Secrets.mayBeInline(value, Path.of(resolved))
+        && Files.notExists(Path.of(resolved))) {
+      throw new InvalidPathException("***", Secrets.FILE_EXPECTED);
+    }
+    return resolved;
   }
 
   /// Whether `option` takes no value.
@@ -98,12 +108,19 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   /// Returns the values, separated by spaces, with credentials replaced by `***`. A URL keeps only
   /// its scheme, host and port, since RPC providers may put an API key in any other part.
   public String redacted() {
-    boolean isSecret =
-        option.longestName().matches(".*(auth|token|password|secret|header).*")
-            && !Path.class.equals(option.type());
     return values.stream()
-        .map(value -> isSecret && !isFlag(option) ? "***" : Secrets.redactValue(value))
+        .map(value -> isSecret(value) ? "***" : Secrets.redactValue(value))
         .collect(Collectors.joining(" "));
+  }
+
+  private boolean isSecret(String value) {
+    return takesSecret()
+        && (option.type() != Path.class || Secrets.mayBeInline(value, Path.of(value)));
+  }
+
+  private boolean takesSecret() {
+    return !isFlag(option)
+        && option.longestName().matches(".*(auth\\b|creds|token|password|secret|header).*");
   }
 
   /// Returns an option's default value: `false` for a flag, and otherwise picocli's `defaultValue`

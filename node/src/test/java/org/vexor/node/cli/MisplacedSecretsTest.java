@@ -2,6 +2,7 @@ package org.vexor.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,10 @@ final class MisplacedSecretsTest {
           "/213".repeat(21) + "aQ==",
           "[" + "213,".repeat(63) + "213]",
           "[\n" + "213,\n".repeat(63) + "213\n]",
+          "a213".repeat(19) + "\n//21a213aQ==",
+          "key:\n-----BEGIN PRIVATE KEY-----\na213\n-----END PRIVATE KEY-----",
+          "user:a213@proxy.invalid:1",
+          "rpc.invalid:1/?api-key=a213",
           "https://rpc.invalid/?api-key=a213",
           "wss://rpc.invalid/v2/" + "a213".repeat(8),
           "nats://user:213#213@nats.invalid");
@@ -50,16 +55,47 @@ final class MisplacedSecretsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "aggregate --listen 1 --token a213",
+        "aggregate --listen 1 --read-token a213",
+        "proxy --listen 127.0.0.1:1 --auth user:a213",
+        "run --report-token a213",
+        "run --nats-creds a213",
+        "run --stream-tokens a213",
+        "stream http://127.0.0.1:9 --token-file a213"
+      })
+  void aTokenInsteadOfItsFileIsRejected(String command) {
+    CliRun run = CliRun.of(Map.of(), command.split(" ", -1));
+    assertHidden(run);
+    assertTrue(run.err().contains(Secrets.FILE_EXPECTED), run.err());
+  }
+
+  @Test
+  void theValueOfAnUnknownOptionIsOmitted() {
+    assertHidden(CliRun.of(Map.of(), "run", "--x-token", "a213"));
+    assertHidden(CliRun.of(Map.of(), "run", "--x-token=a213"));
+  }
+
+  @Test
+  void keygenExplainsHowToImportAKey() {
+    CliRun run = CliRun.of(Map.of(), "keygen", BASE58);
+    assertHidden(run);
+    assertTrue(run.err().contains("--from -"), run.err());
+  }
+
   @Test
   void anUnquotedByteArrayIsNotPrinted() {
     assertHidden(CliRun.of(Map.of(), ("run [" + "213, ".repeat(63) + "213]").split(" ", -1)));
   }
 
   @Test
-  void aKeypairInTheEnvironmentIsNotPrinted() {
+  void aSecretInTheEnvironmentIsNotPrinted() {
     var environment = Map.of("VEXOR_SEND_IDENTITY", BASE58);
     assertHidden(CliRun.of(environment, "send", "--rpc", "http://127.0.0.1:9", "text"));
     assertHidden(CliRun.of(environment, "config", "show", "send"));
+    assertHidden(CliRun.of(Map.of("VEXOR_AGGREGATE_TOKEN", "a213"), "config", "show", "aggregate"));
   }
 
   @Test
@@ -70,6 +106,10 @@ final class MisplacedSecretsTest {
             "Vote111111111111111111111111111111111111111 has no stake",
             "http://127.0.0.1:8899/v2?api-key=...: connection refused",
             "use http://[NAME:PASSWORD@]HOST:PORT or https://HOST[:PORT]",
+            "'https:/proxy.invalid:1' is not valid",
+            "'https://https:/proxy.invalid:1' is not valid",
+            "udp://GROUP:PORT?interface=NAME",
+            "'https://proxy.invalid/masque?h={target_host}&p={port}' is not valid",
             "--ca requires an https:// URL",
             "'https://proxy.invalid/udp/{target_host}/' lacks {target_port}")) {
       assertEquals(message, Secrets.redact(message));

@@ -37,6 +37,7 @@ public final class ReportOptions implements OptionEffects.Conditional {
 
   @Option(
       names = "--report-token",
+      converter = SecretFileConverter.class,
       paramLabel = "FILE",
       description = "File with the aggregator's bearer token")
   private @Nullable Path tokenFile;

@@ -12,6 +12,7 @@ import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.Secrets;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
@@ -67,6 +68,8 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
     try {
       if (show) {
         out.println(KeypairFile.read(file).publicKey());
+      } else if (Secrets.redactKeys(file.toString()).equals(Secrets.KEY_MARKER)) {
+        throw new UserException(Secrets.KEY_MARKER + " is not a file name");
       } else {
         Keypair keypair = importSource == null ? Keypair.generate() : importKey(importSource);
         KeypairFile.write(file, keypair, force);

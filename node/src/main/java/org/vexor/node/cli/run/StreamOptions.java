@@ -13,6 +13,7 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.quic.tls.TlsIdentity;
@@ -102,7 +103,7 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--stream-tokens",
       paramLabel = "FILE",
-      converter = InputFile.class,
+      converter = SecretFileConverter.Existing.class,
       description =
           "File of 'NAME TOKEN' lines that authenticate gRPC and server-sent event"
               + " clients; reloaded when it changes (default: no authentication)")
@@ -162,7 +163,7 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--nats-creds",
       paramLabel = "FILE",
-      converter = InputFile.class,
+      converter = SecretFileConverter.Existing.class,
       description = "NATS credentials file: a .creds file, or a user's NKey seed (default: none)")
   private @Nullable Path natsCredentials;
 

@@ -61,7 +61,10 @@ public final class TransactionFiles {
   }
 
   private static boolean looksLikePath(String source) {
-    return (source.contains(".") || source.startsWith("/")) && source.length() < PATH_LENGTH_LIMIT;
+    boolean isRelativePath =
+        source.length() < MIN_ENCODED_LENGTH && source.matches(".*[_-].*|[a-z0-9]+/[a-z0-9/]+");
+    return (isRelativePath || source.contains(".") || source.startsWith("/"))
+        && source.length() < PATH_LENGTH_LIMIT;
   }
 
   /// Reads and sanitizes one or more transactions, in any encoding that [TransactionText] supports.

@@ -25,6 +25,7 @@ import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.ReportOptions;
+import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.proto.GeyserGrpc;
@@ -81,7 +82,7 @@ public final class StreamCommand
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      converter = InputFile.class,
+      converter = SecretFileConverter.Existing.class,
       description =
           "File with the authentication token to send in the x-token header (default: none)")
   private @Nullable Path tokenFile;

@@ -92,6 +92,8 @@ final class TransactionFilesTest {
     assertTrue(
         errorMessage(noteFile.toString()).startsWith(noteFile + ": not a valid transaction"));
     assertTrue(errorMessage(directory.resolve("missing.txt").toString()).endsWith("no such file"));
+    String relative = "transactions/2026-12-29/signed-transfer-0001";
+    assertEquals(relative + ": no such file", errorMessage(relative));
     byte[] unsigned = signedTransfer();
     // Zero the signature, which follows the one-byte signature count.
     Arrays.fill(unsigned, 1, 65, (byte) 0);
