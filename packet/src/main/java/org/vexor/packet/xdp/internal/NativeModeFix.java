@@ -12,9 +12,10 @@ public final class NativeModeFix {
     String name = ShellWord.quoteIfNeeded(interfaceName);
     return switch (driver) {
       // ena_xdp_set, gve_xdp_set: native mode needs a transmit queue for each receive queue.
+      // gve has no combined channels.
       case "ena", "gve" ->
-          "use half of the channels that 'ethtool -l %s' allows: ethtool -L %s combined N"
-              .formatted(name, name);
+          "use half of the channels that 'ethtool -l %s' allows: ethtool -L %s %s"
+              .formatted(name, name, driver.equals("gve") ? "rx N tx N" : "combined N");
       // ixgbe_xdp_setup, ice_xdp_setup_prog, bnxt_xdp_set: native mode needs an extra queue per
       // CPU.
       case "ixgbe", "ice", "bnxt_en" ->
