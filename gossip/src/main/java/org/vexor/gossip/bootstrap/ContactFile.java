@@ -1,12 +1,12 @@
 package org.vexor.gossip.bootstrap;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
+import org.vexor.base.text.UserFile;
 import org.vexor.gossip.crds.CrdsReader;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.GossipRefusal;
@@ -50,9 +50,13 @@ public final class ContactFile {
 
   /// Reads and decodes the file.
   ///
-  /// @throws IOException if it is missing or unreadable
+  /// @throws IOException if it is missing, unreadable or larger than 64 MiB
   public static Reading read(Path file) throws IOException {
-    return parse(Files.readAllBytes(file));
+    try {
+      return parse(UserFile.CLUSTER_DATA.bytes(file));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /// Decodes the contents of a contact file.

@@ -2,6 +2,8 @@ package org.vexor.gossip.service;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,15 @@ final class ContactFileWarningsTest {
   void namesTheFileThatCannotBeSaved() {
     Path file = directory.resolve("missing/contact-info.bin");
     assertWarns(file, "cannot save the gossip contacts: " + file + ": no such file");
+  }
+
+  @Test
+  void refusesAnOversizedFile() throws IOException {
+    Path file = directory.resolve("snapshot");
+    try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength(3L << 30);
+    }
+    assertWarns(file, "cannot read the saved gossip contacts: " + file + ": too large");
   }
 
   private static void assertWarns(Path file, String expected) {
