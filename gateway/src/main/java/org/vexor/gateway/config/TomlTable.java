@@ -273,6 +273,15 @@ public final class TomlTable {
     return parse(key, text -> resolve(key, text));
   }
 
+  /// Like [#path], but rejects a value that may be the secret instead of its file.
+  public Optional<Path> secretPath(String key) throws ConfigException {
+    Optional<Path> path = path(key);
+    if (path.isPresent() && SecretFile.mayBeInline(text(key).orElseThrow(), path.get())) {
+      throw new ConfigException(location(key) + ": " + SecretFile.FILE_EXPECTED);
+    }
+    return path;
+  }
+
   /// Credentials: the path of a file, resolved as in [#path], or an inline value with a colon.
   public Optional<String> credentials(String key) throws ConfigException {
     return text(key)

@@ -155,7 +155,7 @@ public record ProxyConfig(
         table.path("cert"),
         table.path("key"),
         table.path("self_signed"),
-        table.path("auth"),
+        table.secretPath("auth"),
         table.path("client_ca"),
         table.parseEach("allow", Rule::parse).orElse(List.of()),
         table.parseEach("deny", Rule::parse).orElse(List.of()),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.settings.ParseErrorMessages;
+import org.vexor.node.settings.Secrets;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
@@ -16,17 +17,33 @@ final class UsageErrors implements IParameterExceptionHandler {
   public int handleParseException(ParameterException error, String[] arguments) {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    String message = ParseErrorMessages.simplify(describe(error));
+    String message = ParseErrorMessages.simplify(describe(error, List.of(arguments)));
     ErrorLine.print(
         err, message + suggestionHint(error) + "; see '" + qualifiedName(command) + " --help'");
     return CommandLine.ExitCode.USAGE;
   }
 
-  /// Omits what follows an unknown option, which may be a password or a token.
-  private static String describe(ParameterException error) {
-    return error instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()
-        ? "Unknown option: '" + unmatched.getUnmatched().getFirst().split("=", 2)[0] + "'"
-        : String.valueOf(error.getMessage());
+  /// Quotes at most the first unmatched argument, since the others may be parts of a secret.
+  private static String describe(ParameterException error, List<String> arguments) {
+    if (!(error instanceof UnmatchedArgumentException unmatched)
+        || unmatched.getUnmatched().isEmpty()) {
+      return String.valueOf(error.getMessage());
+    }
+    String first = unmatched.getUnmatched().getFirst();
+    int index = arguments.indexOf(first);
+    if (index > 0 && arguments.get(index - 1).matches("(?i)(.*=)?(basic|bearer)")) {
+      return "credentials must be one argument: a file, NAME:PASSWORD or bearer:TOKEN";
+    }
+    if (first.matches("(?s)--\\w[\\w-]*\\s.*")) {
+      return "'" + first.split("\\s", 2)[0] + "' and its value must be separate arguments";
+    }
+    if (Secrets.redactKeys(String.join(" ", unmatched.getUnmatched()))
+        .startsWith(Secrets.KEY_MARKER)) {
+      return "Unmatched argument: " + Secrets.KEY_MARKER;
+    }
+    return unmatched.isUnknownOption()
+        ? "Unknown option: '" + first.split("=", 2)[0] + "'"
+        : "Unmatched argument: '" + first + "'";
   }
 
   private static String suggestionHint(ParameterException error) {

@@ -2,8 +2,6 @@ package org.vexor.node.settings;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,10 +12,6 @@ import org.vexor.solana.rpc.RpcUrl;
 public final class Secrets {
   /// The replacement of a key.
   public static final String KEY_MARKER = "<secret key>";
-
-  /// The error for a value for which [#mayBeInline] is true.
-  public static final String FILE_EXPECTED =
-      "no such file; specify a file that contains the secret, not the secret itself";
 
   /// Between the numbers of a byte array, which may be split by the shell, quoted and escaped.
   private static final String SEPARATOR = "(?:[,'\\s]|\\\\[nrt])";
@@ -57,12 +51,6 @@ public final class Secrets {
   /// Replaces each keypair or PEM key with [#KEY_MARKER].
   public static String redactKeys(String text) {
     return KEY.matcher(text).replaceAll(KEY_MARKER);
-  }
-
-  /// Whether the value of an option that names the file of a secret may be that secret: the file
-  /// does not exist, and the value has neither the prefix of a path nor a file extension.
-  public static boolean mayBeInline(String value, Path file) {
-    return !value.matches("(~|\\.{0,2})/[^+=]*|[^:]*\\.[a-z]{2,5}") && !Files.exists(file);
   }
 
   /// Redacts an option's value. A URL keeps only its scheme, host and port.

@@ -1,6 +1,5 @@
 package org.vexor.node.settings;
 
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.vexor.base.text.PathResolver;
+import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
@@ -80,16 +80,18 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         option.type() == Path.class
             || (option.paramLabel().matches("(.*\\|)?(FILE|PATH)(\\|.*)?")
                 && !value.matches("-|none|.*:.*"));
-    String resolved = isPath ? paths.resolve(value).toString() : value;
-    // A secret that has become part of an absolute path could no longer be recognized.
-    if (takesSecret()
-        && paths.workingDirectory().isAbsolute()
-        && isPath
-        && Secrets.mayBeInline(value, Path.of(resolved))
-        && Files.notExists(Path.of(resolved))) {
-      throw new InvalidPathException("***", Secrets.FILE_EXPECTED);
+    return isPath ? paths.resolve(value).toString() : value;
+  }
+
+  /// Rejects a secret that was given instead of its file. After [#withPaths] it looks like a path.
+  void rejectInlineSecret(PathResolver paths) throws ConfigException {
+    for (String value : values) {
+      if (takesSecret()
+          && option.type() == Path.class
+          && SecretFile.mayBeInline(value, paths.resolve(value))) {
+        throw new ConfigException(source + ": " + SecretFile.FILE_EXPECTED);
+      }
     }
-    return resolved;
   }
 
   /// Whether `option` takes no value.
@@ -115,7 +117,7 @@ public record Setting(OptionSpec option, List<String> values, String source) {
 
   private boolean isSecret(String value) {
     return takesSecret()
-        && (option.type() != Path.class || Secrets.mayBeInline(value, Path.of(value)));
+        && (option.type() != Path.class || SecretFile.mayBeInline(value, Path.of(value)));
   }
 
   private boolean takesSecret() {

@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.settings.Secrets;
 
 final class MisplacedSecretsTest {
@@ -69,18 +74,32 @@ final class MisplacedSecretsTest {
   void aTokenInsteadOfItsFileIsRejected(String command) {
     CliRun run = CliRun.of(Map.of(), command.split(" ", -1));
     assertHidden(run);
-    assertTrue(run.err().contains(Secrets.FILE_EXPECTED), run.err());
+    assertTrue(run.err().contains(SecretFile.FILE_EXPECTED), run.err());
   }
 
   @Test
-  void theValueOfAnUnknownOptionIsOmitted() {
+  void unmatchedValuesAreOmitted() {
     assertHidden(CliRun.of(Map.of(), "run", "--x-token", "a213"));
     assertHidden(CliRun.of(Map.of(), "run", "--x-token=a213"));
+    assertHidden(CliRun.of(Map.of(), "tunnel", "sock", "--auth", "user:a213"));
+    assertHidden(CliRun.of(Map.of(), "doctor", "--auth user:a213"));
+    assertHidden(CliRun.of(Map.of(), "doctor", "--auth", "bearer", "a213"));
+  }
+
+  @Test
+  void aPasswordInsteadOfTheProxysCredentialsFileIsRejected(@TempDir Path directory)
+      throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("vexor.toml"), "[proxy]\nself_signed='pki'\nauth='user:password'\n");
+    assertEquals(
+        List.of("vexor: " + file + ": proxy.auth: " + SecretFile.FILE_EXPECTED),
+        CliRun.of(Map.of(), "config", "check", file.toString()).errLines());
   }
 
   @Test
   void keygenExplainsHowToImportAKey() {
-    CliRun run = CliRun.of(Map.of(), "keygen", BASE58);
+    CliRun run = CliRun.of(Map.of(), "keygen", BASE58 + "\r");
     assertHidden(run);
     assertTrue(run.err().contains("--from -"), run.err());
   }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.text.PathResolver;
+import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.settings.ServiceLayout;
 import org.vexor.node.status.StatusServer;
 import org.vexor.solana.crypto.KeypairFile;
@@ -74,6 +75,15 @@ final class ServiceFileTest {
                 outputs
                     + "identity='id';source='file:capture';[masque];enabled=true;proxy_host='h';auth='auth'")
             .err());
+  }
+
+  @Test
+  void aCredentialsFileIsNotMistakenForAnInlineSecret() throws IOException {
+    Files.writeString(root.resolve("etc/Clients2"), "bearer a 0123456789abcdef");
+    CliRun valid = check("[proxy];listen='127.0.0.1:1';self_signed='pki';auth='Clients2'");
+    assertEquals(0, valid.exitCode(), valid.err());
+    String error = check("[aggregate];listen=2;token='0123456789abcdef'").err();
+    assertTrue(error.contains("aggregate.token: " + SecretFile.FILE_EXPECTED), error);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package org.vexor.node.cli.common;
 
 import java.nio.file.Path;
-import org.vexor.node.settings.Secrets;
+import org.vexor.gateway.config.SecretFile;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -22,8 +22,8 @@ public final class SecretFileConverter implements ITypeConverter<Path> {
   }
 
   private static String requirePath(String text) {
-    if (Secrets.mayBeInline(text, Path.of(text))) {
-      throw new TypeConversionException(Secrets.FILE_EXPECTED);
+    if (SecretFile.mayBeInline(text, Path.of(text))) {
+      throw new TypeConversionException(SecretFile.FILE_EXPECTED);
     }
     return text;
   }

@@ -68,7 +68,7 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
     try {
       if (show) {
         out.println(KeypairFile.read(file).publicKey());
-      } else if (Secrets.redactKeys(file.toString()).equals(Secrets.KEY_MARKER)) {
+      } else if (Secrets.redactKeys(file.toString().strip()).equals(Secrets.KEY_MARKER)) {
         throw new UserException(Secrets.KEY_MARKER + " is not a file name");
       } else {
         Keypair keypair = importSource == null ? Keypair.generate() : importKey(importSource);
@@ -85,7 +85,9 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
           show ? file + ": no such file" : file + ": its directory does not exist", e);
     } catch (AccessDeniedException e) {
       throw new UserException(file + ": permission denied", e);
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException e) {
+      throw new UserException(file + ": " + UserFile.reason(e), e);
+    } catch (UnsupportedOperationException e) {
       throw new UserException(file + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
