@@ -5,28 +5,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Detects changed or replaced files by their modification times. Not thread-safe.
 final class FileWatcher {
-  private final List<Path> files;
-  private List<Optional<FileTime>> reported;
-  private List<Optional<FileTime>> last;
+  private Map<Path, Optional<FileTime>> reported;
+  private Map<Path, Optional<FileTime>> last;
 
   /// Create it before the files are read, or a change in between is missed.
   FileWatcher(List<Path> files) {
-    this.files = List.copyOf(files);
-    reported = modificationTimes();
+    reported = modificationTimes(files);
     last = reported;
   }
 
-  private List<Optional<FileTime>> modificationTimes() {
-    var times = new ArrayList<Optional<FileTime>>();
-    for (Path file : files) {
-      times.add(time(file));
-    }
+  /// Also watches `file`. Call it before the file is read.
+  void add(Path file) {
+    reported.putIfAbsent(file, time(file));
+  }
+
+  void remove(Path file) {
+    reported.remove(file);
+  }
+
+  private static Map<Path, Optional<FileTime>> modificationTimes(Collection<Path> files) {
+    var times = new HashMap<Path, Optional<FileTime>>();
+    files.forEach(file -> times.put(file, time(file)));
     return times;
   }
 
@@ -42,28 +49,33 @@ final class FileWatcher {
     }
   }
 
-  /// Whether a file has changed since the last reported change. False while one is missing.
+  /// Whether a file has changed since the last reported change. While one is missing, two calls
+  /// must see the same times.
   boolean changed() {
-    last = modificationTimes();
-    boolean changed = !last.equals(reported) && last.stream().allMatch(Optional::isPresent);
-    if (changed) {
-      reported = last;
-    }
-    return changed;
+    boolean isStable = refresh();
+    return (isStable || allExist()) && report();
   }
 
-  /// Like [#changed], but only once two calls have seen the same times: for related files that are
-  /// written one after another.
+  /// Like [#changed], but only once all files exist and two calls have seen the same times: for
+  /// related files that are written one after another.
   boolean settled() {
-    List<Optional<FileTime>> before = last;
-    last = modificationTimes();
-    boolean settled =
-        last.equals(before)
-            && !last.equals(reported)
-            && last.stream().allMatch(Optional::isPresent);
-    if (settled) {
-      reported = last;
-    }
-    return settled;
+    return refresh() && allExist() && report();
+  }
+
+  /// Reads the times, and returns whether they equal those of the previous call.
+  private boolean refresh() {
+    Map<Path, Optional<FileTime>> before = last;
+    last = modificationTimes(reported.keySet());
+    return last.equals(before);
+  }
+
+  private boolean allExist() {
+    return last.values().stream().allMatch(Optional::isPresent);
+  }
+
+  private boolean report() {
+    boolean changed = !last.equals(reported);
+    reported = last;
+    return changed;
   }
 }

@@ -18,6 +18,7 @@ public final class ProxyReload {
   private final CredentialLoader credentials;
   private final FileWatcher files;
   private final boolean requestsClientKeys;
+  private Optional<Path> credentialsFile;
   private volatile boolean reloadRequested;
 
   /// Reads the configuration again.
@@ -58,6 +59,7 @@ public final class ProxyReload {
     this.source = source;
     this.credentials = credentials;
     this.files = files;
+    credentialsFile = initialConfig.auth();
     requestsClientKeys = proxy.settings().access().usesKeys();
   }
 
@@ -97,6 +99,11 @@ public final class ProxyReload {
     reloadRequested = false;
     try {
       ProxyConfig config = source.read();
+      if (!config.auth().equals(credentialsFile)) {
+        credentialsFile.ifPresent(files::remove);
+        credentialsFile = config.auth();
+        credentialsFile.ifPresent(files::add);
+      }
       ProxySettings settings = ProxySetup.settings(config, credentials);
       List<String> needRestart = new ArrayList<>(config.changesNeedingRestart(initialConfig));
       if (settings.access().usesKeys() && !requestsClientKeys) {

@@ -38,16 +38,48 @@ final class ProxyReloadTest {
     return ProxyConfig.of(TomlTable.read(file).table("proxy").requireKnownKeys(ProxyConfig.KEYS));
   }
 
+  private Path writeCredentials(String name) throws Exception {
+    Path file = Files.writeString(directory.resolve(name), "basic alice password" + changes);
+    return Files.setLastModifiedTime(file, FileTime.from(Instant.ofEpochSecond(++changes)));
+  }
+
+  private static MasqueProxy start(ProxyConfig config) throws ConfigException {
+    return MasqueProxy.start(
+        ProxySetup.options(config),
+        ProxySetup.settings(config),
+        new SystemResolver(Duration.ofSeconds(1), 1),
+        AccessLog.NONE);
+  }
+
+  @Test
+  void watchesTheCurrentCredentialsFileAndReportsItsDeletion() throws Exception {
+    Path first = writeCredentials("first");
+    Path file = write("auth = 'first'");
+    try (MasqueProxy proxy = start(read(file))) {
+      var reload = new ProxyReload(proxy, read(file), () -> read(file), List.of(file, first));
+      Path second = writeCredentials("second");
+      write("auth = 'second'");
+      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+      Files.delete(first);
+      assertEquals(Optional.empty(), reload.poll());
+      assertEquals(Optional.empty(), reload.poll());
+      writeCredentials("second");
+      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+
+      Files.delete(second);
+      assertEquals(Optional.empty(), reload.poll(), "an editor may be replacing it");
+      assertTrue(reload.poll().orElseThrow().endsWith(second + ": no such file"));
+      assertEquals(Optional.empty(), reload.poll());
+      writeCredentials("second");
+      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+    }
+  }
+
   @Test
   void appliesReloadableSettingsAndReportsTheRest() throws Exception {
     Path file = write("");
     ProxyConfig started = read(file);
-    try (MasqueProxy proxy =
-        MasqueProxy.start(
-            ProxySetup.options(started),
-            ProxySetup.settings(started),
-            new SystemResolver(Duration.ofSeconds(1), 1),
-            AccessLog.NONE)) {
+    try (MasqueProxy proxy = start(started)) {
       var reload = new ProxyReload(proxy, started, () -> read(file), List.of(file));
       assertEquals(Optional.empty(), reload.poll());
 
