@@ -10,6 +10,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
 /// The reader of every file that a user saves, with a size limit for each kind. Text is UTF-8, or
@@ -77,6 +78,7 @@ public enum UserFile {
     return switch (failure) {
       case NoSuchFileException _ -> "no such file";
       case AccessDeniedException _ -> "permission denied";
+      case NotDirectoryException _ -> "not a directory";
       case FileAlreadyExistsException _ -> "file exists";
       case FileSystemException system when system.getReason() != null ->
           String.valueOf(system.getReason());

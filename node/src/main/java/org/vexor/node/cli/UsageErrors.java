@@ -17,7 +17,9 @@ final class UsageErrors implements IParameterExceptionHandler {
   public int handleParseException(ParameterException error, String[] arguments) {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    String message = ParseErrorMessages.simplify(describe(error, List.of(arguments)));
+    String message =
+        ParseErrorMessages.simplify(describe(error, List.of(arguments)))
+            .replaceAll("(auth|token)=(?!FILE)[^']+'", "$1=***'");
     ErrorLine.print(
         err, message + suggestionHint(error) + "; see '" + qualifiedName(command) + " --help'");
     return CommandLine.ExitCode.USAGE;
@@ -30,12 +32,14 @@ final class UsageErrors implements IParameterExceptionHandler {
       return String.valueOf(error.getMessage());
     }
     String first = unmatched.getUnmatched().getFirst();
-    int index = arguments.indexOf(first);
-    if (index > 0 && arguments.get(index - 1).matches("(?i)(.*=)?(basic|bearer)")) {
-      return "credentials must be one argument: a file, NAME:PASSWORD or bearer:TOKEN";
+    int index = arguments.lastIndexOf(first);
+    for (String previous : arguments.subList(Math.max(0, index - 2), Math.max(0, index))) {
+      if (!first.startsWith("--") && previous.matches("--[a-z-]*(auth|token)(=.*)?")) {
+        return "Unmatched argument after " + previous.split("=", 2)[0] + ", which takes one value";
+      }
     }
     if (first.matches("(?s)--\\w[\\w-]*\\s.*")) {
-      return "'" + first.split("\\s", 2)[0] + "' and its value must be separate arguments";
+      return "Unknown option: '" + first.split("\\s", 2)[0] + " ...' is a single argument";
     }
     if (Secrets.redactKeys(String.join(" ", unmatched.getUnmatched()))
         .startsWith(Secrets.KEY_MARKER)) {

@@ -59,6 +59,7 @@ public final class Secrets {
         .replaceFirst("^(.*?://)[^?#]*@", "$1***@")
         .replaceFirst("^[^/]*:[^/]*@", "***@")
         .replaceFirst("(://[^/?#]*)[/?#].+", "$1/***")
+        .replaceFirst("^([^/?#]+:\\d+)/.+", "$1/***")
         .replaceFirst("\\?.+", "?***");
   }
 

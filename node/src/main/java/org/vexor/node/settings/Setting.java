@@ -80,18 +80,10 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         option.type() == Path.class
             || (option.paramLabel().matches("(.*\\|)?(FILE|PATH)(\\|.*)?")
                 && !value.matches("-|none|.*:.*"));
-    return isPath ? paths.resolve(value).toString() : value;
-  }
-
-  /// Rejects a secret that was given instead of its file. After [#withPaths] it looks like a path.
-  void rejectInlineSecret(PathResolver paths) throws ConfigException {
-    for (String value : values) {
-      if (takesSecret()
-          && option.type() == Path.class
-          && SecretFile.mayBeInline(value, paths.resolve(value))) {
-        throw new ConfigException(source + ": " + SecretFile.FILE_EXPECTED);
-      }
+    if (isPath && takesSecret() && SecretFile.mayBeInline(value, paths.resolve(value))) {
+      return paths.resolve("***").toString(); // Errors quote an absolute path.
     }
+    return isPath ? paths.resolve(value).toString() : value;
   }
 
   /// Whether `option` takes no value.
@@ -111,8 +103,14 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   /// its scheme, host and port, since RPC providers may put an API key in any other part.
   public String redacted() {
     return values.stream()
-        .map(value -> isSecret(value) ? "***" : Secrets.redactValue(value))
+        .map(value -> isSecret(value) ? "***" : redactAddress(value))
         .collect(Collectors.joining(" "));
+  }
+
+  private String redactAddress(String value) {
+    boolean lacksScheme = option.longestName().equals("--rpc") && !value.contains("://");
+    String redacted = Secrets.redactValue(value);
+    return lacksScheme ? redacted.replaceFirst("/.+", "/***") : redacted;
   }
 
   private boolean isSecret(String value) {

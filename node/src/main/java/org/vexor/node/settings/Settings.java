@@ -211,10 +211,6 @@ public final class Settings {
         // The options' converters resolve the paths of this process.
         boolean isOwn = tomlRoot.paths().equals(PathResolver.PROCESS);
         add(isOwn ? setting : setting.withPaths(tomlRoot.paths()), Origin.FILE);
-        // ProxyConfig checks the reloadable keys, whose files may also be next to vexor.toml.
-        if (!isOwn && !optionTable.isReloadable(key)) {
-          setting.rejectInlineSecret(tomlRoot.paths());
-        }
       }
     }
   }

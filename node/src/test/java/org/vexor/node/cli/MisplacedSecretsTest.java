@@ -66,7 +66,7 @@ final class MisplacedSecretsTest {
         "aggregate --listen 1 --token a213",
         "aggregate --listen 1 --read-token a213",
         "proxy --listen 127.0.0.1:1 --auth user:a213",
-        "run --report-token a213",
+        "run --shred-version 1 --report-to http://127.0.0.1:9 --report-token a213",
         "run --nats-creds a213",
         "run --stream-tokens a213",
         "stream http://127.0.0.1:9 --token-file a213"
@@ -84,6 +84,8 @@ final class MisplacedSecretsTest {
     assertHidden(CliRun.of(Map.of(), "tunnel", "sock", "--auth", "user:a213"));
     assertHidden(CliRun.of(Map.of(), "doctor", "--auth user:a213"));
     assertHidden(CliRun.of(Map.of(), "doctor", "--auth", "bearer", "a213"));
+    assertHidden(CliRun.of(Map.of(), "doctor", "--auth", "user", "a213"));
+    assertHidden(CliRun.of(Map.of(), "doctor", "--ca", "--auth=user:a213"));
   }
 
   @Test
@@ -99,7 +101,7 @@ final class MisplacedSecretsTest {
 
   @Test
   void keygenExplainsHowToImportAKey() {
-    CliRun run = CliRun.of(Map.of(), "keygen", BASE58 + "\r");
+    CliRun run = CliRun.of(Map.of(), "keygen", "KEY=" + BASE58 + "\r");
     assertHidden(run);
     assertTrue(run.err().contains("--from -"), run.err());
   }
@@ -114,6 +116,7 @@ final class MisplacedSecretsTest {
     var environment = Map.of("VEXOR_SEND_IDENTITY", BASE58);
     assertHidden(CliRun.of(environment, "send", "--rpc", "http://127.0.0.1:9", "text"));
     assertHidden(CliRun.of(environment, "config", "show", "send"));
+    assertHidden(CliRun.of(Map.of("VEXOR_RUN_RPC", "rpc.invalid/a213"), "config", "show", "run"));
     assertHidden(CliRun.of(Map.of("VEXOR_AGGREGATE_TOKEN", "a213"), "config", "show", "aggregate"));
   }
 

@@ -19,7 +19,6 @@ import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.ReportOptions;
-import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.log.ProcessLog;
@@ -68,7 +67,6 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
 
   @Option(
       names = "--token",
-      converter = SecretFileConverter.class,
       paramLabel = "FILE",
       description =
           "File with the bearer token that nodes must send with their reports; without"
@@ -77,7 +75,6 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
 
   @Option(
       names = "--read-token",
-      converter = SecretFileConverter.class,
       paramLabel = "FILE",
       description =
           "File with a separate token for the dashboard and metrics: Prometheus sends it as"

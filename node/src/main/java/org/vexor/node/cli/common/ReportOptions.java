@@ -13,6 +13,7 @@ import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
+import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.aggregate.NodeRegistry;
@@ -37,7 +38,6 @@ public final class ReportOptions implements OptionEffects.Conditional {
 
   @Option(
       names = "--report-token",
-      converter = SecretFileConverter.class,
       paramLabel = "FILE",
       description = "File with the aggregator's bearer token")
   private @Nullable Path tokenFile;
@@ -141,6 +141,9 @@ public final class ReportOptions implements OptionEffects.Conditional {
       throws UserException {
     if (file == null) {
       return Optional.empty();
+    }
+    if (SecretFile.mayBeInline(file.toString(), file)) {
+      throw new UserException(option + ": " + SecretFile.FILE_EXPECTED);
     }
     try {
       return Optional.of(TextLine.secret(UserFile.SECRET.read(file)));

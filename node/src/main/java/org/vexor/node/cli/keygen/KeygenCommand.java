@@ -68,7 +68,8 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
     try {
       if (show) {
         out.println(KeypairFile.read(file).publicKey());
-      } else if (Secrets.redactKeys(file.toString().strip()).equals(Secrets.KEY_MARKER)) {
+      } else if (Secrets.redactKeys(file.toString())
+          .matches("[^/]*" + Secrets.KEY_MARKER + "[^/]*")) {
         throw new UserException(Secrets.KEY_MARKER + " is not a file name");
       } else {
         Keypair keypair = importSource == null ? Keypair.generate() : importKey(importSource);
@@ -105,7 +106,7 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
     } catch (AccessDeniedException e) {
       throw new UserException(prefix + "permission denied", e);
     } catch (IOException e) {
-      throw new UserException(prefix + e.getMessage(), e);
+      throw new UserException(prefix + UserFile.reason(e), e);
     }
   }
 }

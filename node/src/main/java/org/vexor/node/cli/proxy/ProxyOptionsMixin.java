@@ -10,7 +10,6 @@ import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindAddress;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.node.cli.common.NodePortOptions;
-import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.PortConfig;
@@ -59,7 +58,6 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--auth",
-      converter = SecretFileConverter.class,
       paramLabel = "FILE",
       description =
           "Credentials file, reloaded on change, with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME ED25519_KEY'; a secret may be hashed as sha256:HEX")

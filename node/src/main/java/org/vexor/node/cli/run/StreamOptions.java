@@ -103,7 +103,7 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--stream-tokens",
       paramLabel = "FILE",
-      converter = SecretFileConverter.Existing.class,
+      converter = SecretFileConverter.class,
       description =
           "File of 'NAME TOKEN' lines that authenticate gRPC and server-sent event"
               + " clients; reloaded when it changes (default: no authentication)")
@@ -163,7 +163,7 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--nats-creds",
       paramLabel = "FILE",
-      converter = SecretFileConverter.Existing.class,
+      converter = SecretFileConverter.class,
       description = "NATS credentials file: a .creds file, or a user's NKey seed (default: none)")
   private @Nullable Path natsCredentials;
 

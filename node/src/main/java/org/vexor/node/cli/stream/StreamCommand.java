@@ -82,7 +82,7 @@ public final class StreamCommand
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      converter = SecretFileConverter.Existing.class,
+      converter = SecretFileConverter.class,
       description =
           "File with the authentication token to send in the x-token header (default: none)")
   private @Nullable Path tokenFile;
