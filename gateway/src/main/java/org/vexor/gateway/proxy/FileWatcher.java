@@ -10,25 +10,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Detects changed or replaced files by their modification times. Not thread-safe.
 final class FileWatcher {
-  private Map<Path, Optional<FileTime>> reported;
+  private final Map<Path, Optional<FileTime>> reported;
   private Map<Path, Optional<FileTime>> last;
 
   /// Create it before the files are read, or a change in between is missed.
   FileWatcher(List<Path> files) {
     reported = modificationTimes(files);
-    last = reported;
+    last = Map.copyOf(reported);
   }
 
   /// Also watches `file`. Call it before the file is read.
   void add(Path file) {
     reported.putIfAbsent(file, time(file));
-  }
-
-  void remove(Path file) {
-    reported.remove(file);
   }
 
   private static Map<Path, Optional<FileTime>> modificationTimes(Collection<Path> files) {
@@ -49,33 +46,37 @@ final class FileWatcher {
     }
   }
 
-  /// Whether a file has changed since the last reported change. While one is missing, two calls
-  /// must see the same times.
-  boolean changed() {
-    boolean isStable = refresh();
-    return (isStable || allExist()) && report();
+  /// Whether a file was modified or created since the last reported change.
+  ///
+  /// @param onDeleted called once for a file that two consecutive calls find missing
+  boolean changed(Consumer<Path> onDeleted) {
+    Map<Path, Optional<FileTime>> before = last;
+    last = modificationTimes(reported.keySet());
+    boolean changed = false;
+    for (Map.Entry<Path, Optional<FileTime>> entry : last.entrySet()) {
+      Path file = entry.getKey();
+      Optional<FileTime> time = entry.getValue();
+      if (time.isPresent()) {
+        changed |= !time.equals(reported.put(file, time));
+      } else if (time.equals(before.get(file)) && !time.equals(reported.put(file, time))) {
+        onDeleted.accept(file);
+      }
+    }
+    return changed;
   }
 
   /// Like [#changed], but only once all files exist and two calls have seen the same times: for
   /// related files that are written one after another.
   boolean settled() {
-    return refresh() && allExist() && report();
-  }
-
-  /// Reads the times, and returns whether they equal those of the previous call.
-  private boolean refresh() {
     Map<Path, Optional<FileTime>> before = last;
     last = modificationTimes(reported.keySet());
-    return last.equals(before);
-  }
-
-  private boolean allExist() {
-    return last.values().stream().allMatch(Optional::isPresent);
-  }
-
-  private boolean report() {
-    boolean changed = !last.equals(reported);
-    reported = last;
-    return changed;
+    boolean settled =
+        last.equals(before)
+            && !last.equals(reported)
+            && last.values().stream().allMatch(Optional::isPresent);
+    if (settled) {
+      reported.putAll(last);
+    }
+    return settled;
   }
 }

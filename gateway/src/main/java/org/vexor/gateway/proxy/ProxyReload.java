@@ -2,9 +2,11 @@ package org.vexor.gateway.proxy;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.request.ProxySettings;
@@ -12,13 +14,21 @@ import org.vexor.runtime.status.ConfigException;
 
 /// Reloads a running proxy's settings when a file changes, or on request. One thread calls [#poll].
 public final class ProxyReload {
+  private static final String WARNING =
+      "warning: settings not reloaded, keeping the previous ones: ";
+
   private final MasqueProxy proxy;
   private final ProxyConfig initialConfig;
   private final Source source;
   private final CredentialLoader credentials;
   private final FileWatcher files;
   private final boolean requestsClientKeys;
+  private final Set<Path> formerCredentialsFiles = new HashSet<>();
   private Optional<Path> credentialsFile;
+
+  /// The warning of the last reload; empty if it succeeded.
+  private String failure = "";
+
   private volatile boolean reloadRequested;
 
   /// Reads the configuration again.
@@ -92,33 +102,45 @@ public final class ProxyReload {
   /// @return a message for the operator; empty if nothing changed. Invalid settings leave the old
   ///   ones in place
   public Optional<String> poll() {
-    boolean changed = files.changed();
-    if (!reloadRequested && !changed) {
-      return Optional.empty();
+    var deleted = new ArrayList<Path>();
+    if (files.changed(deleted::add) || reloadRequested) {
+      reloadRequested = false;
+      return Optional.of(reload());
     }
-    reloadRequested = false;
+    if (!failure.isEmpty()) {
+      // The fix may be a file that is not watched yet, or a change of permissions.
+      String previous = failure;
+      return Optional.of(reload()).filter(message -> !message.equals(previous));
+    }
+    return deleted.stream()
+        .filter(file -> !formerCredentialsFiles.contains(file))
+        .findFirst()
+        .map(file -> WARNING + file + " is missing");
+  }
+
+  private String reload() {
     try {
       ProxyConfig config = source.read();
-      if (!config.auth().equals(credentialsFile)) {
-        credentialsFile.ifPresent(files::remove);
-        credentialsFile = config.auth();
-        credentialsFile.ifPresent(files::add);
-      }
+      // Earlier files stay watched: a relative path resolves elsewhere while its file is missing.
+      config.auth().ifPresent(files::add);
       ProxySettings settings = ProxySetup.settings(config, credentials);
       List<String> needRestart = new ArrayList<>(config.changesNeedingRestart(initialConfig));
       if (settings.access().usesKeys() && !requestsClientKeys) {
         needRestart.add("the first key credential in auth");
       }
       Map<String, Integer> revoked = proxy.reload(settings);
-      return Optional.of(
-          "settings reloaded; permitted tunnels continue"
-              + revoked(revoked)
-              + (needRestart.isEmpty()
-                  ? ""
-                  : "; restart required for: " + String.join(", ", needRestart)));
+      credentialsFile.ifPresent(formerCredentialsFiles::add);
+      credentialsFile = config.auth();
+      credentialsFile.ifPresent(formerCredentialsFiles::remove);
+      failure = "";
+      return "settings reloaded; permitted tunnels continue"
+          + revoked(revoked)
+          + (needRestart.isEmpty()
+              ? ""
+              : "; restart required for: " + String.join(", ", needRestart));
     } catch (ConfigException e) {
-      return Optional.of(
-          "warning: settings not reloaded, keeping the previous ones: " + e.getMessage());
+      failure = WARNING + e.getMessage();
+      return failure;
     }
   }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.base.text.PathResolver;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.policy.Rule;
@@ -68,10 +69,44 @@ final class ProxyReloadTest {
 
       Files.delete(second);
       assertEquals(Optional.empty(), reload.poll(), "an editor may be replacing it");
-      assertTrue(reload.poll().orElseThrow().endsWith(second + ": no such file"));
+      assertTrue(reload.poll().orElseThrow().endsWith(second + " is missing"));
       assertEquals(Optional.empty(), reload.poll());
       writeCredentials("second");
       assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+    }
+  }
+
+  @Test
+  void loadsACredentialsFileThatIsCreatedAfterItWasConfigured() throws Exception {
+    Path file = write("");
+    try (MasqueProxy proxy = start(read(file))) {
+      var reload = new ProxyReload(proxy, read(file), () -> read(file), List.of(file));
+      write("auth = 'clients2'");
+      assertTrue(reload.poll().orElseThrow().startsWith("warning"));
+      assertEquals(Optional.empty(), reload.poll());
+      writeCredentials("clients2");
+      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+      assertEquals(Optional.empty(), reload.poll());
+    }
+  }
+
+  @Test
+  void deletingTheCredentialsDoesNotLoadACopyNextToTheConfiguration() throws Exception {
+    var paths = new PathResolver(Files.createDirectory(directory.resolve("state")), "");
+    Path used = writeCredentials("state/clients");
+    writeCredentials("clients");
+    Path file = write("auth = 'clients'");
+    ProxyReload.Source source = () -> ProxyConfig.of(TomlTable.read(file, paths).table("proxy"));
+    try (MasqueProxy proxy = start(source.read())) {
+      var reload = new ProxyReload(proxy, source.read(), source, List.of(file, used));
+      Files.delete(used);
+      assertEquals(Optional.empty(), reload.poll());
+      assertTrue(reload.poll().orElseThrow().endsWith(used + " is missing"));
+      assertEquals(Optional.empty(), reload.poll());
+      reload.requestReload();
+      assertTrue(reload.poll().isPresent());
+      writeCredentials("state/clients");
+      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"), "still watched");
     }
   }
 
