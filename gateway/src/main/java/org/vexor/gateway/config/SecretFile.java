@@ -15,7 +15,7 @@ public final class SecretFile {
   /// A path prefix, a file extension, or short lower-case words.
   private static final Pattern PATH =
       Pattern.compile(
-          "(~|\\.{1,2}|\\$[A-Z_{}]+)/.*|/[^+=]*|[^:]*\\.[a-z]{2,6}|[a-z_-]{1,15}(/[a-z0-9_-]{1,15}){0,8}");
+          "(~|\\.{1,2}|\\$[A-Z_{}]+)/.*|/[^+=*]*|[^:]*\\.[a-z]{2,6}|[a-z_-]{1,15}(/[a-z0-9_-]{1,15}){0,8}");
 
   private SecretFile() {}
 

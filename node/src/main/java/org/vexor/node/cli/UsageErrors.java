@@ -13,13 +13,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Reports a usage error in one line that points to `--help`, instead of printing the whole help.
 final class UsageErrors implements IParameterExceptionHandler {
+  /// Matches the end of the name of an option whose value may be a secret.
+  private static final String SECRET_SUFFIX = "(auth|tokens?|creds)";
+
   @Override
   public int handleParseException(ParameterException error, String[] arguments) {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
     String message =
         ParseErrorMessages.simplify(describe(error, List.of(arguments)))
-            .replaceAll("(auth|token)=(?!FILE)[^']+'", "$1=***'");
+            .replaceAll(SECRET_SUFFIX + "=(?!FILE).+'", "$1=***'");
     ErrorLine.print(
         err, message + suggestionHint(error) + "; see '" + qualifiedName(command) + " --help'");
     return CommandLine.ExitCode.USAGE;
@@ -32,14 +35,19 @@ final class UsageErrors implements IParameterExceptionHandler {
       return String.valueOf(error.getMessage());
     }
     String first = unmatched.getUnmatched().getFirst();
-    int index = arguments.lastIndexOf(first);
-    for (String previous : arguments.subList(Math.max(0, index - 2), Math.max(0, index))) {
-      if (!first.startsWith("--") && previous.matches("--[a-z-]*(auth|token)(=.*)?")) {
-        return "Unmatched argument after " + previous.split("=", 2)[0] + ", which takes one value";
-      }
+    String option =
+        arguments.subList(0, Math.max(0, arguments.lastIndexOf(first))).reversed().stream()
+            .filter(each -> each.startsWith("--"))
+            .findFirst()
+            .orElse("")
+            .split("=", 2)[0];
+    if (option.matches(".*" + SECRET_SUFFIX) && !first.matches("(?s)--.*|-.")) {
+      return "Unmatched argument after " + option + ", which takes one value";
     }
     if (first.matches("(?s)--\\w[\\w-]*\\s.*")) {
-      return "Unknown option: '" + first.split("\\s", 2)[0] + " ...' is a single argument";
+      return "Unknown option: '"
+          + first.split("\\s", 2)[0]
+          + " ...' must be split into separate arguments";
     }
     if (Secrets.redactKeys(String.join(" ", unmatched.getUnmatched()))
         .startsWith(Secrets.KEY_MARKER)) {

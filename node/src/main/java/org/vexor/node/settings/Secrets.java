@@ -59,7 +59,6 @@ public final class Secrets {
         .replaceFirst("^(.*?://)[^?#]*@", "$1***@")
         .replaceFirst("^[^/]*:[^/]*@", "***@")
         .replaceFirst("(://[^/?#]*)[/?#].+", "$1/***")
-        .replaceFirst("^([^/?#]+:\\d+)/.+", "$1/***")
         .replaceFirst("\\?.+", "?***");
   }
 

@@ -81,7 +81,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
             || (option.paramLabel().matches("(.*\\|)?(FILE|PATH)(\\|.*)?")
                 && !value.matches("-|none|.*:.*"));
     if (isPath && takesSecret() && SecretFile.mayBeInline(value, paths.resolve(value))) {
-      return paths.resolve("***").toString(); // Errors quote an absolute path.
+      // Errors would quote the resolved secret as a path. SecretFile still rejects this one.
+      return paths.resolve("***").toString();
     }
     return isPath ? paths.resolve(value).toString() : value;
   }

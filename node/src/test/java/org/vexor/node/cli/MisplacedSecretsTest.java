@@ -85,7 +85,8 @@ final class MisplacedSecretsTest {
     assertHidden(CliRun.of(Map.of(), "doctor", "--auth user:a213"));
     assertHidden(CliRun.of(Map.of(), "doctor", "--auth", "bearer", "a213"));
     assertHidden(CliRun.of(Map.of(), "doctor", "--auth", "user", "a213"));
-    assertHidden(CliRun.of(Map.of(), "doctor", "--ca", "--auth=user:a213"));
+    assertHidden(CliRun.of(Map.of(), "doctor", "--ca", "--auth=user:'a213"));
+    assertTrue(CliRun.of(Map.of(), "proxy", "--auth=a", "--json", "b").err().contains("'b'"));
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.text.PathResolver;
+import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.settings.ServiceLayout;
 import org.vexor.node.status.StatusServer;
 import org.vexor.solana.crypto.KeypairFile;
@@ -82,7 +83,7 @@ final class ServiceFileTest {
     CliRun valid = check("[proxy];listen='127.0.0.1:1';self_signed='pki';auth='Clients2'");
     assertEquals(0, valid.exitCode(), valid.err());
     String error = check("[aggregate];listen=2;token='0123456789abcdef'").err();
-    assertTrue(error.contains(state + "/***: no such file"), error);
+    assertTrue(error.contains("aggregate.token: " + SecretFile.FILE_EXPECTED), error);
     assertEquals(0, check("[run];shred_version=1;report_token='unused1'").exitCode());
   }
 
