@@ -109,7 +109,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   }
 
   private String redactAddress(String value) {
-    boolean lacksScheme = option.longestName().equals("--rpc") && !value.contains("://");
+    boolean lacksScheme =
+        option.longestName().matches("--(rpc|ws|nats|report-to)") && !value.contains("://");
     String redacted = Secrets.redactValue(value);
     return lacksScheme ? redacted.replaceFirst("/.+", "/***") : redacted;
   }
