@@ -1,7 +1,9 @@
 package org.vexor.gateway.proxy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -85,11 +87,19 @@ public final class CredentialLoader {
     if (piped.isPresent() && piped.get().file().equals(file)) {
       return piped.get().lines();
     }
-    boolean regular = Files.isRegularFile(file);
+    boolean isPipe = isPipe(file);
     List<String> lines = TextFile.lines(file);
-    if (!regular) {
+    if (isPipe) {
       piped = Optional.of(new Piped(file, lines));
     }
     return lines;
+  }
+
+  private static boolean isPipe(Path file) {
+    try {
+      return Files.readAttributes(file, BasicFileAttributes.class).isOther();
+    } catch (IOException _) {
+      return false; // Reading it reports the error, unless the file has appeared by then.
+    }
   }
 }

@@ -11,35 +11,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// Detects changed or replaced files by their modification times. Not thread-safe.
+/// Detects changed or replaced files by their modification time, size and inode. Not thread-safe.
 final class FileWatcher {
-  private final Map<Path, Optional<FileTime>> reported;
-  private Map<Path, Optional<FileTime>> last;
+  private record Version(FileTime modified, long size, @Nullable Object fileKey) {}
+
+  private final Map<Path, Optional<Version>> reported;
+  private Map<Path, Optional<Version>> last;
 
   /// Create it before the files are read, or a change in between is missed.
   FileWatcher(List<Path> files) {
-    reported = modificationTimes(files);
+    reported = versions(files);
     last = Map.copyOf(reported);
   }
 
   /// Also watches `file`. Call it before the file is read.
   void add(Path file) {
-    reported.putIfAbsent(file, time(file));
+    reported.putIfAbsent(file, version(file));
   }
 
-  private static Map<Path, Optional<FileTime>> modificationTimes(Collection<Path> files) {
-    var times = new HashMap<Path, Optional<FileTime>>();
-    files.forEach(file -> times.put(file, time(file)));
-    return times;
+  private static Map<Path, Optional<Version>> versions(Collection<Path> files) {
+    var versions = new HashMap<Path, Optional<Version>>();
+    files.forEach(file -> versions.put(file, version(file)));
+    return versions;
   }
 
-  private static Optional<FileTime> time(Path file) {
+  private static Optional<Version> version(Path file) {
     try {
       BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
       // A pipe is read only once, and writing to it changes its modification time.
       return Optional.of(
-          attributes.isOther() ? FileTime.fromMillis(0) : attributes.lastModifiedTime());
+          attributes.isOther()
+              ? new Version(FileTime.fromMillis(0), 0, null)
+              : new Version(
+                  attributes.lastModifiedTime(), attributes.size(), attributes.fileKey()));
     } catch (IOException e) {
       // An editor may be replacing it.
       return Optional.empty();
@@ -50,26 +56,26 @@ final class FileWatcher {
   ///
   /// @param onDeleted called once for a file that two consecutive calls find missing
   boolean changed(Consumer<Path> onDeleted) {
-    Map<Path, Optional<FileTime>> before = last;
-    last = modificationTimes(reported.keySet());
+    Map<Path, Optional<Version>> before = last;
+    last = versions(reported.keySet());
     boolean changed = false;
-    for (Map.Entry<Path, Optional<FileTime>> entry : last.entrySet()) {
+    for (Map.Entry<Path, Optional<Version>> entry : last.entrySet()) {
       Path file = entry.getKey();
-      Optional<FileTime> time = entry.getValue();
-      if (time.isPresent()) {
-        changed |= !time.equals(reported.put(file, time));
-      } else if (time.equals(before.get(file)) && !time.equals(reported.put(file, time))) {
+      Optional<Version> version = entry.getValue();
+      if (version.isPresent()) {
+        changed |= !version.equals(reported.put(file, version));
+      } else if (version.equals(before.get(file)) && !version.equals(reported.put(file, version))) {
         onDeleted.accept(file);
       }
     }
     return changed;
   }
 
-  /// Like [#changed], but only once all files exist and two calls have seen the same times: for
+  /// Like [#changed], but only once all files exist and two calls have seen the same versions: for
   /// related files that are written one after another.
   boolean settled() {
-    Map<Path, Optional<FileTime>> before = last;
-    last = modificationTimes(reported.keySet());
+    Map<Path, Optional<Version>> before = last;
+    last = versions(reported.keySet());
     boolean settled =
         last.equals(before)
             && !last.equals(reported)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,6 +67,11 @@ final class ProxyReloadTest {
       assertEquals(Optional.empty(), reload.poll());
       writeCredentials("second");
       assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+
+      Path replacement = writeCredentials("replacement");
+      Files.setLastModifiedTime(replacement, Files.getLastModifiedTime(second));
+      Files.move(replacement, second, StandardCopyOption.ATOMIC_MOVE);
+      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"), "same time");
 
       Files.delete(second);
       assertEquals(Optional.empty(), reload.poll(), "an editor may be replacing it");
