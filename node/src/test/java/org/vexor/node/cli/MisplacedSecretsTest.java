@@ -118,6 +118,7 @@ final class MisplacedSecretsTest {
     assertHidden(CliRun.of(environment, "send", "--rpc", "http://127.0.0.1:9", "text"));
     assertHidden(CliRun.of(environment, "config", "show", "send"));
     assertHidden(CliRun.of(Map.of("VEXOR_RUN_RPC", "rpc.invalid/a213"), "config", "show", "run"));
+    assertHidden(CliRun.of(Map.of("VEXOR_RUN_WS", "rpc.invalid/a213"), "config", "show", "run"));
     assertHidden(CliRun.of(Map.of("VEXOR_AGGREGATE_TOKEN", "a213"), "config", "show", "aggregate"));
   }
 
