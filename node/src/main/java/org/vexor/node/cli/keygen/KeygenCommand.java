@@ -2,7 +2,6 @@ package org.vexor.node.cli.keygen;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -84,8 +83,6 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
     } catch (NoSuchFileException e) {
       throw new UserException(
           show ? file + ": no such file" : file + ": its directory does not exist", e);
-    } catch (AccessDeniedException e) {
-      throw new UserException(file + ": permission denied", e);
     } catch (IOException e) {
       throw new UserException(file + ": " + UserFile.reason(e), e);
     } catch (UnsupportedOperationException e) {
@@ -101,10 +98,6 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
       return source.equals("-")
           ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
           : KeypairFile.read(PathConverter.convert("--from", source));
-    } catch (NoSuchFileException e) {
-      throw new UserException(prefix + "no such file", e);
-    } catch (AccessDeniedException e) {
-      throw new UserException(prefix + "permission denied", e);
     } catch (IOException e) {
       throw new UserException(prefix + UserFile.reason(e), e);
     }

@@ -78,7 +78,6 @@ public final class StatusCommand implements Callable<Integer> {
     } catch (StatusException e) {
       // Printed here, because the list of processes has several lines.
       ErrorLine.print(spec.commandLine().getErr(), e.getMessage());
-      spec.commandLine().getErr().flush();
       return ExitCode.USAGE;
     }
   }
