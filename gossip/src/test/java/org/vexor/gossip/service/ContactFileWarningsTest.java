@@ -24,12 +24,16 @@ import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Keypair;
 
 final class ContactFileWarningsTest {
+  private static final String FIX =
+      "; to save contacts, choose another file or move this one, and restart";
+
   @TempDir private Path directory;
 
   @Test
   void namesTheFileThatCannotBeRead() {
     assertWarns(
-        directory, "cannot read the saved gossip contacts: " + directory + ": Is a directory");
+        directory,
+        "cannot read the saved gossip contacts: " + directory + ": Is a directory" + FIX);
   }
 
   @Test
@@ -44,7 +48,12 @@ final class ContactFileWarningsTest {
     try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
       sparse.setLength(3L << 30);
     }
-    assertWarns(file, "cannot read the saved gossip contacts: " + file + ": too large");
+    assertWarns(
+        file,
+        "cannot read the saved gossip contacts: "
+            + file
+            + ": too large: exceeds the maximum of 64 MiB; check the path"
+            + FIX);
   }
 
   private static void assertWarns(Path file, String expected) {
@@ -71,6 +80,6 @@ final class ContactFileWarningsTest {
     } finally {
       logger.setFilter(null);
     }
-    assertTrue(messages.stream().anyMatch(text -> text.startsWith(expected)), messages::toString);
+    assertTrue(messages.contains(expected), messages::toString);
   }
 }
