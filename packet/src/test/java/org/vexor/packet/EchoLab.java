@@ -84,7 +84,8 @@ public final class EchoLab implements AutoCloseable {
         });
   }
 
-  /// Sends requests until one is answered, so that links are up and neighbors are resolved.
+  /// Sends requests until one is answered, so that links are up and neighbors are resolved. No
+  /// request is in flight afterwards.
   public void warmUp(String server) {
     PacketPort client = client("0.0.0.0", server);
     long initialCount = client.counters().received();
@@ -98,6 +99,9 @@ public final class EchoLab implements AutoCloseable {
           return client.counters().received() > initialCount;
         },
         "the first reply from " + server);
+    int _ = client.flush();
+    // The links preserve order, so this request arrives after the remaining ones.
+    roundTrip(client("0.0.0.0", server), server, 1);
   }
 
   /// Sends `count` requests and waits for as many replies.

@@ -83,9 +83,11 @@ final class TopologiesTest {
         """,
         "br0",
         "10.77.0.1"),
+    /// ARP is off on the parent, which would otherwise also answer for the macvlan's address.
     MACVLAN(
         """
         left link add mv0 link v0 type macvlan mode bridge
+        left link set v0 arp off
         left addr flush dev v0
         left link set mv0 up
         left addr add 10.77.0.1/24 dev mv0
@@ -211,10 +213,12 @@ final class TopologiesTest {
         "v0",
         "10.78.0.1",
         "10.77.0.1"),
+    /// The outer packets are IPv6. Over IPv4, [#readKernelDatagramCount] would count them, also
+    /// those that carry the kernel's own ARP and neighbor discovery.
     VXLAN(
         """
-        left link add x0 type vxlan id 5 local 10.77.0.1 remote 10.77.0.2 dev v0 dstport 4789
-        right link add x0 type vxlan id 5 local 10.77.0.2 remote 10.77.0.1 dev v0 dstport 4789
+        left link add x0 type vxlan id 5 local fd77::1 remote fd77::2 dev v0 dstport 4789
+        right link add x0 type vxlan id 5 local fd77::2 remote fd77::1 dev v0 dstport 4789
         left link set x0 up
         right link set x0 up
         left addr add 10.78.0.1/24 dev x0
@@ -314,13 +318,7 @@ final class TopologiesTest {
         }
         assertEquals(
             REQUESTS, port.counters().received() - receivedBefore, "no datagram is received twice");
-        // The kernel also counts VXLAN's outer packets as UDP datagrams, so subtract them.
-        boolean encapsulated =
-            topology == Topology.VXLAN && serverAddress.equals(topology.addresses().getFirst());
-        long viaKernelSockets =
-            readKernelDatagramCount(hosts.left())
-                - kernelDatagramsBefore
-                - (encapsulated ? REQUESTS : 0);
+        long viaKernelSockets = readKernelDatagramCount(hosts.left()) - kernelDatagramsBefore;
         if (viaKernelSockets > 0) {
           // Send an extra batch, so that kernel socket traffic outnumbers the AF_XDP traffic to
           // other addresses. Only then does the report have a note about kernel sockets.
@@ -342,7 +340,7 @@ final class TopologiesTest {
     assertEquals(Backend.AF_XDP, report.backend(), report::toText);
     assertEquals(topology.device, report.device().orElseThrow().networkInterface(), report::toText);
     assertTrue(
-        viaKernelSockets == 0 || viaKernelSockets >= REQUESTS,
+        viaKernelSockets == 0 || viaKernelSockets == REQUESTS,
         () -> viaKernelSockets + " datagrams arrived through kernel sockets; expected none or all");
     if (viaKernelSockets > 0) {
       lab.drive(
@@ -357,7 +355,7 @@ final class TopologiesTest {
     return report.notes().toString().contains("arrive through kernel sockets");
   }
 
-  /// Returns the number of UDP datagrams that the host's kernel has delivered to sockets
+  /// Returns the number of IPv4 UDP datagrams that the host's kernel has delivered to sockets
   /// (InDatagrams).
   private static long readKernelDatagramCount(VirtualHosts.Host host) {
     Matcher counts = Pattern.compile("(?m)^Udp: (\\d+)").matcher(host.run("cat", "/proc/net/snmp"));
