@@ -171,6 +171,8 @@ public final class VexorProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    // Process.destroyForcibly() would close the pipes while the readers are blocked on them. A
+    // restarted read(2) could then consume data from whatever reuses the file descriptor.
+    process.toHandle().destroyForcibly();
   }
 }

@@ -75,11 +75,12 @@ public final class AgavePeer implements AutoCloseable {
 
   /// Kills the process, so that it cannot close its connections, and waits for it to exit.
   public void kill() throws InterruptedException {
-    process.destroyForcibly().waitFor();
+    process.toHandle().destroyForcibly();
+    process.waitFor();
   }
 
   @Override
   public void close() {
-    process.destroy();
+    process.toHandle().destroy(); // Process.destroy() would close the pipe during a read.
   }
 }

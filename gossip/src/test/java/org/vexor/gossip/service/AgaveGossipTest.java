@@ -128,7 +128,7 @@ final class AgaveGossipTest {
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    resources.add(process::destroyForcibly);
+    resources.add(process.toHandle()::destroyForcibly);
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     Thread.ofVirtual().start(() -> lines.lines().forEach(peerOutput::add));
