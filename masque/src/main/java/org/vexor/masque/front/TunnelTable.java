@@ -41,7 +41,7 @@ final class TunnelTable<K> {
 
   /// A tunnel that takes longer than this to open shows that the path to the proxy is slow, as just
   /// after either process has started. On a fast path, a queued datagram waits at most this long.
-  private static final long SLOW_OPENING_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  static final long SLOW_OPENING_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /// The capacity of the queue in datagrams, as a multiple of the table's.
   private static final int QUEUED_PER_TUNNEL = 4;

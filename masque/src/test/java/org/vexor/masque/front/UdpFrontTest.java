@@ -100,6 +100,8 @@ final class UdpFrontTest {
         sender.send(new DatagramPacket(new byte[3], 3, front.address()));
       }
       MasqueLab.await("the drops", () -> front.counters().droppedAtTunnelLimit() >= 3);
+      // After a shorter outage the path would count as fast, and queued flows would expire early.
+      Thread.sleep(Duration.ofNanos(2 * TunnelTable.SLOW_OPENING_NS));
       Objects.requireNonNull(relay.get()).outage(false);
       for (DatagramSocket sender : senders.subList(0, 10)) {
         assertEquals(3, FrontLab.receive(sender).length);
