@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +35,10 @@ final class HostForwarding {
 
   private static final System.Logger LOG = System.getLogger(HostForwarding.class.getName());
   private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"");
+
+  /// nft's error for a missing table. It is not localized.
+  private static final Pattern NO_SUCH_TABLE =
+      Pattern.compile("Error: .*No such file or directory");
 
   private static final String RULES =
       """
@@ -114,15 +119,17 @@ final class HostForwarding {
   private record Change(Sysctl sysctl, String device) {}
 
   private final boolean perInterfaceIpv6;
+  private final Function<String, CommandResult> nft;
   private final Set<String> skipped = new HashSet<>();
   private final SortedSet<Change> changes =
       new TreeSet<>(Comparator.comparing(Change::sysctl).thenComparing(Change::device));
 
   HostForwarding() {
-    this(Files.exists(Sysctl.IPV6.path(ALL)));
+    this(Files.exists(Sysctl.IPV6.path(ALL)), CommandResult::nft);
   }
 
-  HostForwarding(boolean perInterfaceIpv6) {
+  HostForwarding(boolean perInterfaceIpv6, Function<String, CommandResult> nft) {
+    this.nft = nft;
     this.perInterfaceIpv6 = perInterfaceIpv6;
   }
 
@@ -151,7 +158,10 @@ final class HostForwarding {
 
   /// Enables forwarding. Repeated calls cover new interfaces and restore a deleted table.
   void enable(boolean ipv4, boolean ipv6) throws IOException {
-    Set<Change> recorded = load();
+    CommandResult listing = nft.apply("list table " + TABLE);
+    // Replacing a table that could not be read would remove the guard of an earlier process.
+    checkListing(listing);
+    Set<Change> recorded = load(listing.output());
     var pendingChanges = new ArrayList<Change>();
     if (ipv4 && !isEnabled(true)) {
       pendingChanges.addAll(Sysctl.IPV4.pendingChanges());
@@ -188,13 +198,24 @@ final class HostForwarding {
 
   /// Restores what this process, or an earlier one, has changed.
   void restore() throws IOException {
-    Set<Change> recorded = load();
+    boolean hadChanges = !changes.isEmpty();
+    CommandResult listing = nft.apply("list table " + TABLE);
+    var _ = load(listing.output());
     for (Change each : changes.reversed()) {
       each.sysctl().write(each.device(), each.sysctl().before);
     }
     changes.clear();
-    if (!recorded.isEmpty()) {
+    if (listing.succeeded()) {
       store();
+    } else if (hadChanges) { // A proxy without NAT does not need nftables.
+      checkListing(listing);
+    }
+  }
+
+  /// Throws unless the table was listed or does not exist.
+  private static void checkListing(CommandResult listing) throws IOException {
+    if (!listing.succeeded() && !NO_SUCH_TABLE.matcher(listing.reason()).find()) {
+      throw new IOException("cannot read nftables table " + TABLE + ": " + listing.reason());
     }
   }
 
@@ -202,9 +223,8 @@ final class HostForwarding {
   /// overridden.
   ///
   /// @return the table's contents
-  private Set<Change> load() throws IOException {
+  private Set<Change> load(String listing) throws IOException {
     var recorded = new HashSet<Change>();
-    String listing = CommandResult.nft("list table " + TABLE).output();
     for (Sysctl sysctl : Sysctl.values()) {
       Matcher elements =
           Pattern.compile("set " + sysctl.setName() + " \\{([^}]*)").matcher(listing);
@@ -251,7 +271,7 @@ final class HostForwarding {
         }
       }
     }
-    CommandResult result = CommandResult.nft(String.join("\n", script));
+    CommandResult result = nft.apply(String.join("\n", script));
     if (!result.succeeded()) {
       throw new IOException("cannot update nftables table " + TABLE + ": " + result.reason());
     }

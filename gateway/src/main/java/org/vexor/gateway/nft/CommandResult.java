@@ -4,33 +4,40 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// The outcome of a system command such as `nft` or `resolvectl`.
 ///
 /// @param output standard output and standard error, or why the command did not run
 public record CommandResult(boolean succeeded, String output) {
-  private static final long TIMEOUT_SECONDS = 20;
-
   /// Runs a command, and kills it after a timeout.
   public static CommandResult run(String input, List<String> command) {
+    return run(input, command, ProcessIo.DEFAULT_TIMEOUT);
+  }
+
+  static CommandResult run(String input, List<String> command, Duration timeout) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      var _ =
-          process
-              .onExit()
-              .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-              .exceptionally(_ -> process.destroyForcibly());
-      try (Writer writer = process.outputWriter()) {
-        writer.write(input);
-      }
-      try (InputStream stream = process.getInputStream()) {
-        String output = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-        return new CommandResult(process.onExit().join().exitValue() == 0, output);
-      }
+      return ProcessIo.await(process, timeout, () -> communicate(process, input));
     } catch (IOException e) {
       return new CommandResult(false, String.valueOf(e.getMessage()));
+    } catch (TimeoutException e) {
+      return new CommandResult(false, command.getFirst() + " " + e.getMessage());
+    }
+  }
+
+  private static CommandResult communicate(Process process, String input) throws IOException {
+    boolean written = true;
+    try (Writer writer = process.outputWriter()) {
+      writer.write(input);
+    } catch (IOException _) {
+      written = false; // The command exited early, and its output gives the reason.
+    }
+    try (InputStream stream = process.getInputStream()) {
+      String output = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+      return new CommandResult(process.onExit().join().exitValue() == 0 && written, output);
     }
   }
 

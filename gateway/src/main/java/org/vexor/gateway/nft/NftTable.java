@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /// An nftables table that lives as long as this process. From Linux 5.12 it is owned by an `nft -i`
@@ -50,42 +51,49 @@ public final class NftTable implements AutoCloseable {
   ///
   /// @param name with its family, such as `inet vexor`
   /// @param rules each with `%s` for the table's name
-  /// @throws IllegalStateException if `nft` is not installed
+  /// @throws IllegalStateException if `nft` is not installed or does not respond
   public static Attempt open(String name, List<String> rules) {
     String all = rules.stream().map(each -> each.formatted(name)).collect(Collectors.joining("; "));
-    Optional<NftTable> owned = owned(name, all);
-    if (owned.isPresent()) {
-      return new Attempt.Done(owned.get());
+    Process process = start("-i");
+    try {
+      if (ProcessIo.await(
+          process, ProcessIo.DEFAULT_TIMEOUT, () -> createOwned(process, name, all))) {
+        return new Attempt.Done(new NftTable(name, Optional.of(process)));
+      }
+    } catch (IOException _) {
+      // It exited, as a build without interactive mode does.
+    } catch (TimeoutException e) {
+      throw new IllegalStateException(
+          "cannot create nftables table "
+              + name
+              + ": nft "
+              + e.getMessage()
+              + "; check that `nft list tables` responds",
+          e);
     }
+    stop(process);
     String refusal = run("add table " + name + "; " + all);
     return refusal.isEmpty()
         ? new Attempt.Done(new NftTable(name, Optional.empty()))
         : new Attempt.Refused(refusal);
   }
 
-  private static Optional<NftTable> owned(String name, String rules) {
-    Process process = start("-i");
-    try {
-      Writer input = process.outputWriter();
-      input.write(
-          "add table " + name + " { flags owner; }; " + rules + "\n" + SENTINEL_COMMAND + "\n");
-      input.flush();
-      BufferedReader output = process.inputReader();
-      boolean refused = false;
-      for (String line = output.readLine(); line != null; line = output.readLine()) {
-        refused |= line.contains("Error:");
-        if (line.contains(SENTINEL_OUTPUT)) {
-          if (refused) {
-            break;
-          }
-          return Optional.of(new NftTable(name, Optional.of(process)));
-        }
+  /// Returns whether the `nft -i` process has created the table, as its owner.
+  private static boolean createOwned(Process process, String name, String rules)
+      throws IOException {
+    Writer input = process.outputWriter();
+    input.write(
+        "add table " + name + " { flags owner; }; " + rules + "\n" + SENTINEL_COMMAND + "\n");
+    input.flush();
+    BufferedReader output = process.inputReader();
+    boolean refused = false;
+    for (String line = output.readLine(); line != null; line = output.readLine()) {
+      refused |= line.contains("Error:");
+      if (line.contains(SENTINEL_OUTPUT)) {
+        return !refused;
       }
-    } catch (IOException _) {
-      // It exited, as a build without interactive mode does.
     }
-    stop(process);
-    return Optional.empty();
+    return false;
   }
 
   private static Process start(String... options) {

@@ -51,9 +51,14 @@ public final class TransparentRules implements AutoCloseable {
     } catch (KernelException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
-    NftTable.Attempt first = NftTable.open(TABLE, traffic.tproxy(front.tcp(), front.udp()));
-    if (first instanceof NftTable.Attempt.Done done) {
-      return new TransparentRules(done.table(), Optional.of(routes));
+    try {
+      NftTable.Attempt first = NftTable.open(TABLE, traffic.tproxy(front.tcp(), front.udp()));
+      if (first instanceof NftTable.Attempt.Done done) {
+        return new TransparentRules(done.table(), Optional.of(routes));
+      }
+    } catch (IllegalStateException e) {
+      routes.close();
+      throw e;
     }
     routes.close();
     var outside = new ArrayList<>(traffic.outside());
