@@ -332,6 +332,23 @@ final class HostIntegrityTest {
   }
 
   @Test
+  void transparentModeWithoutNftLeavesNoPolicyRules() throws Exception {
+    var _ = lab.startProxy("198.51.100.2", 99);
+    String initialState = networkState(lab.laptop);
+    String arguments =
+        "tunnel transparent --proxy 198.51.100.2:443 --ca %s/pki/ca.pem --auth alice:secret --status-socket none"
+            .formatted(directory);
+    try (var tunnel =
+        VexorProcess.startWithWrapper(
+            List.of("ip", "netns", "exec", lab.laptop.namespace(), "env", "PATH=" + directory),
+            arguments.split(" ", -1))) {
+      assertNotEquals(0, tunnel.awaitExit());
+      assertTrue(tunnel.err().toString().contains("install nftables"), tunnel.err()::toString);
+    }
+    assertEquals(initialState, networkState(lab.laptop));
+  }
+
+  @Test
   void warnsAboutABlockingFirewallAndSuggestsAWorkingFix() throws Exception {
     sh(
         lab.proxyHost,
