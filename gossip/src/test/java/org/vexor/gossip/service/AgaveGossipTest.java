@@ -1,24 +1,15 @@
 package org.vexor.gossip.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.gossip.bootstrap.Bootstrap;
 import org.vexor.gossip.bootstrap.IpEchoServer;
@@ -31,6 +22,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.AgavePeer;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.FreePorts;
 
@@ -38,22 +30,12 @@ import org.vexor.testkit.net.FreePorts;
 /// directory given by `-Dvexor.peers=DIR` contains the program `gossip-peer`, built from
 /// peers/agave.
 final class AgaveGossipTest {
-  private static final Path PEER_EXECUTABLE =
-      Path.of(System.getProperty("vexor.peers", "/nowhere"), "gossip-peer");
   private static final int SHRED_VERSION = 4242;
   private static final Endpoint TVU = Endpoint.loopback(9004);
   private static final EngineOptions ENGINE_OPTIONS =
       EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256);
 
   private final List<AutoCloseable> resources = new ArrayList<>();
-  private final List<String> peerOutput = new CopyOnWriteArrayList<>();
-
-  @BeforeEach
-  void requireThePeer() {
-    assumeTrue(
-        Files.isExecutable(PEER_EXECUTABLE),
-        "gossip-peer is not in the folder that -Dvexor.peers=DIR names; built from peers/agave");
-  }
 
   @AfterEach
   void close() throws Exception {
@@ -63,10 +45,10 @@ final class AgaveGossipTest {
   }
 
   @Test
-  void joinsThroughAgaveAndAdvertisesTvu() throws IOException {
+  void joinsThroughAgaveAndAdvertisesTvu() throws Exception {
     Endpoint entrypoint = Endpoint.loopback(FreePorts.reserve());
-    startPeer("--bind", entrypoint.toString());
-    await(() -> peerOutput.stream().anyMatch(line -> line.contains("listening")));
+    AgavePeer peer = startPeer("--bind", entrypoint.toString());
+    var _ = peer.await("listening");
     assertEquals(
         SHRED_VERSION,
         switch (Bootstrap.discover(List.of(entrypoint), OptionalInt.empty(), 5_000)) {
@@ -76,26 +58,29 @@ final class AgaveGossipTest {
         });
     GossipService first = service(List.of(entrypoint));
     GossipService second = service(List.of(entrypoint));
-    await(() -> first.node().contacts().size() == 2 && second.node().contacts().size() == 2);
-    await(() -> peerOutput.stream().anyMatch(line -> line.contains("\"tvu_peers\":2")));
+    Await.until(
+        () -> "two contacts each",
+        () -> first.node().contacts().size() == 2 && second.node().contacts().size() == 2);
+    var _ = peer.await("\"tvu_peers\":2");
     assertNothingRejected(first);
     assertNothingRejected(second);
   }
 
   @Test
-  void agaveJoinsThroughVexorEntrypoint() throws IOException {
+  void agaveJoinsThroughVexorEntrypoint() throws Exception {
     GossipService service = service(List.of());
     Endpoint entrypoint = service.node().port().localEndpoint();
     resources.add(IpEchoServer.start(entrypoint, SHRED_VERSION));
-    startPeer(
-        "--bind",
-        Endpoint.loopback(FreePorts.reserve()).toString(),
-        "--entrypoint",
-        entrypoint.toString(),
-        "--until",
-        "2");
-    await(() -> service.node().contacts().size() == 1);
-    await(() -> peerOutput.stream().anyMatch(line -> line.contains(TVU.toString())));
+    AgavePeer peer =
+        startPeer(
+            "--bind",
+            Endpoint.loopback(FreePorts.reserve()).toString(),
+            "--entrypoint",
+            entrypoint.toString(),
+            "--until",
+            "2");
+    Await.until(() -> "Agave's contact", () -> service.node().contacts().size() == 1);
+    var _ = peer.await(TVU.toString());
     assertNothingRejected(service);
   }
 
@@ -122,19 +107,11 @@ final class AgaveGossipTest {
     return service;
   }
 
-  private void startPeer(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(PEER_EXECUTABLE.toString()));
-    command.addAll(List.of("--shred-version", String.valueOf(SHRED_VERSION), "--seconds", "90"));
-    command.addAll(List.of(arguments));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    resources.add(process.toHandle()::destroyForcibly);
-    BufferedReader lines =
-        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    Thread.ofVirtual().start(() -> lines.lines().forEach(peerOutput::add));
-  }
-
-  private void await(BooleanSupplier condition) {
-    Await.until(() -> "the peer printed " + peerOutput, condition::getAsBoolean);
+  private AgavePeer startPeer(String... arguments) throws IOException {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--shred-version", String.valueOf(SHRED_VERSION), "--seconds", "90"));
+    AgavePeer peer = AgavePeer.start("gossip-peer", all.toArray(String[]::new));
+    resources.add(peer);
+    return peer;
   }
 }
