@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,10 +34,6 @@ final class HostForwarding {
 
   private static final System.Logger LOG = System.getLogger(HostForwarding.class.getName());
   private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"");
-
-  /// nft's error for a missing table. It is not localized.
-  private static final Pattern NO_SUCH_TABLE =
-      Pattern.compile("Error: .*No such file or directory");
 
   private static final String RULES =
       """
@@ -119,17 +114,15 @@ final class HostForwarding {
   private record Change(Sysctl sysctl, String device) {}
 
   private final boolean perInterfaceIpv6;
-  private final Function<String, CommandResult> nft;
   private final Set<String> skipped = new HashSet<>();
   private final SortedSet<Change> changes =
       new TreeSet<>(Comparator.comparing(Change::sysctl).thenComparing(Change::device));
 
   HostForwarding() {
-    this(Files.exists(Sysctl.IPV6.path(ALL)), CommandResult::nft);
+    this(Files.exists(Sysctl.IPV6.path(ALL)));
   }
 
-  HostForwarding(boolean perInterfaceIpv6, Function<String, CommandResult> nft) {
-    this.nft = nft;
+  HostForwarding(boolean perInterfaceIpv6) {
     this.perInterfaceIpv6 = perInterfaceIpv6;
   }
 
@@ -158,10 +151,16 @@ final class HostForwarding {
 
   /// Enables forwarding. Repeated calls cover new interfaces and restore a deleted table.
   void enable(boolean ipv4, boolean ipv6) throws IOException {
-    CommandResult listing = nft.apply("list table " + TABLE);
-    // Replacing a table that could not be read would remove the guard of an earlier process.
-    checkListing(listing);
+    CommandResult listing = CommandResult.nft("list table " + TABLE);
     Set<Change> recorded = load(listing.output());
+    if (!listing.succeeded() && !listing.isTableMissing()) {
+      // Replacing an unread table could remove another process's guard. Creating it fails, as
+      // intended, unless it has been deleted.
+      if (hasChanges()) {
+        var _ = CommandResult.nft("create table " + TABLE + "\n" + creationScript());
+      }
+      throw readFailure(listing);
+    }
     var pendingChanges = new ArrayList<Change>();
     if (ipv4 && !isEnabled(true)) {
       pendingChanges.addAll(Sysctl.IPV4.pendingChanges());
@@ -198,8 +197,7 @@ final class HostForwarding {
 
   /// Restores what this process, or an earlier one, has changed.
   void restore() throws IOException {
-    boolean hadChanges = !changes.isEmpty();
-    CommandResult listing = nft.apply("list table " + TABLE);
+    CommandResult listing = CommandResult.nft("list table " + TABLE);
     var _ = load(listing.output());
     for (Change each : changes.reversed()) {
       each.sysctl().write(each.device(), each.sysctl().before);
@@ -207,16 +205,17 @@ final class HostForwarding {
     changes.clear();
     if (listing.succeeded()) {
       store();
-    } else if (hadChanges) { // A proxy without NAT does not need nftables.
-      checkListing(listing);
+    } else if (!listing.isTableMissing()) {
+      throw readFailure(listing);
     }
   }
 
-  /// Throws unless the table was listed or does not exist.
-  private static void checkListing(CommandResult listing) throws IOException {
-    if (!listing.succeeded() && !NO_SUCH_TABLE.matcher(listing.reason()).find()) {
-      throw new IOException("cannot read nftables table " + TABLE + ": " + listing.reason());
-    }
+  boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
+  private static IOException readFailure(CommandResult listing) {
+    return new IOException("cannot read nftables table " + TABLE + ": " + listing.reason());
   }
 
   /// Merges the table into [#changes], and discards the entries that another program has
@@ -251,29 +250,31 @@ final class HostForwarding {
 
   /// Replaces the table atomically.
   private void store() throws IOException {
-    var script = new ArrayList<>(List.of("add table " + TABLE, "delete table " + TABLE));
-    if (!changes.isEmpty()) {
-      script.add("add table " + TABLE);
-      for (Sysctl sysctl : Sysctl.values()) {
-        script.add("add set %s %s { type ifname; }".formatted(TABLE, sysctl.setName()));
-      }
-      // With br_netfilter, frames that are only bridged pass the forward hook too.
-      script.add("add set %s bridged { type ifname . ifname; }".formatted(TABLE));
-      script.add(RULES.replace("TABLE", TABLE));
-      for (Change each : changes) {
-        script.add(
-            "add element %s %s { \"%s\" }"
-                .formatted(TABLE, each.sysctl().setName(), each.device()));
-        script.add(
-            "add element %1$s bridged { \"%2$s\" . \"%2$s\" }".formatted(TABLE, each.device()));
-        if (each.sysctl() == Sysctl.IPV6_GLOBAL) {
-          script.add("add rule %s guard meta nfproto ipv6 counter drop".formatted(TABLE));
-        }
-      }
-    }
-    CommandResult result = nft.apply(String.join("\n", script));
+    String deletion = "add table " + TABLE + "\ndelete table " + TABLE + "\n";
+    CommandResult result = CommandResult.nft(hasChanges() ? deletion + creationScript() : deletion);
     if (!result.succeeded()) {
       throw new IOException("cannot update nftables table " + TABLE + ": " + result.reason());
     }
+  }
+
+  /// The commands that create the table.
+  private String creationScript() {
+    var script = new ArrayList<>(List.of("add table " + TABLE));
+    for (Sysctl sysctl : Sysctl.values()) {
+      script.add("add set %s %s { type ifname; }".formatted(TABLE, sysctl.setName()));
+    }
+    // With br_netfilter, frames that are only bridged pass the forward hook too.
+    script.add("add set %s bridged { type ifname . ifname; }".formatted(TABLE));
+    script.add(RULES.replace("TABLE", TABLE));
+    for (Change each : changes) {
+      script.add(
+          "add element %s %s { \"%s\" }".formatted(TABLE, each.sysctl().setName(), each.device()));
+      script.add(
+          "add element %1$s bridged { \"%2$s\" . \"%2$s\" }".formatted(TABLE, each.device()));
+      if (each.sysctl() == Sysctl.IPV6_GLOBAL) {
+        script.add("add rule %s guard meta nfproto ipv6 counter drop".formatted(TABLE));
+      }
+    }
+    return String.join("\n", script);
   }
 }

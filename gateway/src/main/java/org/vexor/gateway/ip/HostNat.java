@@ -115,7 +115,16 @@ final class HostNat implements AutoCloseable {
   /// Restores the forwarding settings unless a running proxy needs them.
   static void restore(HostForwarding forwarding) {
     try (var _ = lock()) {
-      if (!CommandResult.nft("list tables").output().contains(TABLE_PREFIX)) {
+      CommandResult tables = CommandResult.nft("list tables");
+      if (tables.succeeded() && !tables.output().contains(TABLE_PREFIX)) {
+        forwarding.restore();
+      } else if (!tables.succeeded() && forwarding.hasChanges()) {
+        // The guard may be missing too, so it is not safe to leave forwarding enabled.
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "cannot list nftables tables: {0}; restoring IP forwarding, which interrupts other proxies for up to {1} s",
+            tables.reason(),
+            REFRESH_SECONDS);
         forwarding.restore();
       }
     } catch (IOException e) {

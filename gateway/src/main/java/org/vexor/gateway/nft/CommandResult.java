@@ -46,6 +46,11 @@ public record CommandResult(boolean succeeded, String output) {
     return run(commands + "\n", List.of("nft", "-f", "-"));
   }
 
+  /// Whether nft failed because the table does not exist. Its errors are not localized.
+  public boolean isTableMissing() {
+    return !succeeded && reason().matches(".*Error: .*No such file or directory.*");
+  }
+
   /// The first line of the output, for an error message.
   public String reason() {
     return output.lines().findFirst().orElse("failed without a message");

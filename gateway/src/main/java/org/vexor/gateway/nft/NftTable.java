@@ -43,8 +43,25 @@ public final class NftTable implements AutoCloseable {
   ///
   /// @param name with its family, such as `inet vexor`
   /// @return false if a running process owns it
+  /// @throws IllegalStateException if `nft` fails, so that the table's state is unknown
   public static boolean deleteStale(String name) {
-    return run("delete table " + name).isEmpty() || !run("list table " + name).isEmpty();
+    CommandResult result = CommandResult.nft("delete table " + name);
+    if (result.succeeded()) {
+      return true;
+    }
+    // EPERM means either an owner or missing privileges. Only the latter prevents a listing.
+    if (result.reason().contains("Operation not permitted")) {
+      result = CommandResult.nft("list table " + name);
+    }
+    if (!result.succeeded() && !result.isTableMissing()) {
+      throw new IllegalStateException(
+          "cannot access nftables table "
+              + name
+              + ": "
+              + result.reason()
+              + "; install nftables, and check that `nft list tables` works");
+    }
+    return result.isTableMissing();
   }
 
   /// Creates a table atomically.
@@ -130,7 +147,8 @@ public final class NftTable implements AutoCloseable {
     }
     try {
       if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        var _ = process.destroyForcibly().waitFor();
+        ProcessIo.kill(process);
+        boolean _ = process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -36,10 +36,7 @@ interface ProcessIo<T> {
     try {
       return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
     } catch (CompletionException e) {
-      List<ProcessHandle> descendants = process.descendants().toList();
-      // Process.destroyForcibly() would also close the pipes, which the other thread may be using.
-      process.toHandle().destroyForcibly();
-      descendants.forEach(ProcessHandle::destroyForcibly);
+      kill(process);
       switch (e.getCause()) {
         case IOException cause -> throw cause;
         case TimeoutException _ ->
@@ -47,5 +44,13 @@ interface ProcessIo<T> {
         case null, default -> throw e;
       }
     }
+  }
+
+  /// Kills a process and its descendants.
+  static void kill(Process process) {
+    List<ProcessHandle> descendants = process.descendants().toList();
+    // Process.destroyForcibly() would also close the pipes, which another thread may be using.
+    process.toHandle().destroyForcibly();
+    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.vexor.gateway.nft.NftTable;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.MarkedRoutes;
+import org.vexor.linux.socket.NamespaceLock;
 import org.vexor.masque.front.TransparentFront;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
@@ -22,26 +23,46 @@ public final class TransparentRules implements AutoCloseable {
   private static final int IPV4_PREFIX_BITS = 96;
 
   private static final String TABLE = "inet vexor_transparent";
+  private static final String ALREADY_RUNNING =
+      "another `vexor tunnel transparent` is running in this network namespace; stop it first";
 
+  private final NamespaceLock lock;
   private final NftTable table;
   private final Optional<MarkedRoutes> routes;
   private final List<NftTable> bridges = new ArrayList<>();
   private volatile boolean closed;
   private volatile boolean lost;
 
-  private TransparentRules(NftTable table, Optional<MarkedRoutes> routes) {
+  private TransparentRules(NamespaceLock lock, NftTable table, Optional<MarkedRoutes> routes) {
+    this.lock = lock;
     this.table = table;
     this.routes = routes;
   }
 
   /// Installs the rules, with TPROXY or else REDIRECT.
   ///
-  /// @throws IllegalStateException if the kernel supports neither, or `nft` is missing
+  /// @throws IllegalStateException if the kernel supports neither, `nft` fails, or another instance
+  ///   is running
   public static TransparentRules open(RedirectRules traffic, TransparentFront front) {
+    // A second instance must not touch the policy routing, even before the first has its table.
+    NamespaceLock lock =
+        NamespaceLock.tryAcquire("vexor-transparent")
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        ALREADY_RUNNING + " (`ss -xap` shows the owner of @vexor-transparent)"));
+    try {
+      return install(traffic, front, lock);
+    } catch (RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  private static TransparentRules install(
+      RedirectRules traffic, TransparentFront front, NamespaceLock lock) {
     if (!NftTable.deleteStale(TABLE)) {
-      throw new IllegalStateException(
-          "another `vexor tunnel transparent` is running in this network namespace; stop it "
-              + "first");
+      throw new IllegalStateException(ALREADY_RUNNING);
     }
     boolean ownRoutes = traffic.only().isEmpty();
     MarkedRoutes routes;
@@ -54,7 +75,7 @@ public final class TransparentRules implements AutoCloseable {
     try {
       NftTable.Attempt first = NftTable.open(TABLE, traffic.tproxy(front.tcp(), front.udp()));
       if (first instanceof NftTable.Attempt.Done done) {
-        return new TransparentRules(done.table(), Optional.of(routes));
+        return new TransparentRules(lock, done.table(), Optional.of(routes));
       }
     } catch (IllegalStateException e) {
       routes.close();
@@ -67,7 +88,7 @@ public final class TransparentRules implements AutoCloseable {
     }
     return switch (NftTable.open(
         TABLE, new RedirectRules(traffic.only(), outside).redirect(front.tcp()))) {
-      case NftTable.Attempt.Done done -> new TransparentRules(done.table(), Optional.empty());
+      case NftTable.Attempt.Done done -> new TransparentRules(lock, done.table(), Optional.empty());
       case NftTable.Attempt.Refused refused ->
           throw new IllegalStateException(
               "this kernel has neither TPROXY nor REDIRECT for nftables (modules nft_tproxy, nft_redir): "
@@ -98,6 +119,7 @@ public final class TransparentRules implements AutoCloseable {
   ///
   /// @param listeners one for each address family
   /// @return the reason if the kernel cannot
+  /// @throws IllegalStateException if `nft` fails
   public Optional<String> captureBridges(RedirectRules traffic, List<Endpoint> listeners) {
     if (routes.isEmpty()) {
       return Optional.of("this kernel has no TPROXY");
@@ -151,8 +173,10 @@ public final class TransparentRules implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    bridges.forEach(NftTable::close);
-    table.close();
-    routes.ifPresent(MarkedRoutes::close);
+    try (lock) {
+      bridges.forEach(NftTable::close);
+      table.close();
+      routes.ifPresent(MarkedRoutes::close);
+    }
   }
 }

@@ -66,9 +66,14 @@ public final class TransparentMode implements TunnelMode {
       throw e;
     }
     if (captureBridges) {
-      rules
-          .captureBridges(traffic, listener.udp())
-          .ifPresent(why -> report(Level.WARNING, "bridged containers bypass the proxy: " + why));
+      try {
+        rules
+            .captureBridges(traffic, listener.udp())
+            .ifPresent(why -> report(Level.WARNING, "bridged containers bypass the proxy: " + why));
+      } catch (IllegalStateException e) {
+        close();
+        throw e;
+      }
     }
     report(
         Level.INFO,

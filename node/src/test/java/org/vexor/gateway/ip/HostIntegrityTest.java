@@ -3,7 +3,6 @@ package org.vexor.gateway.ip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.DNS;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gateway.nft.CommandResult;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
@@ -288,7 +286,7 @@ final class HostIntegrityTest {
     runOn(
             lab.proxyHost,
             () -> {
-              new HostForwarding(/* perInterfaceIpv6= */ false, CommandResult::nft)
+              new HostForwarding(/* perInterfaceIpv6= */ false)
                   .enable(/* ipv4= */ false, /* ipv6= */ true);
               return true;
             })
@@ -299,53 +297,11 @@ final class HostIntegrityTest {
     runOn(
             lab.proxyHost,
             () -> {
-              new HostForwarding(/* perInterfaceIpv6= */ false, CommandResult::nft).restore();
+              new HostForwarding(/* perInterfaceIpv6= */ false).restore();
               return true;
             })
         .join();
     assertEquals(initialState, networkState(lab.proxyHost));
-  }
-
-  @Test
-  void aFailedListingDoesNotRemoveTheGuardOfAnEarlierProcess() {
-    addPrivateNetwork();
-    var failing =
-        new HostForwarding(
-            /* perInterfaceIpv6= */ false,
-            commands ->
-                commands.startsWith("list")
-                    ? new CommandResult(false, "nft timed out")
-                    : CommandResult.nft(commands));
-    IOException error =
-        runOn(
-                lab.proxyHost,
-                () -> {
-                  new HostForwarding().enable(/* ipv4= */ true, /* ipv6= */ false);
-                  failing.restore();
-                  return assertThrows(
-                      IOException.class, () -> failing.enable(/* ipv4= */ true, /* ipv6= */ true));
-                })
-            .join();
-    assertEquals(
-        "cannot read nftables table inet vexor_forwarding: nft timed out", error.getMessage());
-    assertFalse(proxyHostForwardsTo("10.5.0.2"));
-  }
-
-  @Test
-  void transparentModeWithoutNftLeavesNoPolicyRules() throws Exception {
-    var _ = lab.startProxy("198.51.100.2", 99);
-    String initialState = networkState(lab.laptop);
-    String arguments =
-        "tunnel transparent --proxy 198.51.100.2:443 --ca %s/pki/ca.pem --auth alice:secret --status-socket none"
-            .formatted(directory);
-    try (var tunnel =
-        VexorProcess.startWithWrapper(
-            List.of("ip", "netns", "exec", lab.laptop.namespace(), "env", "PATH=" + directory),
-            arguments.split(" ", -1))) {
-      assertNotEquals(0, tunnel.awaitExit());
-      assertTrue(tunnel.err().toString().contains("install nftables"), tunnel.err()::toString);
-    }
-    assertEquals(initialState, networkState(lab.laptop));
   }
 
   @Test

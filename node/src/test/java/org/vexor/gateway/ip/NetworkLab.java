@@ -166,10 +166,9 @@ final class NetworkLab implements AutoCloseable {
     return process;
   }
 
-  /// Starts Vexor in a private mount namespace whose `resolv.conf` points to [#DNS], and waits
-  /// until its standard output contains `readyText`.
-  private VexorProcess startVexor(Host host, String arguments, String readyText)
-      throws IOException {
+  /// Starts Vexor in a private mount namespace whose `resolv.conf` points to [#DNS]. Programs in
+  /// the lab's directory come first on its PATH.
+  private VexorProcess spawnVexor(Host host, String arguments) throws IOException {
     String mounts =
         "mount -t tmpfs run /run && mount -t overlay -o lowerdir=%s:/etc etc /etc && exec \"$@\""
             .formatted(directory.resolve("etc"));
@@ -181,6 +180,7 @@ final class NetworkLab implements AutoCloseable {
                 "exec",
                 host.namespace(),
                 "env",
+                "PATH=" + directory + ":" + System.getenv("PATH"),
                 "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
                 "unshare",
                 "-m",
@@ -190,6 +190,11 @@ final class NetworkLab implements AutoCloseable {
                 "-"),
             (arguments.strip() + " --status-socket none").split(" ", -1));
     resources.push(process::close);
+    return process;
+  }
+
+  /// Waits until a process has printed `readyText`.
+  private static VexorProcess awaitReady(VexorProcess process, String readyText) {
     process.await(
         () ->
             process.out().toString().contains(readyText)
@@ -205,24 +210,33 @@ final class NetworkLab implements AutoCloseable {
   VexorProcess startProxy(String address, int poolNumber) throws IOException {
     Files.writeString(directory.resolve("names"), address + " proxy.test\n");
     sh(router, "kill -HUP " + dnsmasq.pid());
-    return startVexor(
+    return awaitReady(spawnProxy(address, poolNumber), "IP tunnels");
+  }
+
+  /// Starts a proxy without waiting for it.
+  VexorProcess spawnProxy(String address, int poolNumber) throws IOException {
+    return spawnVexor(
         proxyHost,
         ("proxy --listen %1$s:443 --name proxy.test --self-signed %2$s/pki --auth %2$s/auth"
                 + " --allow 203.0.113.0/24 --allow 2001:db8:80::/64"
                 + " --ip-pool 10.%3$d.0.0/24 --ip-pool fd%3$d::/64 --ip-egress nat")
-            .formatted(address, directory, poolNumber),
-        "IP tunnels");
+            .formatted(address, directory, poolNumber));
   }
 
   /// Starts `vexor tunnel` on the laptop, and waits for the start-up line that shows it is ready.
   ///
   /// @param arguments the subcommand, `ip` or `transparent`, and any further options
   VexorProcess startTunnel(String arguments) throws IOException {
-    return startVexor(
+    return awaitReady(
+        spawnTunnel(arguments), arguments.startsWith("ip") ? ": addresses" : "goes through");
+  }
+
+  /// Starts `vexor tunnel` without waiting for it.
+  VexorProcess spawnTunnel(String arguments) throws IOException {
+    return spawnVexor(
         laptop,
         "tunnel %s --proxy proxy.test:443 --ca %s/pki/ca.pem --auth alice:secret"
-            .formatted(arguments, directory),
-        arguments.startsWith("ip") ? ": addresses" : "goes through");
+            .formatted(arguments, directory));
   }
 
   /// Returns the host's interfaces, static neighbours, routes, routing rules, firewall rules and
