@@ -95,7 +95,10 @@ final class HostNat implements AutoCloseable {
     try {
       enable();
     } catch (IOException | KernelException e) {
-      LOG.log(System.Logger.Level.WARNING, "cannot maintain IP forwarding: " + e.getMessage());
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot maintain IP forwarding, which may no longer be limited to the pool: "
+              + e.getMessage());
     }
   }
 
@@ -122,9 +125,8 @@ final class HostNat implements AutoCloseable {
         // The guard may be missing too, so it is not safe to leave forwarding enabled.
         LOG.log(
             System.Logger.Level.WARNING,
-            "cannot list nftables tables: {0}; restoring IP forwarding, which interrupts other proxies for up to {1} s",
-            tables.reason(),
-            REFRESH_SECONDS);
+            "cannot list nftables tables: {0}; restoring IP forwarding, which interrupts other proxies until nft works again",
+            tables.reason());
         forwarding.restore();
       }
     } catch (IOException e) {

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeoutException;
 ///
 /// @param output standard output and standard error, or why the command did not run
 public record CommandResult(boolean succeeded, String output) {
+  private static final String NOT_PERMITTED = "Operation not permitted";
+
   /// Runs a command, and kills it after a timeout.
   public static CommandResult run(String input, List<String> command) {
     return run(input, command, ProcessIo.DEFAULT_TIMEOUT);
@@ -51,8 +53,25 @@ public record CommandResult(boolean succeeded, String output) {
     return !succeeded && reason().matches(".*Error: .*No such file or directory.*");
   }
 
-  /// The first line of the output, for an error message.
+  /// Whether nft rejected a rule because it or the kernel lacks a feature.
+  boolean isUnsupported() {
+    return !succeeded
+        && reason()
+            .matches(
+                ".*Error: .*(No such file or directory|[Nn]ot supported|Invalid argument|syntax error).*");
+  }
+
+  boolean isNotPermitted() {
+    return !succeeded && reason().contains(NOT_PERMITTED);
+  }
+
+  /// The first error in the output, which warnings can precede, or else its first line.
   public String reason() {
-    return output.lines().findFirst().orElse("failed without a message");
+    return output
+        .lines()
+        .filter(line -> line.contains("Error:") || line.contains(NOT_PERMITTED))
+        .findFirst()
+        .or(() -> output.lines().findFirst())
+        .orElse("failed without a message");
   }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 /// An nftables table that lives as long as this process. From Linux 5.12 it is owned by an `nft -i`
 /// child, which exits when its input closes, even after `kill -9`. Thread-safe.
 public final class NftTable implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(NftTable.class.getName());
   private static final long EXIT_TIMEOUT_SECONDS = 5;
 
   /// A command whose output marks that the preceding ones have completed. It needs no kernel call.
@@ -28,7 +29,7 @@ public final class NftTable implements AutoCloseable {
     /// The table is installed.
     record Done(NftTable table) implements Attempt {}
 
-    /// Nothing is installed.
+    /// Nothing is installed, because the kernel or `nft` does not support the rules.
     ///
     /// @param reason the error from `nft`
     record Refused(String reason) implements Attempt {}
@@ -50,16 +51,11 @@ public final class NftTable implements AutoCloseable {
       return true;
     }
     // EPERM means either an owner or missing privileges. Only the latter prevents a listing.
-    if (result.reason().contains("Operation not permitted")) {
+    if (result.isNotPermitted()) {
       result = CommandResult.nft("list table " + name);
     }
     if (!result.succeeded() && !result.isTableMissing()) {
-      throw new IllegalStateException(
-          "cannot access nftables table "
-              + name
-              + ": "
-              + result.reason()
-              + "; install nftables, and check that `nft list tables` works");
+      throw failure("access", name, result);
     }
     return result.isTableMissing();
   }
@@ -68,7 +64,7 @@ public final class NftTable implements AutoCloseable {
   ///
   /// @param name with its family, such as `inet vexor`
   /// @param rules each with `%s` for the table's name
-  /// @throws IllegalStateException if `nft` is not installed or does not respond
+  /// @throws IllegalStateException if `nft` fails for any reason but a missing feature
   public static Attempt open(String name, List<String> rules) {
     String all = rules.stream().map(each -> each.formatted(name)).collect(Collectors.joining("; "));
     Process process = start("-i");
@@ -89,10 +85,14 @@ public final class NftTable implements AutoCloseable {
           e);
     }
     stop(process);
-    String refusal = run("add table " + name + "; " + all);
-    return refusal.isEmpty()
-        ? new Attempt.Done(new NftTable(name, Optional.empty()))
-        : new Attempt.Refused(refusal);
+    CommandResult result = CommandResult.nft("add table " + name + "; " + all);
+    if (result.succeeded()) {
+      return new Attempt.Done(new NftTable(name, Optional.empty()));
+    }
+    if (result.isUnsupported()) {
+      return new Attempt.Refused(result.reason());
+    }
+    throw failure("create", name, result);
   }
 
   /// Returns whether the `nft -i` process has created the table, as its owner.
@@ -123,12 +123,13 @@ public final class NftTable implements AutoCloseable {
     }
   }
 
-  /// Runs commands.
-  ///
-  /// @return the first line of the error; empty on success
-  private static String run(String commands) {
-    CommandResult result = CommandResult.nft(commands);
-    return result.succeeded() ? "" : result.reason();
+  private static IllegalStateException failure(String action, String name, CommandResult result) {
+    String fix =
+        result.isNotPermitted()
+            ? "run as root, or with CAP_NET_ADMIN as an ambient capability"
+            : "check that nftables is installed and `nft list tables` works";
+    return new IllegalStateException(
+        "cannot " + action + " nftables table " + name + ": " + result.reason() + "; " + fix);
   }
 
   /// Runs a task when the owning `nft` process exits, which deletes the table.
@@ -157,6 +158,17 @@ public final class NftTable implements AutoCloseable {
 
   @Override
   public void close() {
-    owner.ifPresentOrElse(NftTable::stop, () -> run("delete table " + name));
+    owner.ifPresentOrElse(NftTable::stop, this::delete);
+  }
+
+  private void delete() {
+    CommandResult result = CommandResult.nft("delete table " + name);
+    if (!result.succeeded() && !result.isTableMissing()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot delete nftables table {0}: {1}; run `nft delete table {0}`",
+          name,
+          result.reason());
+    }
   }
 }

@@ -24,6 +24,21 @@ final class CommandResultTest {
   }
 
   @Test
+  void warningsDoNotHideAnError() {
+    String error = "/dev/stdin:1:17-17: Error: No such file or directory";
+    var result =
+        new CommandResult(false, "iproute database corrupted\n" + error + "\nlist table inet x\n");
+    assertEquals(error, result.reason());
+    assertTrue(result.isTableMissing());
+  }
+
+  @Test
+  void aMissingProgramIsNotAMissingTableOrFeature() {
+    CommandResult result = CommandResult.run("", List.of("/nonexistent/nft"));
+    assertFalse(result.succeeded() || result.isTableMissing() || result.isUnsupported());
+  }
+
+  @Test
   void unreadInputIsAFailure() {
     assertFalse(CommandResult.run(LARGE_INPUT, List.of("true")).succeeded());
   }

@@ -73,6 +73,15 @@ final class NftFailureTest {
   }
 
   @Test
+  void aFailureDoesNotDowngradeATransparentTunnelToTcp() throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    String initialState = networkState(lab.laptop);
+    failCommandsContaining("tproxy");
+    assertFails(lab.spawnTunnel("transparent"), "vexor_transparent: injected failure");
+    assertEquals(initialState, networkState(lab.laptop));
+  }
+
+  @Test
   void aSecondTransparentTunnelIsRefusedWithoutNft() throws Exception {
     var _ = lab.startProxy(PROXY, 99);
     var _ = lab.startTunnel("transparent");
@@ -80,7 +89,7 @@ final class NftFailureTest {
     assertFails(lab.spawnTunnel("transparent"), "another `vexor tunnel transparent` is running");
   }
 
-  /// Puts a wrapper of `nft` on the PATH of the lab's processes. It affects only `nft -f -`.
+  /// Puts a wrapper of `nft` on the PATH of the lab's processes. It has no interactive mode.
   private void failCommandsContaining(String text) throws IOException {
     Path script =
         Files.writeString(
@@ -88,6 +97,7 @@ final class NftFailureTest {
             """
         #!/bin/sh
         PATH=${PATH#*:}
+        [ "$1" != -i ] || exit 1
         [ "$1" = -f ] || exec nft "$@"
         commands=$(cat)
         case $commands in *"%s"*) echo injected failure; exit 1 ;; esac
