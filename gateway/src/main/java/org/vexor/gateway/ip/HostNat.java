@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -80,7 +81,20 @@ final class HostNat implements AutoCloseable {
     var _ =
         nat.timer.scheduleWithFixedDelay(
             nat::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+    // The delay avoids a false warning when a stop signal reaches the nft process first.
+    nat.table.onLoss(
+        () ->
+            CompletableFuture.delayedExecutor(REFRESH_SECONDS, TimeUnit.SECONDS)
+                .execute(nat::reportLoss));
     return nat;
+  }
+
+  private void reportLoss() {
+    if (!timer.isShutdown()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the NAT rules were removed, so the pool is neither masqueraded nor protected; restart the proxy");
+    }
   }
 
   private void enable() throws IOException {

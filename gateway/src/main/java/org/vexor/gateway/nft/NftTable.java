@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /// An nftables table that lives as long as this process. From Linux 5.12 it is owned by an `nft -i`
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 public final class NftTable implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NftTable.class.getName());
   private static final long EXIT_TIMEOUT_SECONDS = 5;
+  private static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
   /// A command whose output marks that the preceding ones have completed. It needs no kernel call.
   private static final String SENTINEL_COMMAND = "describe tcp dport";
@@ -23,6 +25,7 @@ public final class NftTable implements AutoCloseable {
 
   private final String name;
   private final Optional<Process> owner;
+  private volatile boolean closed;
 
   /// The result of creating a table.
   public sealed interface Attempt {
@@ -132,12 +135,29 @@ public final class NftTable implements AutoCloseable {
         "cannot " + action + " nftables table " + name + ": " + result.reason() + "; " + fix);
   }
 
-  /// Runs a task when the owning `nft` process exits, which deletes the table.
+  /// Runs a task once if the table disappears before it is closed: when its owner exits or, if it
+  /// has none, when another program deletes it.
   public void onLoss(Runnable task) {
-    owner.ifPresent(
-        process -> {
-          var _ = process.onExit().thenRun(task);
-        });
+    Thread.ofPlatform()
+        .daemon()
+        .name("nft-monitor")
+        .start(
+            () -> {
+              awaitLossOrClose();
+              if (!closed) {
+                task.run();
+              }
+            });
+  }
+
+  private void awaitLossOrClose() {
+    if (owner.isPresent()) {
+      var _ = owner.get().onExit().join();
+      return;
+    }
+    while (!closed && !CommandResult.nft("list table " + name).isTableMissing()) {
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
+    }
   }
 
   private static void stop(Process process) {
@@ -158,6 +178,7 @@ public final class NftTable implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     owner.ifPresentOrElse(NftTable::stop, this::delete);
   }
 

@@ -82,6 +82,17 @@ final class NftFailureTest {
   }
 
   @Test
+  void theLossOfTablesWithoutAnOwnerIsReported() throws Exception {
+    failCommandsContaining("flags owner");
+    VexorProcess proxy = lab.startProxy(PROXY, 99);
+    VexorProcess tunnel = lab.startTunnel("transparent");
+    sh(lab.proxyHost, "nft flush ruleset");
+    sh(lab.laptop, "nft flush ruleset");
+    var _ = proxy.awaitErr(line -> line.contains("the NAT rules were removed"));
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("traffic bypasses the proxy"));
+  }
+
+  @Test
   void aSecondTransparentTunnelIsRefusedWithoutNft() throws Exception {
     var _ = lab.startProxy(PROXY, 99);
     var _ = lab.startTunnel("transparent");
