@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +21,8 @@ import org.vexor.packet.Endpoint;
 final class HostNat implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(HostNat.class.getName());
   private static final String TABLE_PREFIX = "inet vexor_nat_";
+  private static final String RULES_LOST =
+      "the NAT rules were removed, so the pool is neither masqueraded nor protected; restart the proxy";
   private static final long REFRESH_SECONDS = 5;
   private static final long LOCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long LOCK_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -81,20 +82,8 @@ final class HostNat implements AutoCloseable {
     var _ =
         nat.timer.scheduleWithFixedDelay(
             nat::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
-    // The delay avoids a false warning when a stop signal reaches the nft process first.
-    nat.table.onLoss(
-        () ->
-            CompletableFuture.delayedExecutor(REFRESH_SECONDS, TimeUnit.SECONDS)
-                .execute(nat::reportLoss));
+    nat.table.onLoss(() -> LOG.log(System.Logger.Level.WARNING, RULES_LOST));
     return nat;
-  }
-
-  private void reportLoss() {
-    if (!timer.isShutdown()) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "the NAT rules were removed, so the pool is neither masqueraded nor protected; restart the proxy");
-    }
   }
 
   private void enable() throws IOException {

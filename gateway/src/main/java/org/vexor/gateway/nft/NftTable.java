@@ -3,7 +3,6 @@ package org.vexor.gateway.nft;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +69,7 @@ public final class NftTable implements AutoCloseable {
   /// @throws IllegalStateException if `nft` fails for any reason but a missing feature
   public static Attempt open(String name, List<String> rules) {
     String all = rules.stream().map(each -> each.formatted(name)).collect(Collectors.joining("; "));
-    Process process = start("-i");
+    Process process = startOwner();
     try {
       if (ProcessIo.await(
           process, ProcessIo.DEFAULT_TIMEOUT, () -> createOwned(process, name, all))) {
@@ -116,13 +115,15 @@ public final class NftTable implements AutoCloseable {
     return false;
   }
 
-  private static Process start(String... options) {
+  /// Starts `nft -i` with stop signals ignored. Ctrl-C and systemd signal child processes too, and
+  /// the table must remain while tunnels drain.
+  private static Process startOwner() {
     try {
-      var command = new ArrayList<>(List.of("nft"));
-      command.addAll(List.of(options));
-      return new ProcessBuilder(command).redirectErrorStream(true).start();
+      return new ProcessBuilder("/bin/sh", "-c", "trap '' HUP INT TERM; exec nft -i")
+          .redirectErrorStream(true)
+          .start();
     } catch (IOException e) {
-      throw new IllegalStateException("cannot run nft: install nftables", e);
+      throw new IllegalStateException("cannot start nft: " + e.getMessage(), e);
     }
   }
 
@@ -155,7 +156,20 @@ public final class NftTable implements AutoCloseable {
       var _ = owner.get().onExit().join();
       return;
     }
-    while (!closed && !CommandResult.nft("list table " + name).isTableMissing()) {
+    boolean failing = false;
+    while (!closed) {
+      CommandResult result = CommandResult.nft("list table " + name);
+      if (result.isTableMissing()) {
+        return;
+      }
+      if (!result.succeeded() && !failing) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "cannot check that nftables table {0} still exists: {1}",
+            name,
+            result.reason());
+      }
+      failing = !result.succeeded();
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
   }

@@ -6,6 +6,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.gateway.nft.NftTable;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.MarkedRoutes;
@@ -30,8 +31,7 @@ public final class TransparentRules implements AutoCloseable {
   private final NftTable table;
   private final Optional<MarkedRoutes> routes;
   private final List<NftTable> bridges = new ArrayList<>();
-  private volatile boolean closed;
-  private volatile boolean lost;
+  private final AtomicBoolean lost = new AtomicBoolean();
 
   private TransparentRules(NamespaceLock lock, NftTable table, Optional<MarkedRoutes> routes) {
     this.lock = lock;
@@ -149,7 +149,7 @@ public final class TransparentRules implements AutoCloseable {
 
   /// Whether the rules disappeared while this was open.
   public boolean isLost() {
-    return lost;
+    return lost.get();
   }
 
   /// Whether UDP is captured too.
@@ -161,8 +161,7 @@ public final class TransparentRules implements AutoCloseable {
   public void onLoss(Runnable task) {
     Runnable report =
         () -> {
-          if (!closed) {
-            lost = true;
+          if (lost.compareAndSet(false, true)) {
             task.run();
           }
         };
@@ -172,7 +171,6 @@ public final class TransparentRules implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
     try (lock) {
       bridges.forEach(NftTable::close);
       table.close();

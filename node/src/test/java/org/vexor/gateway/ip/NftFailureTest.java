@@ -93,6 +93,18 @@ final class NftFailureTest {
   }
 
   @Test
+  void theOwnersOfTablesSurviveStopSignals() throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    VexorProcess tunnel = lab.startTunnel("transparent");
+    String tables = sh(lab.laptop, "nft list tables");
+    var owners = ProcessHandle.of(tunnel.pid()).orElseThrow().children().toList();
+    assertEquals(3, owners.size());
+    owners.forEach(
+        each -> sh(lab.laptop, "for s in HUP INT TERM; do kill -$s " + each.pid() + "; done"));
+    assertEquals(tables, sh(lab.laptop, "nft list tables"));
+  }
+
+  @Test
   void aSecondTransparentTunnelIsRefusedWithoutNft() throws Exception {
     var _ = lab.startProxy(PROXY, 99);
     var _ = lab.startTunnel("transparent");
