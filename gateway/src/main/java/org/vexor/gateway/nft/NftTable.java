@@ -115,11 +115,11 @@ public final class NftTable implements AutoCloseable {
     return false;
   }
 
-  /// Starts `nft -i` with stop signals ignored. Ctrl-C and systemd signal child processes too, and
-  /// the table must remain while tunnels drain.
+  /// Starts `nft -i` with the signals that Vexor handles ignored. Terminals and systemd signal
+  /// child processes too, and the table must survive a reload, log rotation, thread dump or drain.
   private static Process startOwner() {
     try {
-      return new ProcessBuilder("/bin/sh", "-c", "trap '' HUP INT TERM; exec nft -i")
+      return new ProcessBuilder("/bin/sh", "-c", "trap '' HUP INT QUIT TERM USR1; exec nft -i")
           .redirectErrorStream(true)
           .start();
     } catch (IOException e) {
@@ -156,20 +156,21 @@ public final class NftTable implements AutoCloseable {
       var _ = owner.get().onExit().join();
       return;
     }
-    boolean failing = false;
+    int failures = 0;
     while (!closed) {
       CommandResult result = CommandResult.nft("list table " + name);
       if (result.isTableMissing()) {
         return;
       }
-      if (!result.succeeded() && !failing) {
+      failures = result.succeeded() ? 0 : failures + 1;
+      // A signal to the process group can cause a single failure.
+      if (failures == 2) {
         LOG.log(
             System.Logger.Level.WARNING,
             "cannot check that nftables table {0} still exists: {1}",
             name,
             result.reason());
       }
-      failing = !result.succeeded();
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
   }

@@ -93,14 +93,17 @@ final class NftFailureTest {
   }
 
   @Test
-  void theOwnersOfTablesSurviveStopSignals() throws Exception {
+  void theOwnersOfTablesSurviveSignalsMeantForVexor() throws Exception {
     var _ = lab.startProxy(PROXY, 99);
     VexorProcess tunnel = lab.startTunnel("transparent");
     String tables = sh(lab.laptop, "nft list tables");
     var owners = ProcessHandle.of(tunnel.pid()).orElseThrow().children().toList();
     assertEquals(3, owners.size());
     owners.forEach(
-        each -> sh(lab.laptop, "for s in HUP INT TERM; do kill -$s " + each.pid() + "; done"));
+        each ->
+            sh(
+                lab.laptop,
+                "for s in HUP INT QUIT TERM USR1; do kill -$s " + each.pid() + "; done"));
     assertEquals(tables, sh(lab.laptop, "nft list tables"));
   }
 
