@@ -1,0 +1,59 @@
+package org.vexor.runtime.internal;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The rule of all health checks: a job is working if it has succeeded within [#TIMEOUT]. It is not
+/// working before its first success. Known failures only explain that state, so that a failure that
+/// nobody foresaw is reported too. An idle job probes its real path. Thread-safe.
+public final class JobHealth {
+  /// Longer than several skipped leader windows or a reconnection. With a probe every five seconds,
+  /// a health check still fails within 30 s of a fault.
+  public static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  private final String missingResult;
+  private final LongSupplier clockNs;
+  private volatile long successNs;
+  private volatile boolean hasSucceeded;
+
+  /// @param missingResult what the job fails to do, such as `no block finalized`
+  /// @param clockNs monotonic nanoseconds
+  public JobHealth(String missingResult, LongSupplier clockNs) {
+    this.missingResult = missingResult;
+    this.clockNs = clockNs;
+  }
+
+  /// Records a result of the job, or of its probe.
+  public void succeeded() {
+    successNs = clockNs.getAsLong();
+    hasSucceeded = true;
+  }
+
+  public boolean isWorking() {
+    return hasSucceeded && ageNs() <= TIMEOUT.toNanos();
+  }
+
+  /// Why the job is not working, such as `no block finalized for 20 s: CAUSE`; empty if it is.
+  ///
+  /// @param cause called only while the job is not working
+  public Optional<Problem> problem(Supplier<Problem> cause) {
+    if (isWorking()) {
+      return Optional.empty();
+    }
+    String what =
+        missingResult
+            + (hasSucceeded ? " for " + TimeUnit.NANOSECONDS.toSeconds(ageNs()) + " s" : " yet");
+    Problem known = cause.get();
+    return Optional.of(
+        new Problem(
+            known.reason().isEmpty() ? what : what + ": " + known.reason(), known.action()));
+  }
+
+  private long ageNs() {
+    long thenNs = successNs;
+    return clockNs.getAsLong() - thenNs;
+  }
+}
