@@ -9,20 +9,22 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.serve.metrics.Metric;
-import org.vexor.serve.metrics.MetricCatalog;
 import org.vexor.testkit.net.FreePorts;
 
-/// Checks that the tables in docs/metrics.md match [MetricCatalog] and the metrics scraped from a
-/// node. Also checks that the catalog declares the metrics scraped from a node, a proxy and a
-/// tunnel. See [GeneratedPage] for how to regenerate the tables.
+/// Checks that the tables in docs/metrics.md match [DeclaredMetrics] and the metrics scraped from a
+/// node, and that they list every metric scraped from a node, a proxy and a tunnel. See
+/// [GeneratedPage] for how to regenerate the tables.
 final class MetricsReferenceTest {
   private static final Pattern METRIC_FAMILY =
       Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
@@ -30,6 +32,7 @@ final class MetricsReferenceTest {
   private static final String NO_STATUS_SOCKET = "--status-socket=none";
 
   private final GeneratedPage page = new GeneratedPage();
+  private final List<List<String>> documented = new ArrayList<>();
 
   @Test
   void referenceListsEveryMetric(@TempDir Path directory) throws Exception {
@@ -49,31 +52,26 @@ final class MetricsReferenceTest {
       // A metric that both the node and the proxy serve is listed under "All commands".
       addScrapedSection("All commands", nodeRows.stream().filter(proxyRows::contains).toList());
       addScrapedSection("Node", nodeRows.stream().filter(row -> !proxyRows.contains(row)).toList());
-      addCatalogSection(
-          "Proxy",
-          MetricCatalog.ofCommand("proxy").stream()
-              .map(each -> row(each.commandMetricName("proxy"), each)));
-      addCatalogSection(
+      Map<String, List<Metric>> declared = DeclaredMetrics.byComponent();
+      List<Metric> proxy = declared.remove("proxy");
+      addSection("Proxy", proxy.stream().map(each -> row(each.commandMetricName("proxy"), each)));
+      addSection(
           "Tunnels",
-          MetricCatalog.ofCommand("tunnel").stream()
+          declared.remove("tunnel").stream()
               .map(each -> row(each.commandMetricName("tunnel"), each)));
-      addCatalogSection(
+      addSection(
           "Components",
-          MetricCatalog.components().entrySet().stream()
-              // The metrics of masque_proxy repeat those of the "Proxy" section.
-              .filter(component -> !component.getKey().equals("masque_proxy"))
-              .flatMap(
-                  component ->
-                      component.getValue().stream()
-                          .map(each -> row(each.componentMetricName(component.getKey()), each))));
+          declared.keySet().stream()
+              .flatMap(component -> componentRows(component, declared.get(component))));
+      // The metrics of masque_proxy repeat those of the "Proxy" section, and have no table.
+      componentRows("masque_proxy", proxy).forEach(documented::add);
       assertEquals(
           List.of(),
           Stream.of(nodeRows, proxyRows, tunnelRows)
               .flatMap(List::stream)
-              .filter(row -> row.getLast().equals(MetricCatalog.UNDECLARED))
-              .map(List::getFirst)
+              .filter(row -> documented.stream().noneMatch(each -> matches(each, row)))
               .toList(),
-          "metrics that MetricCatalog does not declare");
+          "metrics without a declaration");
     }
     page.verify("metrics.md", getClass());
   }
@@ -134,17 +132,31 @@ final class MetricsReferenceTest {
   /// Adds a table of scraped metrics. The `vexor_component_*` metrics other than
   /// `vexor_component_state` are omitted, because they have their own section.
   private void addScrapedSection(String title, List<List<String>> rows) {
-    page.paragraph("## " + title);
-    page.table(
-        TABLE_HEADER,
-        rows.stream()
-            .filter(row -> !row.getFirst().matches("`vexor_component_(?!state`).*"))
-            .toList());
+    addSection(
+        title,
+        rows.stream().filter(row -> !row.getFirst().matches("`vexor_component_(?!state`).*")));
   }
 
-  private void addCatalogSection(String title, Stream<List<String>> rows) {
+  private void addSection(String title, Stream<List<String>> rows) {
+    List<List<String>> table = rows.toList();
+    documented.addAll(table);
     page.paragraph("## " + title);
-    page.table(TABLE_HEADER, rows.toList());
+    page.table(TABLE_HEADER, table);
+  }
+
+  /// Whether a scraped row has the name, type and description of a documented one.
+  private static boolean matches(List<String> documented, List<String> scraped) {
+    // The counters of components are exported as untyped.
+    return String.join("|", scraped)
+        .replace("|untyped|", "|counter|")
+        .matches(
+            Stream.of(String.join("|", documented).split("[A-Z]{4,}", -1))
+                .map(Pattern::quote)
+                .collect(Collectors.joining("[A-Za-z0-9_]+")));
+  }
+
+  private static Stream<List<String>> componentRows(String component, List<Metric> metrics) {
+    return metrics.stream().map(each -> row(each.componentMetricName(component), each));
   }
 
   private static List<String> row(String name, Metric metric) {

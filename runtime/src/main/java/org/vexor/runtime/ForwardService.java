@@ -1,12 +1,11 @@
 package org.vexor.runtime;
 
 import java.lang.foreign.MemorySegment;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.Agent;
+import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -134,9 +133,9 @@ final class ForwardService implements Service {
   public List<ComponentStatus> status() {
     long sent = sent();
     long unsent = queueDrops() + targets.stream().mapToLong(ForwardTarget::unsent).sum();
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("packets", sent);
-    metrics.put("unsent", unsent);
+    var metrics = new Metrics();
+    metrics.counter("packets", "Shreds sent to the targets of --forward", sent);
+    metrics.counter("unsent", "Shreds that could not be sent", unsent);
     List<String> problems = targets.stream().flatMap(each -> each.problem().stream()).toList();
     boolean isReady = problems.isEmpty();
     var row =

@@ -1,12 +1,11 @@
 package org.vexor.runtime;
 
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.vexor.base.internal.Metrics;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
@@ -98,13 +97,16 @@ final class RepairService extends ReportingService {
   }
 
   private static ComponentStatus row(RepairClient client) {
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("asked", client.requestsSent());
-    metrics.put("answered", client.shredsReceived());
-    metrics.put("peers", client.peers());
-    metrics.put("responsive_peers", client.responsivePeers());
-    metrics.put("timeouts", client.timeouts());
-    metrics.put("dropped", client.dropped());
+    var metrics = new Metrics();
+    metrics.counter("asked", "Repair requests sent", client.requestsSent());
+    metrics.counter("answered", "Shreds received in responses", client.shredsReceived());
+    metrics.gauge("peers", "Peers that serve repair", client.peers());
+    metrics.gauge("responsive_peers", "Peers that respond", client.responsivePeers());
+    metrics.counter("timeouts", "Requests without a response in time", client.timeouts());
+    metrics.counter(
+        "dropped",
+        "Packets that could not be sent, matched no request or found a full queue",
+        client.dropped());
     boolean hasResponsivePeers = client.responsivePeers() > 0;
     Optional<String> stall = client.stallReason();
     String action =

@@ -2,11 +2,11 @@ package org.vexor.runtime;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
@@ -137,11 +137,14 @@ final class RetransmitService extends ReportingService {
   }
 
   private static ComponentStatus row(Retransmitter retransmitter) {
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("shreds", retransmitter.shreds());
-    metrics.put("packets", retransmitter.packets());
-    metrics.put("unsent", retransmitter.unsent());
-    metrics.put("withheld", retransmitter.withheld());
+    var metrics = new Metrics();
+    metrics.counter("shreds", "Shreds retransmitted", retransmitter.shreds());
+    metrics.counter("packets", "Packets sent to turbine children", retransmitter.packets());
+    metrics.counter("unsent", "Packets that could not be sent", retransmitter.unsent());
+    metrics.counter(
+        "withheld",
+        "Packets for excluded addresses, and shreds of epochs with unknown stakes",
+        retransmitter.withheld());
     Retransmitter.Role role = retransmitter.role();
     boolean lacksStakes = role == Retransmitter.Role.NO_STAKES;
     return new ComponentStatus(

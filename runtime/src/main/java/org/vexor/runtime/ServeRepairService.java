@@ -1,9 +1,8 @@
 package org.vexor.runtime;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntFunction;
+import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -78,11 +77,14 @@ final class ServeRepairService extends ReportingService {
   }
 
   private static ComponentStatus row(RepairServer server) {
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("asked", server.requestsServed());
-    metrics.put("answered", server.responsesSent());
-    metrics.put("refused", server.refused());
-    metrics.put("shed", server.shed());
+    var metrics = new Metrics();
+    metrics.counter("asked", "Repair requests received", server.requestsServed());
+    metrics.counter("answered", "Responses sent", server.responsesSent());
+    metrics.counter("refused", "Invalid or unsigned requests", server.refused());
+    metrics.counter(
+        "shed",
+        "Packets dropped at a rate limit or at the time limit for ledger reads",
+        server.shed());
     return new ComponentStatus(
         "serve-repair",
         ComponentStatus.State.READY,

@@ -1,9 +1,8 @@
 package org.vexor.gateway.masque;
 
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.vexor.base.internal.Metrics;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.runtime.status.ComponentSource;
@@ -70,10 +69,14 @@ public final class ClientRow implements ComponentSource {
     };
   }
 
-  private static Map<String, Number> metrics(ClientStatus status) {
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("connected_now", status.version().isPresent() ? 1 : 0);
-    metrics.put("http_version_now", status.version().map(used -> 3 - used.ordinal()).orElse(0));
+  private static Metrics metrics(ClientStatus status) {
+    var metrics = new Metrics();
+    metrics.gauge(
+        "connected_now", "1 while connected to the proxy", status.version().isPresent() ? 1 : 0);
+    metrics.gauge(
+        "http_version_now",
+        "HTTP version of the connection to the proxy: 3, 2, 1, or 0 without one",
+        status.version().map(used -> 3 - used.ordinal()).orElse(0));
     return metrics;
   }
 }

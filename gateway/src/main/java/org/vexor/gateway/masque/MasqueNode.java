@@ -4,13 +4,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.gateway.masque.ProxyVerdict.Kind;
@@ -231,14 +230,26 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     };
   }
 
-  private Map<String, Number> metrics(ProxyVerdict now) {
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("http_version", now.version().map(used -> 3 - used.ordinal()).orElse(0));
-    metrics.put("echoes", healthCheck.responses());
+  private Metrics metrics(ProxyVerdict now) {
+    var metrics = new Metrics();
+    metrics.gauge(
+        "http_version",
+        "HTTP version of the connection to the proxy: 3, 2, 1, or 0 without one",
+        now.version().map(used -> 3 - used.ordinal()).orElse(0));
+    metrics.counter(
+        "echoes", "Responses to health checks through the proxy", healthCheck.responses());
     healthCheck
         .roundTripNs()
-        .ifPresent(ns -> metrics.put("echo_us", TimeUnit.NANOSECONDS.toMicros(ns)));
-    metrics.put("connections", client.client().status().version().isPresent() ? 1 : 0);
+        .ifPresent(
+            ns ->
+                metrics.gauge(
+                    "echo_us",
+                    "Round-trip time of the last health check",
+                    TimeUnit.NANOSECONDS.toMicros(ns)));
+    metrics.gauge(
+        "connections",
+        "1 while connected to the proxy",
+        client.client().status().version().isPresent() ? 1 : 0);
     return metrics;
   }
 

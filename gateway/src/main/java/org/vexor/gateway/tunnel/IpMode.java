@@ -1,9 +1,9 @@
 package org.vexor.gateway.tunnel;
 
 import java.lang.System.Logger.Level;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.vexor.base.internal.Metrics;
 import org.vexor.gateway.ip.IpInterface;
 import org.vexor.gateway.ip.RouteOptions;
 import org.vexor.linux.KernelException;
@@ -56,11 +56,11 @@ public final class IpMode implements TunnelMode {
 
   @Override
   public Map<String, Number> metrics() {
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("packets_out", tunnel.packetsOut());
-    metrics.put("packets_in", tunnel.packetsIn());
-    metrics.put("packets_dropped", tunnel.packetsDropped());
-    metrics.put("refused_by_kernel", port.refused());
+    var metrics = new Metrics();
+    metrics.counter("packets_out", "IP packets sent into the tunnel", tunnel.packetsOut());
+    metrics.counter("packets_in", "IP packets received from the tunnel", tunnel.packetsIn());
+    metrics.counter("packets_dropped", "IP packets dropped", tunnel.packetsDropped());
+    metrics.counter("refused_by_kernel", "IP packets that the TUN device rejected", port.refused());
     return metrics;
   }
 

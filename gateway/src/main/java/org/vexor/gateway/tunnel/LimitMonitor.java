@@ -1,7 +1,6 @@
 package org.vexor.gateway.tunnel;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.vexor.runtime.status.ComponentSource;
@@ -23,12 +22,8 @@ final class LimitMonitor implements ComponentSource {
     this.warnings = warnings;
   }
 
-  /// Called once a second with the counters of a [TunnelMode].
-  void sample(Map<String, Number> metrics) {
-    long refused = metrics.getOrDefault("connections_refused", 0).longValue();
-    long evicted =
-        metrics.getOrDefault("tunnels_evicted_early", 0).longValue()
-            + metrics.getOrDefault("dropped_no_tunnel_left", 0).longValue();
+  /// Called once a second with the totals of refused connections and of lost UDP flows.
+  void sample(long refused, long evicted) {
     if (refused > refusedBefore || evicted > evictedBefore) {
       String why =
           refused > refusedBefore

@@ -1,8 +1,9 @@
 package org.vexor.gateway.tunnel;
 
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontCounters;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.SocksFront;
 import org.vexor.masque.front.SocksLogin;
@@ -32,8 +33,8 @@ public final class SocksMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> metrics() {
-    return listener.counters().metrics();
+  public List<FrontCounters> counters() {
+    return List.of(listener.counters());
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.vexor.gateway.transparent.TransparentRules;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontCounters;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.TransparentFront;
 import org.vexor.masque.proxy.policy.Network;
@@ -150,8 +151,8 @@ public final class TransparentMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> metrics() {
-    return listener.counters().metrics();
+  public List<FrontCounters> counters() {
+    return List.of(listener.counters());
   }
 
   @Override

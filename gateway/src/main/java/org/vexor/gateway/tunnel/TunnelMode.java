@@ -1,8 +1,11 @@
 package org.vexor.gateway.tunnel;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.vexor.base.internal.Metrics;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontCounters;
 
 /// The local side of a tunnel: its ports, interfaces and rules. Closing it restores the host.
 public interface TunnelMode extends AutoCloseable {
@@ -28,8 +31,17 @@ public interface TunnelMode extends AutoCloseable {
   /// Called once a second.
   default void tick() {}
 
-  /// The counters, by name. Thread-safe.
-  Map<String, Number> metrics();
+  /// The counters of the local listeners. Thread-safe.
+  default List<FrontCounters> counters() {
+    return List.of();
+  }
+
+  /// The metrics, summed over the listeners. Thread-safe.
+  default Map<String, Number> metrics() {
+    var sums = new Metrics();
+    counters().forEach(listener -> sums.merge(listener.metrics()));
+    return sums;
+  }
 
   @Override
   void close();

@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.vexor.gateway.masque.ClientRow;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontCounters;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 
@@ -57,7 +58,9 @@ public final class TunnelRunner implements AutoCloseable {
       if (poll % POLLS_PER_SECOND == 0) {
         proxy.tick();
         mode.tick();
-        limits.sample(mode.metrics());
+        limits.sample(
+            mode.counters().stream().mapToLong(FrontCounters::connectionsRefused).sum(),
+            mode.counters().stream().mapToLong(FrontCounters::flowsLostAtTunnelLimit).sum());
       }
     }
   }

@@ -1,10 +1,9 @@
 package org.vexor.gateway.tunnel;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontCounters;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.UdpFront;
 import org.vexor.masque.uri.UdpTarget;
@@ -44,16 +43,8 @@ public final class UdpMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> metrics() {
-    var sums = new LinkedHashMap<String, Number>();
-    for (UdpFront listener : listeners) {
-      listener
-          .counters()
-          .metrics()
-          .forEach(
-              (name, value) -> sums.merge(name, value, (a, b) -> a.longValue() + b.longValue()));
-    }
-    return sums;
+  public List<FrontCounters> counters() {
+    return listeners.stream().map(UdpFront::counters).toList();
   }
 
   @Override

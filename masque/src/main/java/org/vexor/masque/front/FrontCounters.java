@@ -1,10 +1,9 @@
 package org.vexor.masque.front;
 
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 
 /// The traffic and error counters of a local listener, such as [SocksFront]. "Out" is the direction
 /// from local applications to the proxy, and "in" is the reverse. Thread-safe.
@@ -67,42 +66,68 @@ public final class FrontCounters {
     return droppedAtTunnelLimit();
   }
 
+  /// Returns the number of UDP flows that the tunnel limit cost: datagrams that got no tunnel, and
+  /// tunnels that were evicted before their first response.
+  public long flowsLostAtTunnelLimit() {
+    return tunnelsRefused.sum() + tunnelsEvictedEarly.sum();
+  }
+
+  /// Connections that were refused at the connection limit.
+  public long connectionsRefused() {
+    return connectionsRefused.sum();
+  }
+
   /// Returns the metrics by name. Names that end in `_now` are gauges, and the others are counters.
   /// Some error counters are omitted while they are zero, and the TCP connection metrics are
   /// omitted until the first connection arrives.
   public Map<String, Number> metrics() {
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("tunnels_opened", tunnelsOpened.sum());
-    metrics.put("tunnels_now", tunnels());
-    metrics.put("payloads_out", payloadsOut.sum());
-    metrics.put("payloads_in", payloadsIn.sum());
-    metrics.put("dropped_no_tunnel_left", tunnelsRefused.sum());
-    metrics.put("tunnels_evicted", tunnelsEvicted.sum());
-    metrics.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
-    metrics.put("dropped_out", droppedOut.sum());
-    metrics.put("dropped_in", droppedIn.sum());
-    putIfPositive(metrics, "dropped_too_large", tooLarge);
-    putIfPositive(metrics, "dropped_malformed", malformed);
-    putIfPositive(metrics, "dropped_stranger", unexpectedSenders);
+    var metrics = new Metrics();
+    metrics.counter("tunnels_opened", "Tunnels opened", tunnelsOpened.sum());
+    metrics.gauge("tunnels_now", "Open tunnels", tunnels());
+    metrics.counter("payloads_out", "Datagrams sent into tunnels", payloadsOut.sum());
+    metrics.counter("payloads_in", "Datagrams received from tunnels", payloadsIn.sum());
+    metrics.counter(
+        "dropped_no_tunnel_left",
+        "Datagrams of new flows dropped because all tunnels were in use",
+        tunnelsRefused.sum());
+    metrics.counter(
+        "tunnels_evicted", "Tunnels closed to admit a new one at the limit", tunnelsEvicted.sum());
+    metrics.counter(
+        "tunnels_evicted_early",
+        "Tunnels evicted before their first response",
+        tunnelsEvictedEarly.sum());
+    metrics.counter("dropped_out", "Datagrams dropped on the way into a tunnel", droppedOut.sum());
+    metrics.counter(
+        "dropped_in", "Datagrams dropped on the way to the application", droppedIn.sum());
+    metrics.counterIfPositive(
+        "dropped_too_large", "Datagrams dropped because they were too large", tooLarge.sum());
+    metrics.counterIfPositive("dropped_malformed", "Malformed datagrams dropped", malformed.sum());
+    metrics.counterIfPositive(
+        "dropped_stranger",
+        "Datagrams and connections from unexpected senders",
+        unexpectedSenders.sum());
     if (connectionsOpened.sum() > 0 || connectionsRefused.sum() > 0) {
-      metrics.put("connections_opened", connectionsOpened.sum());
-      metrics.put("connections_now", connectionsOpened.sum() - connectionsClosed.sum());
-      putIfPositive(metrics, "connections_refused", connectionsRefused);
-      putIfPositive(metrics, "log_ins_refused", authenticationFailures);
-      putIfPositive(metrics, "requests_failed", requestsFailed);
+      metrics.counter(
+          "connections_opened", "Connections accepted from applications", connectionsOpened.sum());
+      metrics.gauge(
+          "connections_now",
+          "Open connections from applications",
+          connectionsOpened.sum() - connectionsClosed.sum());
+      metrics.counterIfPositive(
+          "connections_refused", "Connections refused at the limit", connectionsRefused.sum());
+      metrics.counterIfPositive(
+          "log_ins_refused",
+          "Failed authentications of applications",
+          authenticationFailures.sum());
+      metrics.counterIfPositive(
+          "requests_failed", "Requests of applications that failed", requestsFailed.sum());
     }
-    return Collections.unmodifiableMap(metrics);
+    return metrics;
   }
 
   /// @deprecated use [#metrics]
   @Deprecated(since = "0.3.0")
   public Map<String, Number> figures() {
     return metrics();
-  }
-
-  private static void putIfPositive(Map<String, Number> metrics, String name, LongAdder count) {
-    if (count.sum() > 0) {
-      metrics.put(name, count.sum());
-    }
   }
 }

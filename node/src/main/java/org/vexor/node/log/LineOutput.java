@@ -14,11 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -345,6 +344,10 @@ public final class LineOutput implements AutoCloseable {
     } else if (reason.isEmpty() && droppedLines > 0 && nowNs - lastDropNs < DROP_REPORT_PERIOD_NS) {
       reason = "dropped lines in the last minute";
     }
+    var metrics = new Metrics();
+    metrics.counter("dropped", "Lines dropped at a full queue", droppedLines);
+    metrics.counter("lines", "Lines offered to the output", offeredLines);
+    metrics.gauge("pending", "Lines waiting to be written", offeredLines - completedLines);
     return new ComponentStatus(
         "output " + name,
         reason.isEmpty() ? State.READY : State.DEGRADED,
@@ -353,14 +356,7 @@ public final class LineOutput implements AutoCloseable {
         reason.isEmpty()
             ? ""
             : "check the free disk space, the permissions, or the program that reads this output",
-        new TreeMap<>(
-            Map.of(
-                "lines",
-                offeredLines,
-                "pending",
-                offeredLines - completedLines,
-                "dropped",
-                droppedLines)));
+        metrics);
   }
 
   private void flushOrWarn() {

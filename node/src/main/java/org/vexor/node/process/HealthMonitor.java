@@ -3,7 +3,6 @@ package org.vexor.node.process;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -92,17 +91,7 @@ public final class HealthMonitor {
   }
 
   private void notifySystemd() {
-    List<ComponentStatus> supervisorStatus = supervisor.status();
-    // The supervisor reports a failure or stall through notReadyReason(). It also counts the
-    // stalled threads in the metric "stalled" of its component "threads".
-    boolean isStalledOrFailed =
-        supervisor.notReadyReason().isPresent()
-            || supervisorStatus.stream()
-                .anyMatch(
-                    componentStatus ->
-                        componentStatus.component().equals("threads")
-                            && componentStatus.metrics().getOrDefault("stalled", 0).longValue()
-                                > 0);
+    boolean isStalledOrFailed = supervisor.notReadyReason().isPresent();
     String status =
         sources
             .notReadyReason()

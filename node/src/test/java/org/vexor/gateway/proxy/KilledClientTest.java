@@ -84,12 +84,19 @@ final class KilledClientTest {
       awaitEcho(awaitListenPort(client), target);
       // The proxy's admission control counts the open tunnels.
       assertEquals(1, proxy.gate().ledger().tunnels());
+      // The dashboard's totals count open tunnels, and the datagrams in both directions.
+      assertEquals(1, ProxyFigures.totals(proxy).tunnels());
+      Await.until(
+          () ->
+              ProxyFigures.totals(proxy).bytesIn() > 0
+                  && ProxyFigures.totals(proxy).bytesOut() > 0);
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());
       Await.until(() -> proxy.gate().ledger().tunnels() == 0);
       Await.until(
           () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       Await.until("the removal of the connection", () -> proxy.connections() == 0);
+      assertEquals(0, ProxyFigures.totals(proxy).tunnels());
       assertEquals(1L, ProxyFigures.of(proxy).get("clients_http3_lost"));
     }
   }

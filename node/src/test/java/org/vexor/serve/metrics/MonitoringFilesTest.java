@@ -7,19 +7,16 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.masque.proxy.request.TunnelProtocol;
 
 /// Checks that the packaged Grafana dashboard and alert rules are valid, and query only metrics
 /// that Vexor exports.
@@ -27,56 +24,20 @@ final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern METRIC_NAME = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
 
-  /// Matches the source code that adds a metric to the status of a component. Such a metric is
-  /// exported as `vexor_component_COMPONENT_METRIC`.
-  private static final Pattern COMPONENT_METRIC = Pattern.compile("metrics.put\\(\"([a-z_]+)\"");
-
-  private static final Pattern METRIC_NAME_LITERAL =
-      Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
-
-  /// Returns the last group of each match, or the whole match if `pattern` has no group.
-  private static Set<String> findNames(Pattern pattern, String text) {
-    return pattern
-        .matcher(text)
+  private static Set<String> metricNames(Path file) throws IOException {
+    return METRIC_NAME
+        .matcher(Files.readString(file))
         .results()
-        .map(match -> match.group(match.groupCount()))
+        .map(MatchResult::group)
         .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private static String readServeSources() throws IOException {
-    try (Stream<Path> files = Files.walk(Path.of("..", "serve", "src", "main"))) {
-      var text = new StringBuilder();
-      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        text.append(Files.readString(file));
-      }
-      return text.toString();
-    }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "alerts.test.yml", "grafana.json"})
   void everyQueriedMetricIsExported(String file) throws IOException {
-    // Start with all queried metrics, and remove those that Vexor exports. None may remain.
-    Set<String> unmatchedMetrics =
-        findNames(METRIC_NAME, Files.readString(DIRECTORY.resolve(file)));
-    for (String name : findNames(METRIC_NAME_LITERAL, readServeSources())) {
-      unmatchedMetrics.remove(name);
-      unmatchedMetrics.remove(name + "_total");
-    }
-    // The proxy exports one tunnel count per transport protocol, and builds its name at run time.
-    Arrays.stream(TunnelProtocol.values())
-        .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
-        .forEach(unmatchedMetrics::remove);
-    // FinalityRow and Ledger export these two metrics. Those classes are in the runtime module,
-    // whose sources this test does not scan.
-    unmatchedMetrics.remove("vexor_component_finality_behind_slots");
-    unmatchedMetrics.remove("vexor_component_ledger_blocks_lost");
-    // The only other queried component metrics are those of "streams" and "nats".
-    for (String metric : findNames(COMPONENT_METRIC, readServeSources())) {
-      Stream.of("streams", "nats")
-          .forEach(
-              component -> unmatchedMetrics.remove("vexor_component_" + component + "_" + metric));
-    }
+    Set<String> unmatchedMetrics = metricNames(DIRECTORY.resolve(file));
+    // MetricsReferenceTest checks that the reference lists the exported metrics.
+    unmatchedMetrics.removeAll(metricNames(Path.of("..", "docs", "metrics.md")));
     assertEquals(Set.of(), unmatchedMetrics);
   }
 

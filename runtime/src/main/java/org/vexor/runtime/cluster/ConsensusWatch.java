@@ -1,12 +1,11 @@
 package org.vexor.runtime.cluster;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -109,11 +108,11 @@ public final class ConsensusWatch implements ComponentSource {
     boolean isKnown = !(consensus() instanceof Consensus.Unknown);
     OptionalLong slotMs =
         follower.map(known -> known.clusterParameters().slotMs()).orElseGet(OptionalLong::empty);
-    Map<String, Number> metrics = new LinkedHashMap<>();
+    var metrics = new Metrics();
     if (consensus() instanceof Consensus.Alpenglow(long since)) {
-      metrics.put("alpenglow_since_slot", since);
+      metrics.gauge("alpenglow_since_slot", "First slot of Alpenglow consensus", since);
     }
-    slotMs.ifPresent(ms -> metrics.put("slot_ms", ms));
+    slotMs.ifPresent(ms -> metrics.gauge("slot_ms", "Slot duration", ms));
     return List.of(
         new ComponentStatus(
             "Consensus",

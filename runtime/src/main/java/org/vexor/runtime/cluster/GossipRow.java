@@ -1,10 +1,9 @@
 package org.vexor.runtime.cluster;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.runtime.status.ComponentSource;
@@ -55,12 +54,16 @@ public final class GossipRow implements ComponentSource {
         new ComponentStatus("Gossip", state, why, performance, action, metrics(contacts, staked)));
   }
 
-  private Map<String, Number> metrics(List<KnownContact> contacts, long staked) {
-    var metrics = new LinkedHashMap<String, Number>();
+  private Metrics metrics(List<KnownContact> contacts, long staked) {
+    var metrics = new Metrics();
     GossipCounters counters = membership.node().counters();
-    metrics.put("peers", contacts.size());
-    metrics.put("staked_peers", staked);
-    metrics.putAll(counters.snapshot());
+    metrics.gauge("peers", "Known peers", contacts.size());
+    metrics.gauge("staked_peers", "Known peers with stake", staked);
+    counters
+        .snapshot()
+        .forEach(
+            (event, count) ->
+                metrics.counter(event, "A gossip counter, as in vexor_gossip_events_total", count));
     return metrics;
   }
 }

@@ -1,13 +1,12 @@
 package org.vexor.runtime.cluster;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -40,11 +39,13 @@ public final class LeadersRow implements ComponentSource {
   public List<ComponentStatus> status() {
     EpochFollower.Known known = follower.latestPoll();
     Duration age = follower.responseAge();
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("epoch", known.epoch());
-    metrics.put("last_slot", known.lastSlot());
-    metrics.put("failures", known.failures());
-    metrics.put("rpc_answer_age_ms", age.toMillis());
+    var metrics = new Metrics();
+    metrics.gauge("epoch", "Current epoch", known.epoch());
+    metrics.gauge("last_slot", "Last slot with a known leader", known.lastSlot());
+    metrics.counter(
+        "failures", "Failed refreshes of leader schedules and stakes", known.failures());
+    metrics.gauge(
+        "rpc_answer_age_ms", "Time since the last response of the RPC node", age.toMillis());
     String performance =
         "%d staked identities, last RPC response %d s ago"
             .formatted(follower.stakes().size(), age.toSeconds());
@@ -56,7 +57,7 @@ public final class LeadersRow implements ComponentSource {
             .orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
     long lag = Math.max(0, newest - known.slot() - age.toMillis() / slotMs);
     if (newest >= 0) {
-      metrics.put("rpc_lag_slots", lag);
+      metrics.gauge("rpc_lag_slots", "Slots by which the RPC node lags behind the shreds", lag);
       performance += ", RPC lag " + lag + " slots";
     }
     Optional<String> problem =

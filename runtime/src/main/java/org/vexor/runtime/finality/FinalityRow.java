@@ -2,12 +2,11 @@ package org.vexor.runtime.finality;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.turbine.tvu.ChainProgress;
@@ -136,26 +135,31 @@ public final class FinalityRow implements ComponentSource {
                                 new Problem(
                                     gap.describe(),
                                     "fetch those blocks from an RPC node if you need them")));
-    Map<String, Number> metrics = new LinkedHashMap<>();
+    var metrics = new Metrics();
     List<String> performance = new ArrayList<>();
-    last.ifPresent(block -> metrics.put("final_slot", block.block().slot()));
-    metrics.put("behind_slots", lagSlots());
-    metrics.put("refused_certificates", statistics.refusals());
-    metrics.put("gaps", statistics.gaps());
-    metrics.put("gap_slots", statistics.gapSlots());
-    metrics.put("dropped", statistics.drops());
+    last.ifPresent(
+        block -> metrics.gauge("final_slot", "Last finalized slot", block.block().slot()));
+    metrics.gauge(
+        "behind_slots", "Slots from the last finalized block to the newest shred", lagSlots());
+    metrics.counter(
+        "refused_certificates", "Certificates that failed verification", statistics.refusals());
+    metrics.counter("gaps", "Gaps in the finalized chain", statistics.gaps());
+    metrics.counter("gap_slots", "Slots in gaps of the finalized chain", statistics.gapSlots());
+    metrics.counter(
+        "dropped", "Blocks and certificates dropped at a full queue", statistics.drops());
     statistics
         .medianNs()
         .ifPresent(
             ns -> {
-              metrics.put("median_ms", ns / NS_PER_MS);
+              metrics.gauge(
+                  "median_ms", "Median time from block completion to finalization", ns / NS_PER_MS);
               performance.add("%.0f ms after the last shred".formatted(ns / NS_PER_MS));
             });
     last.filter(block -> block.totalStake() > 0)
         .map(block -> 100.0 * block.stake() / block.totalStake())
         .ifPresent(
             percent -> {
-              metrics.put("stake_percent", percent);
+              metrics.gauge("stake_percent", "Stake in the last certificate", percent);
               performance.add("by %.0f %% of stake".formatted(percent));
             });
     String what =

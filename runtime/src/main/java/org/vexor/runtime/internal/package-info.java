@@ -1,5 +1,4 @@
-/// The health rule and the metric declarations that the node, the proxy and the tunnels share. Not
-/// an API.
+/// The health rule that the node, the proxy and the tunnels share. Not an API.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.runtime.internal;

@@ -7,14 +7,13 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -271,14 +270,26 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   @Override
   public List<ComponentStatus> status() {
     String failure = failure().orElse(warning);
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("stored", recorder.stored());
-    metrics.put("dropped", recorder.dropped());
-    metrics.put("already_finalized", recorder.ignored());
-    metrics.put("bytes", store.content().bytes());
-    metrics.put("segments_purged_early", store.purgedForSpace());
-    metrics.put("blocks_repaired", repair.map(LedgerRepair::repaired).orElse(0L));
-    metrics.put("blocks_lost", repair.map(LedgerRepair::lost).orElse(0L));
+    var metrics = new Metrics();
+    metrics.counter("stored", "Shreds stored", recorder.stored());
+    metrics.counter("dropped", "Shreds that could not be stored", recorder.dropped());
+    metrics.counter(
+        "already_finalized",
+        "Shreds ignored because their slot was already finalized",
+        recorder.ignored());
+    metrics.gauge("bytes", "Size on disk", store.content().bytes());
+    metrics.counter(
+        "segments_purged_early",
+        "Segments purged because the disk was full",
+        store.purgedForSpace());
+    metrics.counter(
+        "blocks_repaired",
+        "Damaged blocks that were fetched again",
+        repair.map(LedgerRepair::repaired).orElse(0L));
+    metrics.counter(
+        "blocks_lost",
+        "Damaged blocks that could not be fetched again",
+        repair.map(LedgerRepair::lost).orElse(0L));
     String performance =
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);
     return List.of(

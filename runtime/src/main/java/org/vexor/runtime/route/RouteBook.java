@@ -3,7 +3,6 @@ package org.vexor.runtime.route;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
+import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.path.RouteAttempt;
 import org.vexor.quic.path.RouteDecision;
@@ -136,13 +136,14 @@ public final class RouteBook implements RouteListener, ComponentSource {
     long directPeers = peers.values().stream().filter(Optional.of(DIRECT)::equals).count();
     long unreachable = peers.values().stream().filter(Optional::isEmpty).count();
     long tunnelled = peers.size() - directPeers - unreachable;
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("peers_direct_now", directPeers);
-    metrics.put("peers_tunnel_now", tunnelled);
-    metrics.put("peers_unreached_now", unreachable);
-    metrics.put("direct_decisions", directDecisions);
-    metrics.put("tunnel_decisions", tunnelDecisions);
-    metrics.put("unreached_decisions", failedDecisions);
+    var metrics = new Metrics();
+    metrics.gauge("peers_direct_now", "Leaders last reached directly", directPeers);
+    metrics.gauge("peers_tunnel_now", "Leaders last reached through the proxy", tunnelled);
+    metrics.gauge("peers_unreached_now", "Leaders that no route reached", unreachable);
+    metrics.counter("direct_decisions", "Connections over the direct path", directDecisions);
+    metrics.counter("tunnel_decisions", "Connections through the proxy", tunnelDecisions);
+    metrics.counter(
+        "unreached_decisions", "Connection attempts that failed on every route", failedDecisions);
     return List.of(
         new ComponentStatus(
             "routes",

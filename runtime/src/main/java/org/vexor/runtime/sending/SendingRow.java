@@ -1,10 +1,10 @@
 package org.vexor.runtime.sending;
 
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
@@ -20,15 +20,27 @@ final class SendingRow {
       SendTransactionService service, Optional<String> problem, long droppedEvents) {
     LeaderPlan plan = service.plan();
     HistoryCounts counts = service.history().counts();
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("transactions_accepted", counts.of(Step.ACCEPTED));
-    metrics.put("transactions_seen", counts.of(Step.SEEN));
-    metrics.put("transactions_expired", counts.of(Step.EXPIRED));
-    metrics.put("transactions_open_now", counts.open());
-    service.endCounts().forEach((reason, count) -> metrics.put("ended_" + name(reason), count));
-    metrics.put("retry_pool_overflows", service.poolOverflows());
-    metrics.put("cancelled_attempts", service.history().cancelledAttempts());
-    metrics.put("dropped_block_events", droppedEvents);
+    var metrics = new Metrics();
+    metrics.counter(
+        "transactions_accepted", "Transactions accepted for sending", counts.of(Step.ACCEPTED));
+    metrics.counter("transactions_seen", "Transactions seen in a block", counts.of(Step.SEEN));
+    metrics.counter("transactions_expired", "Transactions that expired", counts.of(Step.EXPIRED));
+    metrics.gauge("transactions_open_now", "Pending transactions", counts.open());
+    service
+        .endCounts()
+        .forEach(
+            (reason, count) ->
+                metrics.counter(
+                    "ended_" + name(reason), "Transactions that are no longer tracked", count));
+    metrics.counter(
+        "retry_pool_overflows",
+        "Transactions sent only once because the retry pool was full",
+        service.poolOverflows());
+    metrics.counter(
+        "cancelled_attempts",
+        "Queued attempts that were not sent: the transaction ended or paused, or the leader was excluded",
+        service.history().cancelledAttempts());
+    metrics.counter("dropped_block_events", "Block events dropped at a full queue", droppedEvents);
     ComponentStatus.State state =
         problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY;
     boolean isExcluded = plan.targets().isEmpty() && !service.exclusions().isEmpty();

@@ -2,13 +2,12 @@ package org.vexor.runtime.status;
 
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
@@ -109,27 +108,47 @@ public final class BackendRows implements ComponentSource {
         .orElse("not measured yet");
   }
 
-  private static Map<String, Number> metrics(EngineStatus status) {
-    var metrics = new LinkedHashMap<String, Number>();
-    status.lastSecond().ifPresent(rates -> put(metrics, "last_second_", rates));
-    status.lastMinute().ifPresent(rates -> put(metrics, "last_minute_", rates));
+  private static Metrics metrics(EngineStatus status) {
+    var metrics = new Metrics();
+    status.lastSecond().ifPresent(rates -> addRates(metrics, "second", rates));
+    status.lastMinute().ifPresent(rates -> addRates(metrics, "minute", rates));
     status
         .drops()
         .forEach(
             (reason, count) ->
-                metrics.put("dropped_" + reason.name().toLowerCase(Locale.ROOT), count));
+                metrics.counter(
+                    "dropped_" + reason.name().toLowerCase(Locale.ROOT),
+                    "Packets that the backend dropped",
+                    count));
     status
         .backend()
         .kernelCounters()
-        .forEach((name, count) -> metrics.put("kernel_" + name, count));
+        .forEach(
+            (name, count) ->
+                metrics.counter("kernel_" + name, "A kernel counter of the backend", count));
     return metrics;
   }
 
-  private static void put(Map<String, Number> metrics, String when, Rates rates) {
-    metrics.put(when + "received_packets_per_second", rates.receivedPackets());
-    metrics.put(when + "received_bits_per_second", rates.receivedBits());
-    metrics.put(when + "sent_packets_per_second", rates.sentPackets());
-    metrics.put(when + "sent_bits_per_second", rates.sentBits());
-    metrics.put(when + "dropped_packets_per_second", rates.drops());
+  private static void addRates(Metrics metrics, String period, Rates rates) {
+    metrics.gauge(
+        "last_" + period + "_received_packets_per_second",
+        "Packets received per second, over the last " + period,
+        rates.receivedPackets());
+    metrics.gauge(
+        "last_" + period + "_received_bits_per_second",
+        "Payload received per second, over the last " + period,
+        rates.receivedBits());
+    metrics.gauge(
+        "last_" + period + "_sent_packets_per_second",
+        "Packets sent per second, over the last " + period,
+        rates.sentPackets());
+    metrics.gauge(
+        "last_" + period + "_sent_bits_per_second",
+        "Payload sent per second, over the last " + period,
+        rates.sentBits());
+    metrics.gauge(
+        "last_" + period + "_dropped_packets_per_second",
+        "Packets dropped per second, over the last " + period,
+        rates.drops());
   }
 }

@@ -1,10 +1,9 @@
 package org.vexor.runtime.status;
 
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 
 /// A snapshot of one component's health.
 ///
@@ -22,7 +21,7 @@ public record ComponentStatus(
     String action,
     Map<String, Number> metrics) {
   public ComponentStatus {
-    metrics = Collections.unmodifiableMap(new LinkedHashMap<>(metrics));
+    metrics = Metrics.copyOf(metrics);
   }
 
   /// Creates a status without metrics.

@@ -1,13 +1,11 @@
 package org.vexor.runtime.status;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryRefusal;
 import org.vexor.turbine.block.BlockListener;
@@ -131,10 +129,21 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     if (latest.isEmpty()) {
       return List.of();
     }
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    for (Fault fault : Fault.values()) {
-      metrics.put(fault.name().toLowerCase(Locale.ROOT), blocks.get(fault.ordinal()));
-    }
+    var metrics = new Metrics();
+    metrics.counter(
+        "unknown_markers",
+        "Blocks with a marker of an unknown kind or version",
+        count(Fault.UNKNOWN_MARKERS));
+    metrics.counter(
+        "unreadable_batches",
+        "Blocks with an entry batch that cannot be parsed",
+        count(Fault.UNREADABLE_BATCHES));
+    metrics.counter(
+        "invalid_poh", "Blocks whose entry hashes do not verify", count(Fault.INVALID_POH));
+    metrics.counter(
+        "broken_root_chains",
+        "Blocks whose Merkle roots are not chained",
+        count(Fault.BROKEN_ROOT_CHAINS));
     Optional<Finding> current = problem;
     return List.of(
         new ComponentStatus(
@@ -144,5 +153,9 @@ public final class FormatWatch implements BlockListener, ComponentSource {
             "",
             current.map(each -> each.fault().advice()).orElse(""),
             metrics));
+  }
+
+  private long count(Fault fault) {
+    return blocks.get(fault.ordinal());
   }
 }

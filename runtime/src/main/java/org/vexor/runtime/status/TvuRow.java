@@ -1,11 +1,10 @@
 package org.vexor.runtime.status;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
@@ -87,20 +86,30 @@ public final class TvuRow implements ComponentSource {
         .orElse("not measured yet");
   }
 
-  private Map<String, Number> metrics(IntakeCounters counters) {
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("datagrams", counters.datagrams());
-    metrics.put("filtered_in_xdp", counters.droppedInXdp());
-    metrics.put("kept", counters.kept());
-    metrics.put("duplicates", counters.duplicates());
-    metrics.put("surplus", counters.surplus());
+  private Metrics metrics(IntakeCounters counters) {
+    var metrics = new Metrics();
+    metrics.counter("datagrams", "Packets that reached the shred filter", counters.datagrams());
+    metrics.counter(
+        "filtered_in_xdp", "Packets that the XDP program dropped", counters.droppedInXdp());
+    metrics.counter("kept", "Shreds accepted", counters.kept());
+    metrics.counter("duplicates", "Duplicate shreds", counters.duplicates());
+    metrics.counter(
+        "surplus", "Shreds that arrived after their slot was complete", counters.surplus());
     for (ShedReason reason : ShedReason.values()) {
-      metrics.put("shed_" + reason.label(), counters.shedCount(reason));
+      metrics.counter(
+          "shed_" + reason.label(), "Packets dropped under load", counters.shedCount(reason));
     }
-    counters.drops().forEach((name, count) -> metrics.put("dropped_" + name, count));
-    metrics.put("blocks_complete", receiver.finishedBlocks());
-    metrics.put("slots_shed", counters.shedSlots());
-    metrics.put("slots_abandoned", receiver.abandonedSlots());
+    counters
+        .drops()
+        .forEach(
+            (reason, count) ->
+                metrics.counter(
+                    "dropped_" + reason,
+                    "Packets dropped by the shred filter, by signature verification or under load",
+                    count));
+    metrics.counter("blocks_complete", "Blocks completed", receiver.finishedBlocks());
+    metrics.counter("slots_shed", "Slots left to repair under overload", counters.shedSlots());
+    metrics.counter("slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
     return metrics;
   }
 }

@@ -2,9 +2,7 @@ package org.vexor.runtime.supervisor;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +18,7 @@ import java.util.stream.Collectors;
 import org.agrona.concurrent.Agent;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -271,10 +270,13 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
                 .flatMap(each -> each.problem(nowNs).stream())
                 .collect(Collectors.joining("; "));
     long errors = heartbeats.stream().mapToLong(Heartbeat::errors).sum();
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("supervised", heartbeats.size());
-    metrics.put("stalled", heartbeats.stream().filter(each -> each.isStalled(nowNs)).count());
-    metrics.put("exceptions", errors);
+    var metrics = new Metrics();
+    metrics.gauge("supervised", "Supervised threads", heartbeats.size());
+    metrics.gauge(
+        "stalled",
+        "Stalled threads",
+        heartbeats.stream().filter(each -> each.isStalled(nowNs)).count());
+    metrics.counter("exceptions", "Exceptions in supervised threads", errors);
     return List.of(
         new ComponentStatus(
             "threads",

@@ -1,13 +1,12 @@
 package org.vexor.runtime.votor;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Metrics;
 import org.vexor.quic.admission.AdmissionControl;
 import org.vexor.quic.admission.AdmissionOutcome;
 import org.vexor.runtime.status.ComponentSource;
@@ -36,21 +35,25 @@ public final class VotorRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    Map<String, Number> metrics = new LinkedHashMap<>();
+    var metrics = new Metrics();
     int peers = node.server().peers().size();
-    metrics.put("peers", peers);
-    metrics.put("received", node.server().received());
-    metrics.put("over_budget", node.server().dropped());
+    metrics.gauge("peers", "Connected validators", peers);
+    metrics.counter("received", "Consensus messages received", node.server().received());
+    metrics.counter("over_budget", "Messages dropped at a rate limit", node.server().dropped());
     AdmissionControl admission = node.server().admission();
-    metrics.put(
+    metrics.counter(
         "limit_refusals",
+        "Connections refused at a limit of the port",
         admission.count(AdmissionOutcome.TOO_MANY_CONNECTIONS)
             + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES)
             + admission.count(AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS)
             + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS));
     watch
         .refusals()
-        .forEach((why, count) -> metrics.put("refused_" + why.toLowerCase(Locale.ROOT), count));
+        .forEach(
+            (reason, count) ->
+                metrics.counter(
+                    "refused_" + reason.toLowerCase(Locale.ROOT), "Invalid messages", count));
     Optional<RankMap> map = ranks.get();
     if (map.isEmpty()) {
       return List.of(
@@ -63,8 +66,9 @@ public final class VotorRow implements ComponentSource {
     }
     VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.votedStake() / map.get().totalStake();
-    metrics.put("heard", now.voters());
-    metrics.put("heard_stake_percent", percent);
+    metrics.gauge("heard", "Validators whose votes were received", now.voters());
+    metrics.gauge(
+        "heard_stake_percent", "Stake of the validators whose votes were received", percent);
     String participationText =
         "votes from %d of %d validators, %.0f %% of stake"
             .formatted(now.voters(), map.get().validators().size(), percent);
@@ -115,7 +119,7 @@ public final class VotorRow implements ComponentSource {
   }
 
   private static ComponentStatus row(
-      State state, String why, String performance, String action, Map<String, Number> metrics) {
+      State state, String why, String performance, String action, Metrics metrics) {
     return new ComponentStatus("Votor", state, why, performance, action, metrics);
   }
 }

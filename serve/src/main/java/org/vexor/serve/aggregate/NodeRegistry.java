@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.vexor.base.DurableFile;
+import org.vexor.base.internal.Metrics;
 import org.vexor.base.text.TextLine;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.io.TextFile;
@@ -134,6 +135,9 @@ public final class NodeRegistry implements ComponentSource {
       reason = "not reporting: " + String.join(", ", downNames);
       action = "check these nodes and their connection to the aggregator";
     }
+    var metrics = new Metrics();
+    metrics.gauge("known", "Nodes that the aggregator expects", nodes.size());
+    metrics.gauge("down", "Nodes that are not reporting", downNames.size());
     return List.of(
         new ComponentStatus(
             "nodes",
@@ -141,6 +145,6 @@ public final class NodeRegistry implements ComponentSource {
             reason,
             "%d known, %d down".formatted(nodes.size(), downNames.size()),
             action,
-            Map.of("known", nodes.size(), "down", downNames.size())));
+            metrics));
   }
 }

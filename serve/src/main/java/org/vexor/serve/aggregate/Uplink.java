@@ -6,13 +6,13 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.ReconnectingWebSocket;
@@ -211,6 +211,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   @Override
   public List<ComponentStatus> status() {
     String reason = socket.status().failure().map(Uplink::withFix).orElse("");
+    var metrics = new Metrics();
+    metrics.counter(
+        "connections", "Connections that the aggregator accepted", socket.connections());
     return List.of(
         new ComponentStatus(
             COMPONENT,
@@ -220,7 +223,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
                 : "cannot report to " + server + ": " + reason,
             "",
             reason.isEmpty() ? "" : "check --report-to, the aggregator, and any proxy in between",
-            Map.of("connections", socket.connections())));
+            metrics));
   }
 
   @Override

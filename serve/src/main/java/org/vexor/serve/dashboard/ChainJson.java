@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.NodeListener;
-import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.metrics.ChainPosition;
+import org.vexor.serve.stream.StreamService;
 import org.vexor.turbine.block.BlockSummary;
 
 /// Builds the JSON of the dashboard topic `chain`: a node's identity, cluster, epoch and finality
@@ -52,13 +52,10 @@ public final class ChainJson implements NodeListener {
                           * epochSource.epochs().slotIndex(slot)
                           / epochSource.epochs().slots(epoch));
             });
-    for (ComponentStatus status : node.status()) {
-      if (status.component().equals("repair")) {
-        json.put("repair", status.metrics().getOrDefault("answered", 0).longValue());
-      } else if (status.component().equals("streams")) {
-        json.put("subscribers", status.metrics().getOrDefault("subscribers", 0).longValue());
-      }
-    }
+    node.repairClient().ifPresent(client -> json.put("repair", client.shredsReceived()));
+    node.service(StreamService.class)
+        .flatMap(StreamService::subscriberCount)
+        .ifPresent(count -> json.put("subscribers", count));
     return json;
   }
 }

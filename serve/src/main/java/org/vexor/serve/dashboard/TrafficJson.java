@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.report.EngineStatus;
@@ -71,26 +70,15 @@ public final class TrafficJson {
     return json;
   }
 
-  /// Builds the JSON for `vexor proxy` or `vexor tunnel`.
+  /// Builds the JSON for `vexor proxy` or `vexor tunnel`. The totals `in`, `inBytes`, `out` and
+  /// `outBytes` are zero, for the caller to replace.
   ///
   /// @param counters the command's counters by name
   public static ObjectNode of(Map<String, Number> counters) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());
     json.put("monotonicMs", System.nanoTime() / 1_000_000);
-    json.put("in", sum(counters, "datagrams_from_clients"::equals));
-    json.put(
-        "inBytes",
-        sum(
-            counters,
-            name -> name.endsWith("bytes_from_clients") || name.equals("tcp_bytes_to_targets")));
-    json.put("out", sum(counters, "datagrams_to_clients"::equals));
-    json.put("outBytes", sum(counters, name -> name.endsWith("bytes_to_clients")));
-    if (counters.containsKey("clients_now")) {
-      json.put("clients", sum(counters, "clients_now"::equals));
-      json.put(
-          "tunnels", sum(counters, name -> name.startsWith("tunnels_") && name.endsWith("_now")));
-    }
+    json.put("in", 0).put("inBytes", 0).put("out", 0).put("outBytes", 0);
     ObjectNode outcomes = json.putObject("became");
     ObjectNode drops = json.putObject("drops");
     counters.forEach(
@@ -102,12 +90,5 @@ public final class TrafficJson {
           }
         });
     return json;
-  }
-
-  private static long sum(Map<String, Number> counters, Predicate<String> nameFilter) {
-    return counters.entrySet().stream()
-        .filter(entry -> nameFilter.test(entry.getKey()))
-        .mapToLong(entry -> entry.getValue().longValue())
-        .sum();
   }
 }

@@ -6,11 +6,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.version.BuildInfo;
 
 /// Exports the status of a program's components as Prometheus metrics, with the names and types
-/// that [MetricCatalog] declares. A row is the status of one component, as `vexor status` lists it.
+/// that they declare. A row is the status of one component, as `vexor status` lists it.
 public final class ComponentMetrics {
   /// The kinds of component that can have several instances. An instance is named after its kind,
   /// such as `source NAME`. The instances of a kind share their metric names, and a label such as
@@ -58,11 +59,10 @@ public final class ComponentMetrics {
           LABELLED_KINDS.contains(kind)
               ? Map.of(kind, row.component().substring(kind.length()).strip())
               : Map.of();
-      List<Metric> declarations = MetricCatalog.ofComponent(kind);
       row.metrics()
           .forEach(
               (field, value) -> {
-                Metric metric = MetricCatalog.find(declarations, toIdentifier(field));
+                Metric metric = Metric.of(row.metrics(), field);
                 families
                     .computeIfAbsent(
                         metric.componentMetricName(kind),
@@ -75,7 +75,7 @@ public final class ComponentMetrics {
         (name, family) -> {
           // Counters are exported as untyped, because some collectors append _total to the name of
           // a counter, which would rename these released metrics.
-          if (family.metric().type() == Metric.Type.COUNTER) {
+          if (family.metric().type() == Metrics.Type.COUNTER) {
             out.untyped(name, family.metric().help());
           } else {
             out.gauge(name, family.metric().help());
@@ -94,7 +94,7 @@ public final class ComponentMetrics {
         .orElseGet(() -> toIdentifier(row.component()));
   }
 
-  private static String toIdentifier(String text) {
+  static String toIdentifier(String text) {
     return SEPARATORS.matcher(text.toLowerCase(Locale.ROOT)).replaceAll("_");
   }
 }

@@ -1,20 +1,17 @@
 package org.vexor.serve.metrics;
 
 import java.util.Arrays;
+import java.util.Map;
+import org.vexor.base.internal.Metrics;
 
-/// The declaration of one numeric value in a component's status, which is exported as a metric.
+/// Maps one value of a component's [Metrics] to its Prometheus name and unit.
 ///
-/// @param fieldName the value's field name in `vexor status --json`. If the value has a unit, the
-///   name ends in that unit. An upper-case last word, such as `REASON`, is a placeholder for any
-///   text.
+/// @param fieldName the value's field name in `vexor status --json`; it ends in the unit, if any
 /// @param help the description for the Prometheus `HELP` line
-public record Metric(String fieldName, Type type, String help) {
+public record Metric(String fieldName, Metrics.Type type, String help) {
 
-  /// The Prometheus type: a counter only grows, and a gauge can also decrease.
-  public enum Type {
-    COUNTER,
-    GAUGE
-  }
+  /// The help text of a value without a declaration.
+  private static final String UNDECLARED = "See 'vexor status --json'";
 
   /// Maps the unit suffix of a field name to the base unit that Prometheus expects.
   private enum Unit {
@@ -35,28 +32,18 @@ public record Metric(String fieldName, Type type, String help) {
     }
   }
 
-  static Metric counter(String fieldName, String help) {
-    return new Metric(fieldName, Type.COUNTER, help);
-  }
-
-  static Metric gauge(String fieldName, String help) {
-    return new Metric(fieldName, Type.GAUGE, help);
-  }
-
-  /// Whether this declaration applies to a field name, exactly or through its placeholder.
-  boolean matches(String name) {
-    int end = fieldName.length();
-    while (end > 0 && Character.isUpperCase(fieldName.charAt(end - 1))) {
-      end--;
-    }
-    return end == fieldName.length()
-        ? name.equals(fieldName)
-        : name.regionMatches(0, fieldName, 0, end);
-  }
-
-  /// A copy for a concrete field name that [#matches] this declaration.
-  Metric withName(String name) {
-    return new Metric(name, type, help);
+  /// Returns the metric for the value `key` of `metrics`. A value without a declaration is still
+  /// exported: as a gauge if its name ends in `_now`, and otherwise as a counter.
+  static Metric of(Map<String, Number> metrics, String key) {
+    String fieldName = ComponentMetrics.toIdentifier(key);
+    return Metrics.declaration(metrics, key)
+        .map(declared -> new Metric(fieldName, declared.type(), declared.help()))
+        .orElseGet(
+            () ->
+                new Metric(
+                    fieldName,
+                    fieldName.endsWith("_now") ? Metrics.Type.GAUGE : Metrics.Type.COUNTER,
+                    UNDECLARED));
   }
 
   /// Returns the Prometheus name of this value when it is part of the status of `component`. The
@@ -77,7 +64,9 @@ public record Metric(String fieldName, Type type, String help) {
     return "vexor_"
         + command
         + "_"
-        + (type == Type.COUNTER ? fieldName + "_total" : fieldName.replaceFirst("_now$", ""));
+        + (type == Metrics.Type.COUNTER
+            ? fieldName + "_total"
+            : fieldName.replaceFirst("_now$", ""));
   }
 
   /// Converts a value to its Prometheus base unit, such as milliseconds to seconds.

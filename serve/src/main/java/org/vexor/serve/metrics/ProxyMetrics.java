@@ -2,6 +2,7 @@ package org.vexor.serve.metrics;
 
 import java.util.Map;
 import java.util.function.Supplier;
+import org.vexor.base.internal.Metrics;
 
 /// Supplies the counters of `vexor proxy` or `vexor tunnel` in the Prometheus text format.
 /// Thread-safe.
@@ -9,7 +10,7 @@ public final class ProxyMetrics implements Supplier<String> {
   private final String command;
   private final Supplier<Map<String, Number>> counters;
 
-  /// Creates an exporter for `counters`, with the names and types that [MetricCatalog] declares.
+  /// Creates an exporter for `counters`.
   ///
   /// @param command `proxy` or `tunnel`
   public ProxyMetrics(String command, Supplier<Map<String, Number>> counters) {
@@ -20,17 +21,16 @@ public final class ProxyMetrics implements Supplier<String> {
   @Override
   public String get() {
     var out = new Exposition();
-    counters
-        .get()
-        .forEach(
-            (field, value) -> {
-              Metric metric = MetricCatalog.find(MetricCatalog.ofCommand(command), field);
-              String name = metric.commandMetricName(command);
-              (metric.type() == Metric.Type.COUNTER
-                      ? out.counter(name, metric.help())
-                      : out.gauge(name, metric.help()))
-                  .sample(name, value.longValue(), Map.of());
-            });
+    Map<String, Number> metrics = counters.get();
+    metrics.forEach(
+        (field, value) -> {
+          Metric metric = Metric.of(metrics, field);
+          String name = metric.commandMetricName(command);
+          (metric.type() == Metrics.Type.COUNTER
+                  ? out.counter(name, metric.help())
+                  : out.gauge(name, metric.help()))
+              .sample(name, value.longValue(), Map.of());
+        });
     return out.text();
   }
 }

@@ -1,5 +1,5 @@
-/// Prometheus metrics and health checks ([MetricsSite]). [MetricCatalog] declares the metrics that
-/// components report in their status; other metrics are declared where they are written.
+/// Prometheus metrics and health checks ([MetricsSite]). Components declare the metrics of their
+/// status with `Metrics`; other metrics are declared where they are written.
 ///
 /// A scrape only reads published counters, and never blocks a packet thread.
 @NullMarked

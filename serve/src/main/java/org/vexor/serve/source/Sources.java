@@ -1,11 +1,10 @@
 package org.vexor.serve.source;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -150,12 +149,18 @@ public final class Sources implements Service {
 
   private static ComponentStatus toStatus(
       Standing stats, Condition condition, long droppedByKernel) {
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("shreds", stats.shreds());
-    metrics.put("first", stats.first());
-    stats.medianLeadNs().ifPresent(ns -> metrics.put("ahead_median_us", ns / NS_PER_US));
-    metrics.put("lost", stats.lost());
-    metrics.put("dropped_by_kernel", droppedByKernel);
+    var metrics = new Metrics();
+    metrics.counter("shreds", "Distinct shreds from this source", stats.shreds());
+    metrics.counter("first", "Shreds that this source delivered first", stats.first());
+    stats
+        .medianLeadNs()
+        .ifPresent(
+            ns ->
+                metrics.gauge(
+                    "ahead_median_us", "Median lead over the next source", ns / NS_PER_US));
+    metrics.counter("lost", "Packets dropped at a full queue", stats.lost());
+    metrics.counter(
+        "dropped_by_kernel", "Packets dropped at a full socket buffer", droppedByKernel);
     return new ComponentStatus(
         "source " + stats.name(),
         condition.state(),

@@ -3,15 +3,14 @@ package org.vexor.serve.stream;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.runtime.Subscriptions;
 import org.vexor.runtime.status.ComponentSource;
@@ -245,21 +244,24 @@ final class Outputs implements ComponentSource {
   /// @param refusedConnections the number of connections that the ports refused
   /// @param fileFailure the error of a periodic file task, if any
   List<ComponentStatus> status(long refusedConnections, Optional<String> fileFailure) {
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    access.report(metrics);
-    int subscribers =
-        shredstream.map(ShredstreamFeed::subscriberCount).orElse(0)
-            + geyser.map(GeyserService::subscriberCount).orElse(0)
-            + sse.map(SseFeed::subscriberCount).orElse(0);
-    // Overwrites the subscriber count from `AccessControl`, which also includes calls that have not
-    // sent a request yet.
-    metrics.put("subscribers", subscribers);
-    metrics.put("dropped", entryStream.dropped());
-    metrics.put("evictions", entryStream.evictions());
-    metrics.put("gaps", history.gaps().count());
-    metrics.put("unknown_formats", history.live().unknownFormats());
-    metrics.put("refused_connections", refusedConnections);
-    metrics.put("ledger_reads", history.stored().map(StoredBlocks::reads).orElse(0L));
+    int subscribers = subscriberCount();
+    var metrics = new Metrics();
+    access.report(metrics, subscribers);
+    metrics.counter("dropped", "Shreds dropped at a full queue", entryStream.dropped());
+    metrics.counter(
+        "evictions",
+        "Evictions of incomplete entry batches at the memory limit",
+        entryStream.evictions());
+    metrics.counter("gaps", "Gaps in the streamed chain", history.gaps().count());
+    metrics.counter(
+        "unknown_formats",
+        "Blocks and block markers of an unknown format",
+        history.live().unknownFormats());
+    metrics.counter("refused_connections", "Connections refused at the limit", refusedConnections);
+    metrics.counter(
+        "ledger_reads",
+        "Blocks read from the ledger",
+        history.stored().map(StoredBlocks::reads).orElse(0L));
     streamingCalls.report(metrics);
     geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
@@ -315,5 +317,11 @@ final class Outputs implements ComponentSource {
     entryStream.close();
     streamingCalls.shutdown();
     streamingCalls.close();
+  }
+
+  int subscriberCount() {
+    return shredstream.map(ShredstreamFeed::subscriberCount).orElse(0)
+        + geyser.map(GeyserService::subscriberCount).orElse(0)
+        + sse.map(SseFeed::subscriberCount).orElse(0);
   }
 }

@@ -113,6 +113,11 @@ public final class StreamService implements Service {
     return streams.map(open -> open.outputs.access.subscribers()).orElse(List.of());
   }
 
+  /// The number of open subscriptions; empty if the streams are not open. Thread-safe.
+  public Optional<Integer> subscriberCount() {
+    return streams.map(open -> open.outputs.subscriberCount());
+  }
+
   /// The gaps that arose in streaming, with times of `System.nanoTime`. Thread-safe.
   public GapLog.Snapshot gaps() {
     return streams.map(open -> open.outputs.gaps()).orElse(GapLog.Snapshot.EMPTY);

@@ -50,13 +50,4 @@ final class TrafficJsonTest {
       assertEquals("[[\"TVU\",10,0],[\"repair\",3,95]]", json.get("ports").toString());
     }
   }
-
-  @Test
-  void aProxyCountsItsOpenTunnelsOfAllKinds() {
-    JsonNode json =
-        TrafficJson.of(
-            Map.of("clients_now", 2, "tunnels_udp", 50, "tunnels_udp_now", 3, "tunnels_ip_now", 1));
-    assertEquals(2, json.get("clients").asLong());
-    assertEquals(4, json.get("tunnels").asLong());
-  }
 }

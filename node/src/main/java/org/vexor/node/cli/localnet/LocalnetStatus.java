@@ -1,9 +1,9 @@
 package org.vexor.node.cli.localnet;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.base.internal.Metrics;
 import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.SlotReport;
 import org.vexor.runtime.status.ComponentSource;
@@ -86,6 +86,9 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
   /// Returns the "Cluster" entry. Its suggested action for the operator is always the empty string.
   @Override
   public List<ComponentStatus> status() {
+    var metrics = new Metrics();
+    metrics.counter("slots", "Slots of the localnet", slotCount.sum());
+    metrics.counter("skipped", "Skipped slots of the localnet", skippedCount.sum());
     return List.of(
         new ComponentStatus(
             "Cluster",
@@ -93,6 +96,6 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
             stallReason,
             lastSlotSummary,
             "",
-            Map.of("slots", slotCount.sum(), "skipped", skippedCount.sum())));
+            metrics));
   }
 }

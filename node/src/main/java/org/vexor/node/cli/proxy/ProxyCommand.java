@@ -246,13 +246,25 @@ public final class ProxyCommand
     // The dashboard polls the traffic data every second (2 ticks of 500 ms).
     return new MonitoringSources(
         HttpOptions.createFeed("proxy", components)
-            .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy)))
+            .add("traffic", 2, () -> trafficJson(proxy))
             .add(
                 "clients",
                 4,
                 () -> ClientsJson.of(proxy.counters().openTunnels(), System.nanoTime())),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
         () -> readinessComponents.firstWorseThan(State.READY));
+  }
+
+  /// Builds the JSON of the dashboard topic `traffic`.
+  private static ObjectNode trafficJson(MasqueProxy proxy) {
+    ProxyFigures.Totals totals = ProxyFigures.totals(proxy);
+    return TrafficJson.of(ProxyFigures.of(proxy))
+        .put("in", totals.datagramsIn())
+        .put("inBytes", totals.bytesIn())
+        .put("out", totals.datagramsOut())
+        .put("outBytes", totals.bytesOut())
+        .put("clients", proxy.gate().ledger().clients())
+        .put("tunnels", totals.tunnels());
   }
 
   /// Returns the files whose change causes a reload: the credentials file and the configuration

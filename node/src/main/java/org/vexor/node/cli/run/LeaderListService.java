@@ -1,8 +1,8 @@
 package org.vexor.node.cli.run;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -13,9 +13,12 @@ record LeaderListService(LeaderList list) implements Service {
   @Override
   public List<ComponentStatus> status() {
     Optional<String> problem = list.problem();
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("identities", list.size());
-    metrics.put("reload_failures", list.reloadFailures());
+    var metrics = new Metrics();
+    metrics.gauge("identities", "Identities in the leader list in effect", list.size());
+    metrics.counter(
+        "reload_failures",
+        "Changes of the leader list that could not be applied",
+        list.reloadFailures());
     return List.of(
         new ComponentStatus(
             "Leader list",

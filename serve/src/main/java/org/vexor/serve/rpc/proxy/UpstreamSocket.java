@@ -1,9 +1,9 @@
 package org.vexor.serve.rpc.proxy;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Optional;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.runtime.status.ComponentStatus;
@@ -73,13 +73,24 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   ComponentStatus status() {
     ReconnectingWebSocket.Status connection = socket.status();
     Subscribers.Status clients = subscribers.orElseThrow().status();
-    var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("active", clients.subscriptions());
-    metrics.put("upstream_active", clients.upstreamSubscriptions());
-    metrics.put("upstream_connected", connection.failure().isEmpty() ? 1 : 0);
-    metrics.put("upstream_connections", socket.connections());
-    metrics.put("upstream_failures", socket.failures());
-    metrics.put("interrupted_clients", clients.interruptedClients());
+    var metrics = new Metrics();
+    metrics.gauge("active", "Subscriptions of the RPC proxy's clients", clients.subscriptions());
+    metrics.gauge(
+        "upstream_active",
+        "Subscriptions at the RPC node, after merging",
+        clients.upstreamSubscriptions());
+    metrics.gauge(
+        "upstream_connected",
+        "1 while the RPC node's WebSocket responds",
+        connection.failure().isEmpty() ? 1 : 0);
+    metrics.counter(
+        "upstream_connections", "WebSocket connections to an RPC node", socket.connections());
+    metrics.counter(
+        "upstream_failures", "WebSocket connections and attempts that failed", socket.failures());
+    metrics.counter(
+        "interrupted_clients",
+        "Clients disconnected because they may have missed notifications",
+        clients.interruptedClients());
     String why =
         describe(connection)
             + clients

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.Metrics;
 import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.io.FileFailure;
@@ -57,15 +58,24 @@ public final class AccessControl {
 
     long filterCount;
 
-    void report(Map<String, Number> metrics) {
-      metrics.put("subscribers", permits.size());
-      metrics.put("filter_accounts", accountCount);
-      metrics.put(
-          "lag_slots", permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0));
-      metrics.put("queued_bytes", permits.stream().mapToLong(permit -> permit.queuedBytes).sum());
+    void report(Metrics metrics, int subscribers) {
+      metrics.gauge("subscribers", "Open subscriptions", subscribers);
+      metrics.gauge("filter_accounts", "Accounts in filters", accountCount);
+      metrics.gauge("lag_slots", "Slots by which the slowest subscriber lags", maxLagSlots());
+      metrics.gauge(
+          "queued_bytes",
+          "Bytes queued for subscribers",
+          permits.stream().mapToLong(permit -> permit.queuedBytes).sum());
       for (Disconnect reason : Disconnect.values()) {
-        metrics.put(reason.counterName(), disconnects(reason));
+        metrics.counter(
+            "disconnects_" + reason.name().toLowerCase(Locale.ROOT),
+            "Subscriptions that the node ended",
+            disconnects(reason));
       }
+    }
+
+    long maxLagSlots() {
+      return permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0);
     }
 
     @SuppressWarnings("EnumOrdinal") // the ordinal is only an array index
@@ -190,15 +200,25 @@ public final class AccessControl {
   }
 
   /// Adds the node's usage and refusal counters to `metrics`.
-  public synchronized void report(Map<String, Number> metrics) {
-    totalUsage.report(metrics);
-    metrics.put(
+  ///
+  /// @param subscribers the open subscriptions; a call that has sent no request holds a permit, but
+  ///   is not one
+  public synchronized void report(Metrics metrics, int subscribers) {
+    totalUsage.report(metrics, subscribers);
+    metrics.counter(
         "slow_disconnects",
+        "Subscribers disconnected for reading too slowly",
         Stream.of(Disconnect.LAGGED, Disconnect.STALLED, Disconnect.MEMORY)
             .mapToLong(totalUsage::disconnects)
             .sum());
-    metrics.put("authentication_failures", authenticationFailures.get());
-    metrics.put("limit_refusals", limitRefusals.get());
+    metrics.counter(
+        "authentication_failures",
+        "Requests with a missing or unknown token",
+        authenticationFailures.get());
+    metrics.counter(
+        "limit_refusals",
+        "Requests refused at a limit of subscribers, filters or accounts",
+        limitRefusals.get());
   }
 
   /// Returns the current subscriptions, in no particular order. The lock, which the stream thread
@@ -217,13 +237,13 @@ public final class AccessControl {
     List<ComponentStatus> statuses = new ArrayList<>();
     usageByTokenName.forEach(
         (name, usage) -> {
-          Map<String, Number> metrics = new LinkedHashMap<>();
-          usage.report(metrics);
+          var metrics = new Metrics();
+          usage.report(metrics, usage.permits.size());
           String summary =
               "%s subscribers, lag %s slots, %d disconnected"
                   .formatted(
-                      metrics.get("subscribers"),
-                      metrics.get("lag_slots"),
+                      usage.permits.size(),
+                      usage.maxLagSlots(),
                       LongStream.of(usage.disconnects).sum());
           statuses.add(
               new ComponentStatus(

@@ -1,7 +1,5 @@
 package org.vexor.serve.stream.access;
 
-import java.util.Locale;
-
 /// Why the node ended a subscription.
 public enum Disconnect {
   /// The subscriber fell so far behind that its next events were no longer available.
@@ -22,10 +20,5 @@ public enum Disconnect {
   REVOKED,
 
   /// The node is shutting down.
-  SHUTDOWN;
-
-  /// The name of the metric that counts disconnects for this reason.
-  String counterName() {
-    return "disconnects_" + name().toLowerCase(Locale.ROOT);
-  }
+  SHUTDOWN
 }

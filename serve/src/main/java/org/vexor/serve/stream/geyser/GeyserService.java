@@ -2,10 +2,10 @@ package org.vexor.serve.stream.geyser;
 
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.serve.stream.grpc.GrpcConfig;
@@ -73,13 +73,18 @@ public final class GeyserService {
   }
 
   /// Adds this service's counters to `metrics`. Thread-safe.
-  public void report(Map<String, Number> metrics) {
-    metrics.put("out_of_range_calls", subscribeFeed.outOfRangeCount.get());
-    metrics.put(
+  public void report(Metrics metrics) {
+    metrics.counter(
+        "out_of_range_calls",
+        "Subscriptions from a slot that is not available",
+        subscribeFeed.outOfRangeCount.get());
+    metrics.counter(
         "deferred_transactions",
+        "Transactions delayed until their lookup tables were known",
         subscribeFeed.router.deferredCount.get() + deshredFeed.router.deferredCount.get());
-    metrics.put(
+    metrics.counter(
         "unresolved_transactions",
+        "Transactions filtered without their lookup tables",
         subscribeFeed.router.unresolved.count() + deshredFeed.router.unresolved.count());
   }
 }

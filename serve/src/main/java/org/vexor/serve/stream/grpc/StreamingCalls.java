@@ -12,7 +12,6 @@ import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.Metrics;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
@@ -175,9 +175,15 @@ public final class StreamingCalls implements AutoCloseable {
 
   /// Adds the memory of all queues, and the number of writes that skipped compression, to
   /// `metrics`.
-  public void report(Map<String, Number> metrics) {
-    metrics.put("queue_memory_bytes", shared.budget().usedBytes());
-    metrics.put("compression_skipped", shared.compression().skippedCount());
+  public void report(Metrics metrics) {
+    metrics.gauge(
+        "queue_memory_bytes",
+        "Memory of all queues and replayed blocks",
+        shared.budget().usedBytes());
+    metrics.counter(
+        "compression_skipped",
+        "Messages sent uncompressed to save time",
+        shared.compression().skippedCount());
   }
 
   @Override

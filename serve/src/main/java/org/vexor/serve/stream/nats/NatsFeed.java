@@ -3,15 +3,14 @@ package org.vexor.serve.stream.nats;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.history.Feed;
@@ -188,16 +187,24 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   @Override
   public List<ComponentStatus> status() {
     NatsWriter writer = publisher.writer;
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("published", writer.published.get());
-    metrics.put("known", writer.duplicates.get());
-    metrics.put("waiting", queue.size());
-    metrics.put("lag_slots", lagSlots);
-    metrics.put("dropped", writer.refused.get());
-    metrics.put("refilled_slots", publisher.blocks.refilledSlots.get());
-    metrics.put("lost_slots", publisher.blocks.lostSlots.get());
-    metrics.put("gaps", publisher.gaps.get());
-    metrics.put("server_rollbacks", publisher.rollbacks.get());
+    var metrics = new Metrics();
+    metrics.counter("published", "Messages that the server stored", writer.published.get());
+    metrics.counter(
+        "known", "Messages that the server discarded as duplicates", writer.duplicates.get());
+    metrics.gauge("waiting", "Messages in the queue", queue.size());
+    metrics.gauge("lag_slots", "Slots by which publishing lags, with queued events", lagSlots);
+    metrics.counter("dropped", "Messages that the server refused", writer.refused.get());
+    metrics.counter(
+        "refilled_slots",
+        "Slots published from the ledger after an outage",
+        publisher.blocks.refilledSlots.get());
+    metrics.counter(
+        "lost_slots", "Slots that were never published", publisher.blocks.lostSlots.get());
+    metrics.counter("gaps", "Gaps that were published", publisher.gaps.get());
+    metrics.counter(
+        "server_rollbacks",
+        "Times that the server lost acknowledged messages",
+        publisher.rollbacks.get());
     Optional<Problem> problem = problem();
     return List.of(
         new ComponentStatus(

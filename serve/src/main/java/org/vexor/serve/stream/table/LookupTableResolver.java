@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
@@ -197,15 +197,17 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// of [#resolve], so a transaction can be counted more than once.
   @Override
   public synchronized List<ComponentStatus> status() {
-    Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("tables", tables.size());
-    metrics.put("bytes", tables.bytes());
-    metrics.put("evictions", tables.evictions());
-    metrics.put("resolved", resolvedCount);
-    metrics.put("unresolved", unresolvedCount);
-    metrics.put("fetches_pending", requests.queuedCount());
-    metrics.put("fetches_dropped", requests.droppedCount());
-    metrics.put("fetch_failures", fetchFailures);
+    var metrics = new Metrics();
+    metrics.gauge("tables", "Cached address lookup tables", tables.size());
+    metrics.gauge("bytes", "Size of the cache", tables.bytes());
+    metrics.counter("evictions", "Tables evicted from the cache", tables.evictions());
+    metrics.counter("resolved", "Transactions whose lookups were resolved", resolvedCount);
+    metrics.counter(
+        "unresolved", "Transactions whose lookups could not be resolved", unresolvedCount);
+    metrics.gauge(
+        "fetches_pending", "Tables waiting to be fetched over RPC", requests.queuedCount());
+    metrics.counter("fetches_dropped", "Fetches dropped at a full queue", requests.droppedCount());
+    metrics.counter("fetch_failures", "Failed fetches", fetchFailures);
     Optional<String> problem =
         failure.filter(_ -> clockNs.getAsLong() - failingSinceNs >= DEGRADED_AFTER_NS);
     return List.of(

@@ -1,0 +1,157 @@
+package org.vexor.node;
+
+import static java.util.Map.entry;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.source.tree.BinaryTree;
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.ExpressionTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.TreeScanner;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.vexor.base.internal.Metrics;
+import org.vexor.serve.metrics.Metric;
+
+/// Finds the [Metrics] declarations in the source code. Unlike a scrape, this also finds the
+/// metrics that appear only with an option or after an error.
+final class DeclaredMetrics extends TreeScanner<Void, String> {
+  /// The classes that declare the metrics of each component, or of the command `proxy` or `tunnel`.
+  private static final Map<String, List<String>> CLASSES =
+      Map.ofEntries(
+          entry("proxy", List.of("ProxyFigures")),
+          entry("tunnel", List.of("FrontCounters", "IpMode")),
+          entry("BACKEND", List.of("BackendRows")),
+          entry("aggregator", List.of("Uplink")),
+          entry("cluster", List.of("LocalnetStatus")),
+          entry("consensus", List.of("ConsensusWatch")),
+          entry("finality", List.of("FinalityRow")),
+          entry("formats", List.of("FormatWatch")),
+          entry("forward", List.of("ForwardService")),
+          entry("gossip", List.of("GossipRow")),
+          entry("leader_list", List.of("LeaderListService")),
+          entry("leaders", List.of("LeadersRow")),
+          entry("ledger", List.of("Ledger")),
+          entry("lookup_tables", List.of("LookupTableResolver")),
+          entry("masque", List.of("MasqueNode")),
+          entry("masque_client", List.of("ClientRow")),
+          entry("nats", List.of("NatsFeed")),
+          entry("nodes", List.of("NodeRegistry")),
+          entry("output", List.of("LineOutput")),
+          entry("repair", List.of("RepairService")),
+          entry("retransmit", List.of("RetransmitService")),
+          entry("routes", List.of("RouteBook")),
+          entry("rpc_subscriptions", List.of("UpstreamSocket")),
+          entry("serve_repair", List.of("ServeRepairService")),
+          entry("source", List.of("Sources")),
+          entry(
+              "streams",
+              List.of("Outputs", "Usage", "AccessControl", "StreamingCalls", "GeyserService")),
+          entry("threads", List.of("Supervisor")),
+          entry("token", List.of("Usage")),
+          entry("tpu_client", List.of("SendingRow")),
+          entry("tvu", List.of("TvuRow")),
+          entry("votor", List.of("VotorRow")));
+
+  private static final Pattern DECLARING_METHOD =
+      Pattern.compile("\\.(counter|gauge)(IfPositive)?$");
+  private static final Pattern VARIABLE = Pattern.compile("\\b[a-z]\\w*+(?!\\()");
+
+  private final Map<String, List<Metric>> byClass = new TreeMap<>();
+
+  private DeclaredMetrics() {}
+
+  /// Returns the metrics of each component. An upper-case word in a name is a placeholder.
+  static SortedMap<String, List<Metric>> byComponent() throws IOException {
+    var scanner = new DeclaredMetrics();
+    var compiler = ToolProvider.getSystemJavaCompiler();
+    try (var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+      var sources = files.getJavaFileObjectsFromPaths(declaringSources());
+      scanner.scan(
+          ((JavacTask) compiler.getTask(null, files, null, null, null, sources)).parse(), "");
+    }
+    for (String name : scanner.byClass.keySet()) {
+      assertTrue(
+          CLASSES.values().stream().anyMatch(classes -> classes.contains(name)),
+          name + " declares metrics: add it to its component in DeclaredMetrics.CLASSES");
+    }
+    var components = new TreeMap<String, List<Metric>>();
+    CLASSES.forEach(
+        (component, classes) -> {
+          assertTrue(
+              scanner.byClass.keySet().containsAll(classes),
+              "a class without metrics in " + classes);
+          components.put(
+              component, classes.stream().map(scanner.byClass::get).flatMap(List::stream).toList());
+        });
+    return components;
+  }
+
+  private static List<Path> declaringSources() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    try (Stream<Path> modules = Files.list(Path.of(".."))) {
+      for (Path root :
+          modules.map(each -> each.resolve("src/main/java")).filter(Files::exists).toList()) {
+        try (Stream<Path> files = Files.walk(root)) {
+          for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+            String source = Files.readString(file);
+            // The exporters write to an Exposition, which has methods of the same names.
+            if (source.contains(Metrics.class.getName()) && !source.contains("new Exposition(")) {
+              sources.add(file);
+            }
+          }
+        }
+      }
+    }
+    return sources;
+  }
+
+  @Override
+  public Void visitClass(ClassTree type, String outerClass) {
+    return super.visitClass(type, type.getSimpleName().toString());
+  }
+
+  @Override
+  public Void visitMethodInvocation(MethodInvocationTree call, String className) {
+    Matcher method = DECLARING_METHOD.matcher(call.getMethodSelect().toString());
+    List<? extends ExpressionTree> arguments = call.getArguments();
+    if (method.find() && arguments.size() == 3) {
+      var type = Metrics.Type.valueOf(method.group(1).toUpperCase(Locale.ROOT));
+      byClass
+          .computeIfAbsent(className, _ -> new ArrayList<>())
+          .add(new Metric(text(arguments.get(0)), type, text(arguments.get(1))));
+    }
+    return super.visitMethodInvocation(call, className);
+  }
+
+  /// Evaluates a string concatenation. A part that is not a literal becomes the name of its first
+  /// variable, in upper case.
+  private static String text(ExpressionTree expression) {
+    return switch (expression) {
+      case LiteralTree literal -> literal.getValue().toString();
+      case BinaryTree parts -> text(parts.getLeftOperand()) + text(parts.getRightOperand());
+      default ->
+          VARIABLE
+              .matcher(expression.toString())
+              .results()
+              .findFirst()
+              .orElseThrow()
+              .group()
+              .toUpperCase(Locale.ROOT);
+    };
+  }
+}
