@@ -17,6 +17,7 @@ final class StatusPoller {
   /// for expiry. Later polls handle the remaining transactions.
   private static final int MAX_BATCHES = 4;
 
+  private static final int MIN_SEARCH_SIZE = 16;
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
 
   /// The errors of a node that has no transaction history: Agave's own, and "invalid params" from a
@@ -28,6 +29,10 @@ final class StatusPoller {
   private final TransactionPool pool;
   private final LifetimeChecker lifetimeChecker;
   private long heightDueNs;
+
+  /// The number of signatures in one search of the history. Agave queries its long-term storage for
+  /// each in turn, so a search that has failed is repeated with fewer, and once per poll.
+  private int searchSize = StatusCache.MAX_SIGNATURES;
 
   /// The slot and the block height of one block.
   private record Height(long slot, long blockHeight) {}
@@ -112,8 +117,9 @@ final class StatusPoller {
   /// recent statuses are searched.
   private void reportExpired(long nowNs) throws RpcException {
     for (int batch = 0; batch < MAX_BATCHES; batch++) {
-      List<PooledTransaction> candidates = pool.expiryCandidates();
+      List<PooledTransaction> candidates = pool.expiryCandidates(searchSize);
       if (candidates.isEmpty()) {
+        searchSize = StatusCache.MAX_SIGNATURES;
         return;
       }
       // Statuses come from the node's newest fork, which can lack a confirmed block, but not a
@@ -131,6 +137,7 @@ final class StatusPoller {
         response = statusCache.get(signatures, true);
       } catch (RpcException e) {
         if (!NO_HISTORY_CODES.contains(e.code())) {
+          searchSize = Math.max(MIN_SEARCH_SIZE, candidates.size() / 8);
           throw e;
         }
         lookupDescription =
@@ -157,7 +164,7 @@ final class StatusPoller {
                 ? 1
                 : 0;
       }
-      if (expiredCount == 0) {
+      if (expiredCount == 0 || searchSize < StatusCache.MAX_SIGNATURES) {
         return;
       }
     }

@@ -373,11 +373,11 @@ final class TransactionPool {
 
   /// Returns the next batch of transactions that can no longer land. The caller must still check
   /// whether they landed earlier.
-  synchronized List<PooledTransaction> expiryCandidates() {
+  synchronized List<PooledTransaction> expiryCandidates(int limit) {
     return entries.values().stream()
         .filter(entry -> entry.inclusion.isEmpty())
         .filter(entry -> entry.expiredAtSlot != PooledTransaction.UNKNOWN)
-        .limit(StatusCache.MAX_SIGNATURES)
+        .limit(limit)
         .toList();
   }
 

@@ -86,6 +86,10 @@ abstract class SendTransactionFixture {
   Predicate<Hash> isBlockhashValid = blockhash -> !blockhash.equals(hash(0));
   boolean rpcHasHistory = true;
   boolean isRpcDown;
+
+  /// A search of the history for more signatures times out.
+  int maxSearchSize = Integer.MAX_VALUE;
+
   long payerBalance = 1;
   long rpcLagSlots;
 
@@ -203,6 +207,9 @@ abstract class SendTransactionFixture {
     boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
     if (isRpcDown || (searchesHistory && !rpcHasHistory)) {
       throw new RpcException("refused", isRpcDown ? RpcException.NO_RESPONSE : historyErrorCode);
+    }
+    if (searchesHistory && params.path(0).size() > maxSearchSize) {
+      throw new RpcException("timeout", historyErrorCode);
     }
     if (method.equals(failingMethod)) {
       throw new RpcException("failed", historyErrorCode);

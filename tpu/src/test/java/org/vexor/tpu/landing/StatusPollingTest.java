@@ -74,6 +74,17 @@ final class StatusPollingTest extends SendTransactionFixture {
   }
 
   @Test
+  void aSearchOfTheHistoryThatTimesOutIsRepeatedWithFewerSignatures() {
+    maxSearchSize = 100;
+    historyErrorCode = RpcException.NO_RESPONSE;
+    for (int i = 0; i < POOL_SIZE; i++) {
+      submit(newRequest());
+    }
+    advanceSlots(220);
+    assertEquals(Map.of(EndReason.EXPIRED, (long) POOL_SIZE), endings());
+  }
+
+  @Test
   void aValidTransactionIsNotSearchedInTheHistory() {
     Signature signature = submit(newRequest());
     advanceSlots(40);
