@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.vexor.base.internal.StoredFiles;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
@@ -45,6 +46,7 @@ final class LedgerService extends ReportingService {
     node.subscriptions().backPressure(ledger::isCongested);
     rows.add(ledger);
     node.supervisor().everySecond(ledger::check);
+    node.supervisor().everySecond(() -> ledger.sampleHealth(node.receiver().finishedBlocks()));
     opened = node.ledger;
   }
 
@@ -65,6 +67,6 @@ final class LedgerService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return opened.flatMap(Ledger::failure);
+    return opened.flatMap(Ledger::problem).map(Problem::reason);
   }
 }

@@ -18,6 +18,7 @@ public final class JobHealth {
   private final LongSupplier clockNs;
   private volatile long successNs;
   private volatile boolean hasSucceeded;
+  private long resultCount;
 
   /// @param missingResult what the job fails to do, such as `no block finalized`
   /// @param clockNs monotonic nanoseconds
@@ -28,8 +29,23 @@ public final class JobHealth {
 
   /// Records a result of the job, or of its probe.
   public void succeeded() {
-    successNs = clockNs.getAsLong();
-    hasSucceeded = true;
+    succeededAt(clockNs.getAsLong());
+  }
+
+  /// Records a result at an earlier time, unless a later one is known.
+  public synchronized void succeededAt(long timeNs) {
+    if (!hasSucceeded || timeNs - successNs > 0) {
+      successNs = timeNs;
+      hasSucceeded = true;
+    }
+  }
+
+  /// Records a result if a counter of results has grown since the last call.
+  public synchronized void observe(long results) {
+    if (results > resultCount) {
+      resultCount = results;
+      succeeded();
+    }
   }
 
   public boolean isWorking() {

@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -44,7 +46,10 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private static final int WARNING_INTERVAL_SECONDS = 60;
 
   private final Path directory;
+  private final FileStore disk;
+  private final long maxBytes;
   private final ShredStore store;
+  private final JobHealth health;
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
   private final long storedSlotAtStart;
@@ -57,6 +62,13 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private long reportedLosses;
   private int secondsUntilNextWarning;
   private volatile String warning = "";
+
+  /// The size limit in effect, which is below `maxBytes` if the disk is too small.
+  private volatile long limitBytes;
+
+  private long sampledStored;
+  private long sampledDrops;
+  private long sampledBlocks;
 
   /// Opens a ledger outside a node, and writes on its own thread until it is closed.
   ///
@@ -94,12 +106,16 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       LongSupplier unixMs)
       throws IOException {
     this.directory = directory;
-    store =
-        ShredStore.open(
-            directory,
-            StoreOptions.ofBytes(limitToDisk(directory, maxBytes)),
-            shredVersion,
-            genesisHash);
+    this.maxBytes = maxBytes;
+    disk = Files.getFileStore(DurableFile.createDirectories(directory));
+    limitBytes = limitToDisk(0) < maxBytes ? limitToDisk(ShredStore.sizeOf(directory)) : maxBytes;
+    if (limitBytes < maxBytes) {
+      LOG.log(
+          Level.WARNING,
+          "the disk of %s is too small for --ledger-size (%,d MiB): limiting the ledger to %,d MiB"
+              .formatted(directory, maxBytes >> 20, limitBytes >> 20));
+    }
+    store = ShredStore.open(directory, StoreOptions.ofBytes(limitBytes), shredVersion, genesisHash);
     try {
       for (String fault : store.rebuildFinality(block -> LedgerRepair.parentOf(content(), block))) {
         LOG.log(
@@ -117,29 +133,63 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       throw e;
     }
     this.clockNs = clockNs;
+    health = new JobHealth("no block stored", clockNs);
+    health.succeeded(); // opening the store has written to the disk
     recorder = new StoreRecorder(store, clockNs, () -> unixMs.getAsLong() * 1_000_000);
   }
 
   /// Limits the ledger to 90 % of the disk space available to it.
-  private static long limitToDisk(Path directory, long maxBytes) throws IOException {
-    FileStore disk = Files.getFileStore(DurableFile.createDirectories(directory));
-    if (disk.getUsableSpace() / 10 * 9 >= maxBytes) {
-      return maxBytes;
-    }
-    long available = (disk.getUsableSpace() + ShredStore.sizeOf(directory)) / 10 * 9;
-    if (available >= maxBytes || disk.getTotalSpace() == 0) {
-      return maxBytes;
-    }
-    long limit = Math.min(maxBytes, Math.max(available, MIN_BYTES));
-    LOG.log(
-        Level.WARNING,
-        "the disk of %s is too small for --ledger-size (%,d MiB): limiting the ledger to %,d MiB"
-            .formatted(directory, maxBytes >> 20, limit >> 20));
-    return limit;
+  private long limitToDisk(long usedBytes) throws IOException {
+    long available = (disk.getUsableSpace() + usedBytes) / 10 * 9;
+    return disk.getTotalSpace() == 0
+        ? maxBytes
+        : Math.min(maxBytes, Math.max(available, MIN_BYTES));
   }
 
-  /// Logs new write failures, drops and early purges, at most once a minute. Call once a second.
+  /// Raises the limit when disk space has been freed. It is never lowered: on a full disk, the
+  /// store purges only as much as it needs.
+  private void raiseLimit(List<String> warnings) {
+    try {
+      long limit = limitBytes < maxBytes ? limitToDisk(content().bytes()) : limitBytes;
+      if (limit > limitBytes) {
+        store.setOptions(StoreOptions.ofBytes(limit));
+        limitBytes = limit;
+      }
+    } catch (IOException e) {
+      warnings.add("cannot determine the free disk space: " + e.getMessage());
+    }
+  }
+
+  /// Records whether storing has worked since the last call: shreds were written without a loss, or
+  /// there were none to write. Call it once a second, on the thread of [#check].
+  ///
+  /// @param completedBlocks the number of blocks that the node has received
+  public void sampleHealth(long completedBlocks) {
+    long stored = recorder.stored() + recorder.ignored();
+    long drops = recorder.dropped();
+    boolean keepsUp = stored > sampledStored || completedBlocks == sampledBlocks;
+    if (keepsUp && drops == sampledDrops && failure().isEmpty()) {
+      health.succeeded();
+      sampledBlocks = completedBlocks;
+    }
+    sampledStored = stored;
+    sampledDrops = drops;
+  }
+
+  /// Why the ledger of a node does not store blocks; empty if it does.
+  public Optional<Problem> problem() {
+    return health.problem(() -> new Problem(failure().orElse("the disk is too slow"), advice()));
+  }
+
+  private String advice() {
+    return "check the free space, speed and permissions of " + directory;
+  }
+
+  /// Logs new write failures, drops and early purges, at most once a minute, and follows the free
+  /// disk space. Call once a second.
   public void check() {
+    var warnings = new ArrayList<String>();
+    raiseLimit(warnings);
     long dropped = recorder.dropped();
     long purged = store.purgedForSpace();
     String failure = recorder.trouble();
@@ -147,7 +197,6 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       return;
     }
     long lost = repair.map(LedgerRepair::lost).orElse(0L);
-    var warnings = new ArrayList<String>();
     if (!failure.isEmpty()) {
       warnings.add("cannot write: " + failure);
     }
@@ -269,7 +318,9 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   @Override
   public List<ComponentStatus> status() {
-    String failure = failure().orElse(warning);
+    // Outside a node, nothing samples the health.
+    String failure =
+        repair.flatMap(_ -> problem()).map(Problem::reason).or(this::failure).orElse(warning);
     var metrics = new Metrics();
     metrics.counter("stored", "Shreds stored", recorder.stored());
     metrics.counter("dropped", "Shreds that could not be stored", recorder.dropped());
@@ -278,6 +329,10 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         "Shreds ignored because their slot was already finalized",
         recorder.ignored());
     metrics.gauge("bytes", "Size on disk", store.content().bytes());
+    metrics.gauge(
+        "limit_bytes",
+        "Size limit in effect: --ledger-size, or less if the disk is too small",
+        limitBytes);
     metrics.counter(
         "segments_purged_early",
         "Segments purged because the disk was full",
@@ -295,14 +350,18 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     return List.of(
         failure.isEmpty()
             ? new ComponentStatus(
-                "ledger", State.READY, "in " + directory, performance, "", metrics)
-            : new ComponentStatus(
                 "ledger",
-                State.DEGRADED,
-                failure,
+                State.READY,
+                "in "
+                    + directory
+                    + (limitBytes < maxBytes
+                        ? ", limited by the disk to %,d MiB".formatted(limitBytes >> 20)
+                        : ""),
                 performance,
-                "check the free space, speed and permissions of " + directory,
-                metrics));
+                "",
+                metrics)
+            : new ComponentStatus(
+                "ledger", State.DEGRADED, failure, performance, advice(), metrics));
   }
 
   /// Writes pending shreds and closes a ledger that runs its own thread.

@@ -47,6 +47,7 @@ public final class FaultyFileSystem extends FileSystem {
   private static final FileSystem DEFAULT = FileSystems.getDefault();
 
   private final FaultyProvider provider = new FaultyProvider(this);
+  volatile long maxUsableBytes = Long.MAX_VALUE;
   private volatile Fault fault = Fault.NONE;
   private volatile Fault statFault = Fault.NONE;
 
@@ -134,6 +135,11 @@ public final class FaultyFileSystem extends FileSystem {
   @Override
   public Iterable<Path> getRootDirectories() {
     throw new UnsupportedOperationException();
+  }
+
+  /// Limits the usable space that file stores report. Writes are not affected.
+  public void limitUsableSpace(long bytes) {
+    maxUsableBytes = bytes;
   }
 
   @Override

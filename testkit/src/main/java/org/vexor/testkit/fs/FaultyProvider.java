@@ -117,7 +117,8 @@ final class FaultyProvider extends FileSystemProvider {
 
   @Override
   public FileStore getFileStore(Path path) throws IOException {
-    return DEFAULT.getFileStore(unwrap(path));
+    return new LimitedFileStore(
+        DEFAULT.getFileStore(unwrap(path)), () -> fileSystem.maxUsableBytes);
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class ShredStore implements Closeable {
   private record Pending(long slot, int recordOffset, int shredBytes, long timeNs) {}
 
   private final Path directory;
-  private final StoreOptions options;
+  private volatile StoreOptions options;
   private final LockedFile lock;
   private final StoreContent content;
   private final CRC32C crc = new CRC32C();
@@ -347,6 +347,12 @@ public final class ShredStore implements Closeable {
     }
     purgedForSpace.incrementAndGet();
     return true;
+  }
+
+  /// Changes the limits, from the next commit on. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public void setOptions(StoreOptions newOptions) {
+    options = newOptions;
   }
 
   /// Returns how many segments were purged early because the disk was full. Thread-safe.

@@ -278,8 +278,10 @@ public final class StoreRecorder implements ShredSink, Agent {
   private void commit() {
     try {
       store.commit();
-      stored.set(store.committed());
-      trouble = "";
+      // A commit without shreds does not show that the disk works again.
+      if (stored.getAndSet(store.committed()) < store.committed()) {
+        trouble = "";
+      }
     } catch (IOException e) {
       fail(e);
     }
