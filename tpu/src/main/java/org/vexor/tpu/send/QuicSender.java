@@ -16,6 +16,7 @@ import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Connector;
 import org.vexor.quic.path.Timer;
 import org.vexor.solana.Signature;
+import org.vexor.tpu.send.internal.LeaderLink;
 
 /// A [TransactionSender] over the QUIC connections that a [Connector] opens. Thread-safe.
 @API(status = API.Status.MAINTAINED)
@@ -339,7 +340,13 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public boolean isConnected(TpuTarget target) {
-    return targetQueues.isConnected(target);
+    return targetQueues.find(target).filter(TargetQueue::isConnected).isPresent();
+  }
+
+  @Override
+  @API(status = API.Status.INTERNAL)
+  public Optional<LeaderLink> link(TpuTarget target) {
+    return targetQueues.find(target).map(TargetQueue::link);
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// the connection right after the handshake, but its QUIC stack may have acknowledged the first
   /// streams by then.
   private static final Duration PROBATION = Duration.ofMillis(50);
+
+  /// A connection that has lasted this long was not rejected by its leader.
+  private static final long ADMISSION_NS = 500_000_000;
 
   private final TargetQueue queue;
   private final PendingTable pendingTable;
@@ -59,6 +63,10 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private volatile long lastReceivedNs;
 
   private volatile boolean awaitsAck;
+  private volatile long openedNs;
+
+  /// When the leader last acknowledged a transaction, or else the handshake.
+  private volatile long acknowledgedNs;
 
   private record ProvisionalAck(Attempt attempt, long elapsedNs) {}
 
@@ -76,7 +84,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   public void opened(QuicConnection newConnection) {
     connection = Optional.of(newConnection);
     sender = Optional.of(newConnection.messages(queue.options().maxInFlight(), this));
-    lastReceivedNs = System.nanoTime();
+    openedNs = System.nanoTime();
+    acknowledgedNs = openedNs;
+    lastReceivedNs = openedNs;
     newConnection.onTurn(this::onPackets);
     updatePacer();
     queue.opened(this);
@@ -111,6 +121,17 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (awaitsAck && nowNs - lastReceivedNs > timeout.toNanos()) {
       connection.orElseThrow().close(0, "no acknowledgement for " + timeout.toSeconds() + " s");
     }
+  }
+
+  /// When the leader last acknowledged a transaction or, while none is outstanding, a keep-alive.
+  /// Empty while the leader may still reject the connection. Thread-safe once the session is
+  /// registered with its queue.
+  OptionalLong lastResponseNs() {
+    if (System.nanoTime() - openedNs < ADMISSION_NS) {
+      return OptionalLong.empty();
+    }
+    long receivedNs = lastReceivedNs;
+    return OptionalLong.of(awaitsAck || !queue.waiting().isEmpty() ? acknowledgedNs : receivedNs);
   }
 
   /// Schedules sending on the event loop. Thread-safe once the session is registered with its
@@ -225,7 +246,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   @Override
   public void acknowledged(Attempt attempt, long acceptedNs) {
-    long elapsedNs = System.nanoTime() - acceptedNs;
+    long nowNs = System.nanoTime();
+    acknowledgedNs = nowNs;
+    long elapsedNs = nowNs - acceptedNs;
     if (onProbation) {
       if (provisionalAcks.isEmpty()) {
         connection.orElseThrow().schedule(this::endProbation, PROBATION);

@@ -2,10 +2,12 @@ package org.vexor.tpu.send;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Target;
+import org.vexor.tpu.send.internal.LeaderLink;
 
 /// The queue of send attempts for one target leader, and the leader's connection (a [Session]) if
 /// one is open. An attempt is one delivery of one transaction to this leader.
@@ -101,6 +103,13 @@ final class TargetQueue {
 
   boolean isConnected() {
     return active != null;
+  }
+
+  LeaderLink link() {
+    Session session = active;
+    return session == null
+        ? new LeaderLink(OptionalLong.empty(), lastFailure)
+        : new LeaderLink(session.lastResponseNs(), "connected, but it has not responded");
   }
 
   /// Returns whether a session is the active one. A session on a better route may have replaced it.

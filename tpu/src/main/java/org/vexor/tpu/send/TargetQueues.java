@@ -39,10 +39,8 @@ final class TargetQueues {
     return queueFor(connectionTargets.computeIfAbsent(target, this::toConnectionTarget));
   }
 
-  boolean isConnected(TpuTarget target) {
-    Target connectionTarget = connectionTargets.get(target);
-    TargetQueue queue = connectionTarget == null ? null : queues.get(connectionTarget);
-    return queue != null && queue.isConnected();
+  Optional<TargetQueue> find(TpuTarget target) {
+    return Optional.ofNullable(connectionTargets.get(target)).map(queues::get);
   }
 
   private TargetQueue queueFor(Target target) {

@@ -1,8 +1,10 @@
 package org.vexor.tpu.send;
 
 import java.util.Collection;
+import java.util.Optional;
 import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
+import org.vexor.tpu.send.internal.LeaderLink;
 
 /// Sends transactions to leaders, and retries them until they land (are included in a block) or
 /// expire. A transaction is pending from its acceptance until it ends with an [Ending].
@@ -96,6 +98,12 @@ public interface TransactionSender extends AutoCloseable {
 
   /// Whether a connection to this target is open.
   boolean isConnected(TpuTarget target);
+
+  /// The state of the path to this target; empty if the sender does not record it.
+  @API(status = API.Status.INTERNAL)
+  default Optional<LeaderLink> link(TpuTarget target) {
+    return Optional.empty();
+  }
 
   /// The number of pending transactions.
   int pending();

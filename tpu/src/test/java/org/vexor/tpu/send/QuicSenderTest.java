@@ -10,8 +10,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +79,28 @@ final class QuicSenderTest {
     assertEquals(lab.clientKey.publicKey(), lab.received.origins.peek().identity().orElseThrow());
     assertEquals(requests.size(), lab.events.sent.get());
     assertCountersBalance(sender);
+  }
+
+  @Test
+  void aLinkRespondsWithItsHandshakeAndItsAcknowledgementsUntilItCloses() {
+    TpuServer server = lab.server();
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+    TpuTarget target = lab.target(server);
+    Supplier<OptionalLong> responseNs = () -> sender.link(target).orElseThrow().lastResponseNs();
+    sender.warm(List.of(target));
+    TpuLab.await("the handshake", () -> responseNs.get().isPresent());
+
+    long sentNs = System.nanoTime();
+    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(target)));
+    TpuLab.await("the acknowledgement", () -> responseNs.get().orElse(sentNs) - sentNs > 0);
+
+    server.close();
+    TpuLab.await(
+        "the loss of the connection",
+        () -> {
+          var _ = sender.submit(lab.transfer(target));
+          return responseNs.get().isEmpty();
+        });
   }
 
   @Test
