@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.BlockComponent;
@@ -80,6 +81,23 @@ final class ChainFollower {
   void onFinalized(ChainEntry entry) {
     nextSlot.compareAndSet(-1, entry.firstSlot());
     finalizedSlot = entry.lastSlot();
+  }
+
+  /// Like [#deliverNext()], but does not wait for a block that cannot be finalized.
+  ///
+  /// @param finalityFailure supplies why the node cannot finalize blocks
+  int deliverNext(Supplier<Optional<String>> finalityFailure) {
+    int delivered = deliverNext();
+    long slot = nextSlot.get();
+    if (delivered == 0 && (slot < 0 || slot > Math.max(lastChainEndSlot, finalizedSlot))) {
+      finalityFailure
+          .get()
+          .ifPresent(
+              why -> {
+                throw new IllegalStateException("cannot deliver finalized transactions: " + why);
+              });
+    }
+    return delivered;
   }
 
   /// Delivers the next block or gap, if there is one, and returns how many it delivered.

@@ -13,7 +13,9 @@ import org.vexor.turbine.store.ChainEntry;
 /// Runs the finalized chain. Its progress controls the receiver's slot window, repair, and which
 /// epochs are retained.
 final class FinalityService extends ReportingService {
-  private Optional<FinalityRow> row = Optional.empty();
+  private volatile Optional<FinalityRow> row = Optional.empty();
+  private boolean isEnabled;
+  private boolean hadFailure;
 
   /// Creates the chain, once all services have subscribed and before the TVU opens.
   void open(NodeContext node) {
@@ -64,11 +66,29 @@ final class FinalityService extends ReportingService {
             node.receiver()::newestSlot,
             entry -> onClaimedEntry(node, entry));
     node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
-    boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
+    isEnabled = node.config.verifiesFinality();
     var status =
-        new FinalityRow(node.finality().metrics(), node.ranks(), node.receiver()::newestSlot);
+        new FinalityRow(
+            node.finality().metrics(),
+            node.ranks(),
+            node.receiver()::newestSlot,
+            node.watch().receiveHealth()::shredProblem);
     rows.add(status);
-    row = canVerify ? Optional.of(status) : Optional.empty();
+    row = Optional.of(status);
+    node.supervisor().everySecond(() -> logFailure(node));
+  }
+
+  /// Why the node cannot finalize the blocks that it receives; see [FinalityRow#failure].
+  Optional<String> failure() {
+    return row.flatMap(FinalityRow::failure);
+  }
+
+  private void logFailure(NodeContext node) {
+    Optional<String> failure = failure().filter(_ -> isEnabled);
+    if (!hadFailure) {
+      failure.ifPresent(why -> node.log().named("finality").warn("cannot finalize blocks: " + why));
+    }
+    hadFailure = failure.isPresent();
   }
 
   private static void onClaimedEntry(NodeContext node, ChainEntry entry) {
@@ -83,6 +103,6 @@ final class FinalityService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return row.flatMap(FinalityRow::notReadyReason);
+    return row.filter(_ -> isEnabled).flatMap(FinalityRow::notReadyReason);
   }
 }

@@ -22,6 +22,8 @@ import org.vexor.turbine.store.StoreContent;
 /// Delivery waits for the repair of a damaged block, and retries after a read error. The node fails
 /// if the ledger stays unreadable for a minute, or if a slot named with [#fromSlot] is from before
 /// a cluster reset: the ledger is replaced, or that slot stays over 512 slots ahead of the cluster.
+/// After the stored blocks, it also fails if it cannot finalize those that it receives: on a Tower
+/// cluster, or after 30 s of blocks without a verified certificate.
 @API(status = API.Status.STABLE)
 public final class FinalizedTransactions implements Service {
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -87,7 +89,7 @@ public final class FinalizedTransactions implements Service {
     node.supervisor()
         .add(
             Worker.parking(
-                    Worker.agent("transactions", follower::deliverNext),
+                    Worker.agent("transactions", () -> follower.deliverNext(node::finalityFailure)),
                     () -> LockSupport.parkNanos(POLL_NS))
                 .with(Worker.Policy.CRITICAL));
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -244,6 +245,24 @@ public final class NodeContext {
 
   /// Why the node is not ready; empty if it is.
   public Optional<String> notReadyReason() {
+    return notReadyReason(_ -> true);
+  }
+
+  /// Why the node does not receive, finalize and store blocks; empty if it does. Unlike
+  /// [#notReadyReason()], it ignores the services that were added to the node.
+  @API(status = API.Status.INTERNAL)
+  public Optional<String> chainProblem() {
+    return notReadyReason(ReportingService.class::isInstance);
+  }
+
+  /// Why the node cannot finalize the blocks that it receives, so that a consumer of finalized
+  /// blocks would wait in vain. An outage of the network or the cluster is no such reason.
+  @API(status = API.Status.INTERNAL)
+  public Optional<String> finalityFailure() {
+    return service(FinalityService.class).flatMap(FinalityService::failure);
+  }
+
+  private Optional<String> notReadyReason(Predicate<Service> isCovered) {
     if (!isRunning) {
       return Optional.of("the node is not running");
     }
@@ -252,6 +271,7 @@ public final class NodeContext {
         .or(
             () ->
                 services.stream()
+                    .filter(isCovered)
                     .flatMap(service -> service.notReadyReason().stream())
                     .findFirst());
   }

@@ -9,6 +9,7 @@ final class RecentDrops {
   private final LongSupplier dropped;
   private final LongSupplier sent;
   private final String unit;
+  private final int periodSamples;
   private long samples;
   private long droppedBefore;
   private long sentBefore;
@@ -20,6 +21,11 @@ final class RecentDrops {
 
   /// @param unit what the suppliers count, in the plural
   RecentDrops(LongSupplier dropped, LongSupplier sent, String unit) {
+    this(dropped, sent, unit, PERIOD_SAMPLES);
+  }
+
+  RecentDrops(LongSupplier dropped, LongSupplier sent, String unit, int periodSamples) {
+    this.periodSamples = periodSamples;
     this.unit = unit;
     this.dropped = dropped;
     this.sent = sent;
@@ -27,7 +33,7 @@ final class RecentDrops {
 
   /// Called once a second, by one thread.
   void sample() {
-    if (++samples % PERIOD_SAMPLES == 0) {
+    if (++samples % periodSamples == 0) {
       long drops = dropped.getAsLong() - droppedBefore;
       long sends = sent.getAsLong() - sentBefore;
       percent = 100 * drops / Math.max(1, drops + sends);

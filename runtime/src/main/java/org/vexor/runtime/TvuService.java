@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.vexor.gossip.crds.SocketKey;
@@ -13,6 +12,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.BackendRows;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.FormatWatch;
@@ -41,7 +41,7 @@ final class TvuService extends ReportingService {
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
   private Optional<FormatWatch> formats = Optional.empty();
-  private Supplier<Optional<String>> notReadyReason = Optional::empty;
+  private Optional<ReceiveHealth> health = Optional.empty();
 
   @Override
   public void prepare(NodeContext node) {
@@ -99,18 +99,11 @@ final class TvuService extends ReportingService {
     rows.add(new BackendRows(watch::status));
     var overload = TvuOverload.of(receiver);
     node.supervisor().everySecond(overload::sample);
-    rows.add(() -> row.status().stream().map(overload::apply).toList());
-    notReadyReason =
-        () ->
-            watch
-                .receiveHealth()
-                .diagnosis()
-                .map(ReceiveHealth.Trouble::why)
-                .or(
-                    () ->
-                        receiver.finishedBlocks() == 0
-                            ? Optional.of("no block is complete yet")
-                            : Optional.empty());
+    var repairShare = RepairShare.of(receiver.counters());
+    node.supervisor().everySecond(repairShare::sample);
+    rows.add(() -> row.status().stream().map(overload::apply).map(repairShare::apply).toList());
+    node.epochs().ifPresent(epochs -> watch.receiveHealth().compareWith(epochs::standstill));
+    health = Optional.of(watch.receiveHealth());
   }
 
   private static List<PacketEngine> engines(NodeContext node) throws ConfigException {
@@ -199,6 +192,6 @@ final class TvuService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return notReadyReason.get();
+    return health.flatMap(ReceiveHealth::problem).map(Problem::reason);
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -232,5 +233,17 @@ final class ChainFollowerTest {
   void aNegativeFirstSlotIsRefused() {
     var service = new FinalizedTransactions((_, _) -> {}, _ -> {});
     assertThrows(IllegalArgumentException.class, () -> service.fromSlot(-1));
+  }
+
+  @Test
+  void failsAfterTheStoredBlocksIfNoMoreCanBeFinalized() throws IOException {
+    var _ = storeAndRecord(block(10, 9, 1));
+    ChainFollower follower = follower(10);
+    assertEquals(1, follower.deliverNext(() -> Optional.of("Tower")));
+    assertEquals(0, follower.deliverNext(Optional::empty));
+    var failure =
+        assertThrows(
+            IllegalStateException.class, () -> follower.deliverNext(() -> Optional.of("Tower")));
+    assertEquals("cannot deliver finalized transactions: Tower", failure.getMessage());
   }
 }

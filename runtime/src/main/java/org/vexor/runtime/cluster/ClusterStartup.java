@@ -1,14 +1,15 @@
 package org.vexor.runtime.cluster;
 
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.packet.Endpoint;
@@ -128,19 +129,25 @@ public final class ClusterStartup {
             .orElse(fallback);
     boolean checksPorts =
         own.isPresent() && !seen.address().isLoopbackAddress() && !proxy.hasBoundPorts();
-    List<Endpoint> unreachable =
-        Stream.of(gossip, tvu)
-            .filter(bind -> checksPorts && bind.port() != 0)
-            .filter(
-                bind ->
-                    PortCheck.of(bind, survey, PORT_CHECK_TIMEOUT) instanceof PortCheck.Unreachable)
-            .toList();
+    List<Endpoint> unreachable = new ArrayList<>();
+    List<Endpoint> reachable = new ArrayList<>();
+    for (Endpoint bind : List.of(gossip, tvu)) {
+      if (checksPorts && bind.port() != 0) {
+        switch (PortCheck.of(bind, survey, PORT_CHECK_TIMEOUT)) {
+          case PortCheck.Reachable _ -> reachable.add(bind);
+          case PortCheck.Unreachable _ -> unreachable.add(bind);
+          case PortCheck.Failed(String why) ->
+              log.log(Level.DEBUG, "cannot check UDP port " + bind.port() + ": " + why);
+        }
+      }
+    }
     var supervision =
         new JoinPlan.Supervision(
             query,
             pinned.isPresent(),
             config.gossipBind().isEmpty(),
             unreachable,
+            reachable,
             () -> follower.flatMap(EpochFollower::clockSkew));
     return new JoinPlan(
         identity, version, gossip, seen, survey.resolved(), contacts, Optional.of(supervision));

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;
@@ -47,6 +49,12 @@ public final class EpochFollower implements AutoCloseable {
   /// How far an RPC node may fall back without causing an evicted epoch to be fetched again.
   private static final long MAX_LAG_SLOTS = 64;
 
+  /// The distance at which Agave's `getHealth` reports a node as behind.
+  private static final long UNHEALTHY_LAG_SLOTS = 128;
+
+  /// A node whose slot stands still this close to turbine's has stalled with the cluster.
+  private static final long STALL_TOLERANCE_SLOTS = 16;
+
   private final ClusterRpc rpc;
   private final LongSupplier clockNs;
   private final Epochs epochs;
@@ -55,6 +63,7 @@ public final class EpochFollower implements AutoCloseable {
   private final ValidatorSets sets;
   private final ClusterTerms terms;
   private final NodeLog log;
+  private final JobHealth health;
   private Optional<Supervisor> standalone = Optional.empty();
   private long polledNs;
   private volatile boolean isDue;
@@ -65,6 +74,11 @@ public final class EpochFollower implements AutoCloseable {
   private volatile long retainedSlot = Long.MAX_VALUE;
   private volatile LongSupplier clusterHead = () -> -1;
   private volatile long lastResponseNs;
+  private volatile long advancedNs;
+
+  /// Whether the latest request for the slot returned that of the cluster.
+  private volatile boolean isCurrent;
+
   private volatile Map<Pubkey, Long> stakes = Map.of();
   private volatile Known known = new Known(0, 0, -1, 0, Optional.empty());
 
@@ -83,6 +97,8 @@ public final class EpochFollower implements AutoCloseable {
     this.log = log.named("leaders");
     this.rpc = new ClusterRpc(client);
     this.clockNs = clockNs;
+    health = new JobHealth("no current slot from the RPC node", clockNs);
+    advancedNs = clockNs.getAsLong();
     this.epochs = rpc.epochs();
     this.terms = new ClusterTerms(rpc, epochs);
     this.schedules =
@@ -118,6 +134,8 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   private int pollIfDue() {
+    // A response stands until the next poll, which then has the whole timeout to fail over.
+    recordHealth();
     if (!isDue && clockNs.getAsLong() - polledNs < TimeUnit.MILLISECONDS.toNanos(periodMs())) {
       return 0;
     }
@@ -150,14 +168,34 @@ public final class EpochFollower implements AutoCloseable {
     }
   }
 
+  private void recordHealth() {
+    if (isCurrent) {
+      health.succeeded();
+    }
+  }
+
+  private long pollSlot() throws RpcException {
+    long head = clusterHead.getAsLong();
+    long slot = -1;
+    try {
+      slot = rpc.pollSlot(Math.max(known.slot() + 1, head - HEAD_TOLERANCE_SLOTS));
+    } finally {
+      isCurrent =
+          slot
+              >= Math.max(
+                  0, head - (slot == known.slot() ? STALL_TOLERANCE_SLOTS : UNHEALTHY_LAG_SLOTS));
+    }
+    return slot;
+  }
+
   private void poll(int backfillEpochs) throws RpcException {
-    long slot =
-        rpc.pollSlot(Math.max(known.slot() + 1, clusterHead.getAsLong() - HEAD_TOLERANCE_SLOTS));
+    long slot = pollSlot();
     if (slot < 0) {
       throw new RpcException(
           source() + " reports the invalid slot " + slot, RpcException.NO_RESPONSE);
     }
     lastResponseNs = clockNs.getAsLong();
+    advancedNs = slot == known.slot() ? advancedNs : lastResponseNs;
     checkClock();
     publish(slot);
     long epoch = epochs.epoch(slot);
@@ -217,6 +255,7 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   private void publish(long slot) {
+    recordHealth();
     publish(slot, known.failures(), known.failing());
   }
 
@@ -274,6 +313,30 @@ public final class EpochFollower implements AutoCloseable {
   /// The latest failure of each RPC URL that is currently skipped as failed.
   List<String> endpointFailures() {
     return rpc.client().problems();
+  }
+
+  /// Why the RPC node does not serve the cluster's current state; empty if it does.
+  public Optional<Problem> problem() {
+    return health.problem(
+        () -> {
+          long lag = clusterHead.getAsLong() - known.slot();
+          String cause =
+              responseAge().compareTo(JobHealth.TIMEOUT) > 0
+                  ? source() + " does not respond"
+                  : "%s is %d slots behind the shreds".formatted(source(), lag);
+          return new Problem(known.failing().orElse(cause), advice());
+        });
+  }
+
+  String advice() {
+    return "check " + source() + ", or use another --rpc";
+  }
+
+  /// For how long the cluster's slot has stood still according to the RPC node; zero if it
+  /// advances. Empty if that node fails or lags, and so proves nothing.
+  public Optional<Duration> standstill() {
+    return Optional.of(Duration.ofNanos(Math.max(0, lastResponseNs - advancedNs)))
+        .filter(_ -> isCurrent && health.isWorking());
   }
 
   /// Time since the RPC node last reported its slot.

@@ -28,7 +28,7 @@ final class GossipMonitor {
   private int pushesDue;
   private int loggedPeers = -1;
   private boolean hasLoggedStep;
-  private volatile boolean isSilent;
+  private volatile long silenceNs;
 
   GossipMonitor(GossipNode node, NodeLog log) {
     this.node = node;
@@ -48,7 +48,7 @@ final class GossipMonitor {
       valuesReceived = values;
       valueReceivedNs = nowNs;
     }
-    isSilent = nowNs - valueReceivedNs >= SILENCE_NS;
+    silenceNs = nowNs - valueReceivedNs;
     int peers = node.contacts().size();
     // On a public cluster the count changes every second: log only when it doubles or halves.
     if (peers != loggedPeers && (peers >= 2 * loggedPeers || 2 * peers < loggedPeers)) {
@@ -79,7 +79,12 @@ final class GossipMonitor {
   }
 
   boolean isSilent() {
-    return isSilent;
+    return silenceNs >= SILENCE_NS;
+  }
+
+  /// Whether an update is overdue. That proves nothing alone, but explains a lack of shreds.
+  boolean isOverdue() {
+    return silenceNs > OUTAGE_NS;
   }
 
   /// Describes a step of the wall clock that makes peers ignore this node.

@@ -3,9 +3,12 @@ package org.vexor.runtime.cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.ReceiveHealth;
 
 /// Chooses the gossip port, and logs what a joining node advertises.
 final class GossipStartup {
@@ -21,6 +24,21 @@ final class GossipStartup {
         "cannot bind the default gossip address %s, using a random port; set --gossip-bind"
             .formatted(bind));
     return bind.withPort(0);
+  }
+
+  /// Describes an advertised address that the peers of a public cluster ignore.
+  static Optional<ReceiveHealth.Trouble> privateAddress(
+      Map<SocketKey, Endpoint> sockets, Predicate<Endpoint> isContactable) {
+    return Stream.of(SocketKey.GOSSIP, SocketKey.TVU)
+        .flatMap(key -> Stream.ofNullable(sockets.get(key)))
+        .filter(isContactable.negate())
+        .findFirst()
+        .map(
+            address ->
+                new ReceiveHealth.Trouble(
+                    "the node advertises the private address %s, which a public cluster ignores"
+                        .formatted(address),
+                    "set --public-address to this host's public address, and do not bind to loopback"));
   }
 
   static void announce(

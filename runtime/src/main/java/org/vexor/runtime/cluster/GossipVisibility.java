@@ -13,7 +13,7 @@ import org.vexor.runtime.status.ReceiveHealth;
 public record GossipVisibility(Membership membership) implements ReceiveHealth.Company {
   @Override
   public int peers() {
-    return membership.node().contacts().size();
+    return membership.isOverdue() ? 0 : membership.node().contacts().size();
   }
 
   @Override
@@ -45,5 +45,10 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
   @Override
   public Optional<ReceiveHealth.Trouble> diagnosis() {
     return membership.diagnosis().or(membership::sharedAddress);
+  }
+
+  @Override
+  public Optional<Boolean> wasReachable(Endpoint local) {
+    return membership.plan().wasReachable(local);
   }
 }

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
+import org.vexor.solana.cluster.AddressSpace;
 import org.vexor.solana.crypto.Keypair;
 
 /// The parameters with which a node joins gossip.
@@ -37,13 +38,25 @@ public record JoinPlan(
   /// @param isVersionPinned whether the operator set the shred version
   /// @param isPortDefault whether any free gossip port may be used if the planned one is taken
   /// @param unreachable local addresses that failed the port check
+  /// @param reachable local addresses that passed it
   /// @param clockSkew describes a wrong clock
   public record Supervision(
       Supplier<Entrypoints.Survey> query,
       boolean isVersionPinned,
       boolean isPortDefault,
       List<Endpoint> unreachable,
-      Supplier<Optional<String>> clockSkew) {}
+      List<Endpoint> reachable,
+      Supplier<Optional<String>> clockSkew) {
+    /// Creates an instance in which no port has passed the check.
+    public Supervision(
+        Supplier<Entrypoints.Survey> query,
+        boolean isVersionPinned,
+        boolean isPortDefault,
+        List<Endpoint> unreachable,
+        Supplier<Optional<String>> clockSkew) {
+      this(query, isVersionPinned, isPortDefault, unreachable, List.of(), clockSkew);
+    }
+  }
 
   public JoinPlan {
     entrypoints = List.copyOf(entrypoints);
@@ -142,9 +155,27 @@ public record JoinPlan(
         isShared);
   }
 
-  /// The public address of a local socket.
+  /// The public address of a local socket. A private address is behind NAT if the entrypoints see a
+  /// public one, as on a cloud VM.
   Endpoint publicAddress(Endpoint local) {
-    return advertised.apply(local.isAnyLocal() ? publicAddress.withPort(local.port()) : local);
+    boolean isBehindNat =
+        !isGlobal(local) && !local.address().isLoopbackAddress() && isGlobal(publicAddress);
+    return advertised.apply(
+        local.isAnyLocal() || isBehindNat ? publicAddress.withPort(local.port()) : local);
+  }
+
+  private static boolean isGlobal(Endpoint address) {
+    return AddressSpace.GLOBAL.contains(address.high(), address.low());
+  }
+
+  /// Whether the port check of a local address passed at start; empty if it was not made, or if
+  /// another address is advertised than the one that it tried.
+  Optional<Boolean> wasReachable(Endpoint local) {
+    return supervision
+        .filter(_ -> publicAddress(local).equals(publicAddress.withPort(local.port())))
+        .filter(
+            checks -> checks.reachable().contains(local) || checks.unreachable().contains(local))
+        .map(checks -> checks.reachable().contains(local));
   }
 
   /// @deprecated use [#publicAddress]

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -16,11 +18,6 @@ import org.vexor.tpu.leader.SlotClock;
 /// shreds, or cannot provide validator sets or a complete schedule.
 @API(status = API.Status.INTERNAL)
 public final class LeadersRow implements ComponentSource {
-  private static final Duration MAX_ANSWER_AGE = Duration.ofSeconds(30);
-
-  /// The distance at which Agave's `getHealth` reports a node as behind.
-  private static final long MAX_LAG_SLOTS = 128;
-
   private final EpochFollower follower;
   private final LongSupplier newestShredSlot;
 
@@ -60,8 +57,7 @@ public final class LeadersRow implements ComponentSource {
       metrics.gauge("rpc_lag_slots", "Slots by which the RPC node lags behind the shreds", lag);
       performance += ", RPC lag " + lag + " slots";
     }
-    Optional<String> problem =
-        known.failing().or(() -> problem(age, lag)).or(follower::scheduleProblem);
+    Optional<String> problem = known.failing().or(this::problem).or(follower::scheduleProblem);
     String detail =
         problem
             .or(() -> follower.endpointFailures().stream().findFirst())
@@ -74,17 +70,22 @@ public final class LeadersRow implements ComponentSource {
             "epoch %d, leaders known to slot %d%s"
                 .formatted(known.epoch(), known.lastSlot(), detail),
             performance,
-            problem.isEmpty() ? "" : "check " + follower.source() + ", or use another --rpc",
+            problem.isEmpty() ? "" : follower.advice(),
             metrics));
   }
 
-  private Optional<String> problem(Duration age, long lag) {
-    if (age.compareTo(MAX_ANSWER_AGE) > 0) {
-      return Optional.of("no RPC response for " + age.toSeconds() + " s");
-    }
-    if (lag > MAX_LAG_SLOTS) {
-      return Optional.of("the RPC node is " + lag + " slots behind the shreds");
-    }
-    return follower.lacksRankMethod() ? follower.ranksFailure() : Optional.empty();
+  private Optional<String> problem() {
+    return follower
+        .problem()
+        .map(Problem::reason)
+        .or(
+            () ->
+                follower
+                    .standstill()
+                    .filter(time -> time.compareTo(JobHealth.TIMEOUT) >= 0)
+                    .map(
+                        time ->
+                            "the cluster's slot has not advanced for " + time.toSeconds() + " s"))
+        .or(() -> follower.lacksRankMethod() ? follower.ranksFailure() : Optional.empty());
   }
 }

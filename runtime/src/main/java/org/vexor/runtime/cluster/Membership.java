@@ -365,7 +365,16 @@ public final class Membership implements AutoCloseable {
                 plan.supervision()
                     .flatMap(given -> given.clockSkew().get())
                     .or(gossipMonitor::clockStep)
-                    .map(why -> new ReceiveHealth.Trouble(why, ClockSkew.FIX)));
+                    .map(why -> new ReceiveHealth.Trouble(why, ClockSkew.FIX)))
+        .or(() -> GossipStartup.privateAddress(sockets, this::mayContact));
+  }
+
+  boolean isOverdue() {
+    return gossipMonitor.isOverdue();
+  }
+
+  JoinPlan plan() {
+    return plan;
   }
 
   /// The gossip node, for its thread-safe accessors.

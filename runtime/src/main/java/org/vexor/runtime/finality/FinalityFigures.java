@@ -6,17 +6,23 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.vexor.runtime.finality.FinalBlock.Evidence;
+import org.vexor.runtime.internal.JobHealth;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
 
 /// Statistics of the finalized chain. One writer; the accessors are thread-safe.
 @API(status = API.Status.INTERNAL)
 public final class FinalityFigures implements ChainListener {
+  private static final int MAX_UNCERTIFIED_BLOCKS = 64;
   private static final int LATENCY_SAMPLES = 64;
+
+  /// A node that lags further is catching up, or waiting for missing blocks.
+  static final long MAX_LAG_SLOTS = 32;
 
   private final Map<Evidence, LongAdder> blocks = new EnumMap<>(Evidence.class);
   private final LongAdder refused = new LongAdder();
@@ -26,10 +32,17 @@ public final class FinalityFigures implements ChainListener {
   private volatile Optional<FinalBlock> lastVerified = Optional.empty();
   private volatile long newestSlot = -1;
 
-  /// Whether a block that cannot be finalized, such as one of Tower, has arrived. Unlike the other
+  /// The number of blocks that cannot be finalized, such as those of Tower. Unlike the other
   /// fields, it is written by the TVU's thread.
-  volatile boolean hasUntrackedBlock;
+  final LongAdder untrackedBlocks = new LongAdder();
 
+  /// Succeeds with each verified block that is delivered close to the newest certificate.
+  final JobHealth health;
+
+  private boolean hasDelivered;
+  private final AtomicLong blocksSinceCertificate = new AtomicLong();
+  private volatile long refusalsAtCertificate;
+  private volatile long certifiedNs;
   private final LongAdder dropped = new LongAdder();
   private final LongAdder gaps = new LongAdder();
   private final LongAdder gapSlots = new LongAdder();
@@ -41,6 +54,7 @@ public final class FinalityFigures implements ChainListener {
 
   FinalityFigures(LongSupplier clockNs) {
     this.clockNs = clockNs;
+    health = new JobHealth("no current block finalized", clockNs);
     for (Evidence evidence : Evidence.values()) {
       blocks.put(evidence, new LongAdder());
     }
@@ -49,8 +63,12 @@ public final class FinalityFigures implements ChainListener {
   void complete(long slot) {
     if (newestSlot < 0) {
       advancedNs = clockNs.getAsLong();
+      certifiedNs = advancedNs;
     }
     newestSlot = Math.max(newestSlot, slot);
+    if (slot > progress.finalizedSlot()) {
+      blocksSinceCertificate.incrementAndGet();
+    }
   }
 
   @Override
@@ -71,7 +89,28 @@ public final class FinalityFigures implements ChainListener {
   }
 
   void progress(ChainProgress current) {
+    if (current.finalizedSlot() != progress.finalizedSlot()) {
+      blocksSinceCertificate.set(0);
+      refusalsAtCertificate = refusals();
+      certifiedNs = clockNs.getAsLong();
+    }
+    if (hasDelivered && current.finalizedSlot() - current.nextSlot() < MAX_LAG_SLOTS) {
+      health.succeeded();
+    }
+    hasDelivered = false;
     progress = current;
+  }
+
+  /// Whether blocks have kept arriving for a long time without a certificate that could be
+  /// verified.
+  boolean lacksCertificates() {
+    return blocksSinceCertificate.get() >= MAX_UNCERTIFIED_BLOCKS
+        && clockNs.getAsLong() - certifiedNs >= 2 * JobHealth.TIMEOUT.toNanos();
+  }
+
+  /// The number of certificates that failed verification after the newest verified one.
+  long refusalsSinceCertificate() {
+    return refusals() - refusalsAtCertificate;
   }
 
   /// The chain's position and its missing blocks.
@@ -106,6 +145,7 @@ public final class FinalityFigures implements ChainListener {
 
   @Override
   public void finalized(FinalBlock block) {
+    hasDelivered |= block.evidence() != Evidence.UNVERIFIED;
     advancedNs = clockNs.getAsLong();
     Optional.ofNullable(blocks.get(block.evidence())).ifPresent(LongAdder::increment);
     if (block.evidence() != Evidence.ANCESTOR) {

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.turbine.tvu.ChainProgress;
@@ -18,7 +20,9 @@ public final class FinalityRow implements ComponentSource {
   /// Longer than two skipped leader windows.
   private static final Duration MAX_STALL = Duration.ofSeconds(6);
 
-  private static final long MAX_LAG_SLOTS = 32;
+  /// One such block may be a faulty leader's.
+  private static final int MIN_TOWER_BLOCKS = 4;
+
   private static final Duration GAP_DISPLAY_TIME = Duration.ofMinutes(1);
   private static final double NS_PER_MS = 1e6;
   private static final String VALIDATOR_SET_REMEDY =
@@ -28,14 +32,24 @@ public final class FinalityRow implements ComponentSource {
   private static final String NO_CERTIFICATES_REMEDY =
       "compare with 'solana slot --commitment finalized': if that advances, check that UDP reaches the TVU port; otherwise the cluster has stalled, and the node resumes with it";
 
-  private record Problem(String why, String action) {}
-
   private final FinalityFigures statistics;
   private final RankSource ranks;
   private final LongSupplier head;
+  private final Supplier<Optional<Problem>> shredProblem;
 
   /// @param head the cluster's current slot according to turbine
   public FinalityRow(FinalityFigures statistics, RankSource ranks, LongSupplier head) {
+    this(statistics, ranks, head, Optional::empty);
+  }
+
+  /// @param head the cluster's current slot according to turbine
+  /// @param shredProblem supplies why no shreds arrive, which explains a stall
+  public FinalityRow(
+      FinalityFigures statistics,
+      RankSource ranks,
+      LongSupplier head,
+      Supplier<Optional<Problem>> shredProblem) {
+    this.shredProblem = shredProblem;
     this.statistics = statistics;
     this.ranks = ranks;
     this.head = head;
@@ -46,17 +60,25 @@ public final class FinalityRow implements ComponentSource {
   public Optional<String> notReadyReason() {
     if (statistics.newestSlot() < 0) {
       // The TVU counts a block before the finality thread has seen it.
-      return statistics.hasUntrackedBlock
+      return statistics.untrackedBlocks.sum() > 0
           ? Optional.empty()
-          : Optional.of("no block is complete yet");
+          : Optional.of("no block completed yet");
     }
-    return problem()
-        .map(Problem::why)
-        .or(
-            () ->
-                statistics.last().isEmpty()
-                    ? Optional.of("no block is finalized yet")
-                    : Optional.empty());
+    return statistics.health.problem(this::cause).map(Problem::reason);
+  }
+
+  /// Why blocks arrive, but cannot be finalized; empty if they can, or if none arrive.
+  public Optional<String> failure() {
+    if (statistics.newestSlot() < 0) {
+      return Optional.of("the cluster runs Tower consensus, whose blocks have no certificates")
+          .filter(_ -> statistics.untrackedBlocks.sum() >= MIN_TOWER_BLOCKS);
+    }
+    return statistics.lacksCertificates()
+        ? Optional.of(
+            certificateProblem()
+                .map(Problem::reason)
+                .orElse("the cluster's blocks carry no new certificates"))
+        : Optional.empty();
   }
 
   /// @deprecated use [#notReadyReason]
@@ -75,46 +97,69 @@ public final class FinalityRow implements ComponentSource {
         : Math.max(0, Math.max(head.getAsLong(), progress.finalizedSlot()) - delivered);
   }
 
+  /// What degrades the row, which is sooner than the node becomes not ready.
   private Optional<Problem> problem() {
-    if (statistics
-        .last()
-        .filter(block -> block.evidence() == FinalBlock.Evidence.UNVERIFIED)
-        .isPresent()) {
-      return Optional.of(
-          new Problem(
-              "unverified" + ranks.failure().map(why -> ": " + why).orElse(""),
-              VALIDATOR_SET_REMEDY));
-    }
-    if (statistics.last().isEmpty() && statistics.refusals() > 0) {
-      return Optional.of(
-          new Problem(
-              "certificates failed verification: " + statistics.refusals(), VALIDATOR_SET_REMEDY));
+    if (statistics.last().isEmpty() ? statistics.refusals() > 0 : isUnverified()) {
+      return certificateProblem();
     }
     Duration stall = statistics.sinceAdvance();
     boolean isStalled = stall.compareTo(MAX_STALL) > 0;
-    if (!isStalled && lagSlots() <= MAX_LAG_SLOTS) {
-      return Optional.empty();
+    if (!isStalled && lagSlots() <= FinalityFigures.MAX_LAG_SLOTS) {
+      return statistics.health.problem(this::cause).filter(_ -> statistics.last().isPresent());
     }
     String what =
         isStalled
             ? "no block finalized for " + stall.toSeconds() + " s"
             : "finality lags by " + lagSlots() + " slots";
-    List<ChainProgress.Hole> holes = statistics.progress().holes();
-    if (!holes.isEmpty()) {
-      return Optional.of(
-          new Problem(
-              "%s: waiting for slots %d to %d"
-                  .formatted(what, holes.getFirst().firstSlot(), holes.getFirst().last().slot()),
-              MISSING_BLOCKS_REMEDY));
-    }
-    if (ranks.apply(Math.max(0, head.getAsLong())).isEmpty()) {
-      return Optional.of(
-          new Problem(what + ": the validator set is unknown", VALIDATOR_SET_REMEDY));
-    }
+    Problem cause = cause();
     return Optional.of(
-        statistics.refusals() > 0
-            ? new Problem(what + ", and certificates failed verification", VALIDATOR_SET_REMEDY)
-            : new Problem(what, NO_CERTIFICATES_REMEDY));
+        new Problem(
+            cause.reason().isEmpty() ? what : what + ": " + cause.reason(), cause.action()));
+  }
+
+  private boolean isUnverified() {
+    return statistics
+        .last()
+        .filter(block -> block.evidence() == FinalBlock.Evidence.UNVERIFIED)
+        .isPresent();
+  }
+
+  /// Why finality does not advance, as far as that is known.
+  private Problem cause() {
+    ChainProgress progress = statistics.progress();
+    return shredProblem
+        .get()
+        .or(this::certificateProblem)
+        .or(
+            () ->
+                progress.holes().stream()
+                    .findFirst()
+                    .map(
+                        hole ->
+                            new Problem(
+                                "waiting for slots %d to %d"
+                                    .formatted(hole.firstSlot(), hole.last().slot()),
+                                MISSING_BLOCKS_REMEDY)))
+        .orElseGet(
+            () ->
+                progress.finalizedSlot() > progress.nextSlot()
+                    ? new Problem("catching up from slot " + progress.nextSlot(), "")
+                    : new Problem("no new certificate has arrived", NO_CERTIFICATES_REMEDY));
+  }
+
+  private Optional<Problem> certificateProblem() {
+    Optional<String> reason;
+    if (isUnverified()) {
+      reason = Optional.of("unverified" + ranks.failure().map(why -> ": " + why).orElse(""));
+    } else if (statistics.refusalsSinceCertificate() > 0) {
+      reason =
+          Optional.of("certificates failed verification: " + statistics.refusalsSinceCertificate());
+    } else {
+      reason =
+          Optional.of("the validator set is unknown")
+              .filter(_ -> ranks.apply(Math.max(0, head.getAsLong())).isEmpty());
+    }
+    return reason.map(why -> new Problem(why, VALIDATOR_SET_REMEDY));
   }
 
   @Override
@@ -174,7 +219,7 @@ public final class FinalityRow implements ComponentSource {
         new ComponentStatus(
             "Finality",
             problem.isEmpty() ? healthy : ComponentStatus.State.DEGRADED,
-            what + problem.map(each -> "; " + each.why()).orElse(""),
+            what + problem.map(each -> "; " + each.reason()).orElse(""),
             String.join(", ", performance),
             problem.map(Problem::action).orElse(""),
             metrics));

@@ -151,7 +151,7 @@ public final class FinalityTracker implements Agent, BlockListener {
         || block.blockId().isEmpty()
         || block.parentBlockId().isEmpty()
         || block.parentSlot().isEmpty()) {
-      metrics.hasUntrackedBlock = true;
+      metrics.untrackedBlocks.increment();
       return;
     }
     long slot = block.slot();

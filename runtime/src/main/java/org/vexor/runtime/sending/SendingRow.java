@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
@@ -17,7 +18,7 @@ final class SendingRow {
   private SendingRow() {}
 
   static ComponentStatus of(
-      SendTransactionService service, Optional<String> problem, long droppedEvents) {
+      SendTransactionService service, Optional<Problem> problem, long droppedEvents) {
     LeaderPlan plan = service.plan();
     HistoryCounts counts = service.history().counts();
     var metrics = new Metrics();
@@ -41,17 +42,13 @@ final class SendingRow {
         "Queued attempts that were not sent: the transaction ended or paused, or the leader was excluded",
         service.history().cancelledAttempts());
     metrics.counter("dropped_block_events", "Block events dropped at a full queue", droppedEvents);
-    ComponentStatus.State state =
-        problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY;
-    boolean isExcluded = plan.targets().isEmpty() && !service.exclusions().isEmpty();
-    String fix = isExcluded ? "check the leader list" : "check that the RPC node (--rpc) responds";
     return new ComponentStatus(
         "TPU client",
-        plan.targets().isEmpty() && !isExcluded ? ComponentStatus.State.OFF : state,
-        problem.orElseGet(() -> describe(plan)),
+        problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
+        problem.map(Problem::reason).or(plan::problem).orElseGet(() -> describe(plan)),
         "%d transactions, %d landed, %d pending"
             .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
-        problem.isPresent() ? fix : "",
+        problem.map(Problem::action).orElse(""),
         metrics);
   }
 

@@ -2,15 +2,18 @@ package org.vexor.runtime.sending;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
@@ -29,6 +32,7 @@ import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.SlotClock;
+import org.vexor.tpu.send.TransactionSender;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -121,6 +125,7 @@ public final class SendingService implements Service {
     var started = new Running(node);
     running = Optional.of(started);
     SendDriver driver = started.driver;
+    node.supervisor().everySecond(started.health::sample);
     node.supervisor()
         .add(Worker.parking(Worker.agent("sending", driver::doWork), driver::awaitWork));
     node.supervisor()
@@ -153,6 +158,7 @@ public final class SendingService implements Service {
     private final SendTransactionService service;
     private final SendDriver driver;
     private final NodeLog log;
+    private final LeaderHealth health;
     private Map<EndReason, Long> reportedEndCounts;
     private long reportDueNs;
 
@@ -167,6 +173,8 @@ public final class SendingService implements Service {
           .clusterParameters()
           .slotMs()
           .ifPresent(ms -> clock.setDefaultSlotNs(TimeUnit.MILLISECONDS.toNanos(ms)));
+      SendTransactionService.SenderFactory factory = transport.open(node);
+      var sender = new AtomicReference<TransactionSender>();
       service =
           new SendTransactionService(
               new SendTransactionService.Cluster(
@@ -181,10 +189,20 @@ public final class SendingService implements Service {
                   LeaderContacts.firstOf(List.of(feed.contacts(), follower)),
                   clockNs,
                   true),
-              transport.open(node),
+              (options, source, events) -> {
+                TransactionSender started = factory.start(options, source, events);
+                sender.set(started);
+                return started;
+              },
               sendOptions,
               listener,
               MemoryBudget.RETRY_POOL.limit());
+      health =
+          new LeaderHealth(
+              service,
+              Objects.requireNonNull(sender.get()),
+              () -> Math.max(feed.newestSlot(), epochs.latestPoll().slot()),
+              clockNs);
       driver =
           new SendDriver(
               service,
@@ -197,6 +215,16 @@ public final class SendingService implements Service {
       // Clients may submit as soon as the node has started, before any shred or gossip arrives.
       int _ = follower.doWork(clockNs);
       service.doWork();
+    }
+
+    Optional<Problem> problem() {
+      return epochs.problem().or(health::problem);
+    }
+
+    Optional<Problem> rpcFailure() {
+      return driver
+          .rpcFailure()
+          .map(why -> new Problem(why, "check that the RPC node (--rpc) responds"));
     }
 
     int pollRpc() {
@@ -237,21 +265,27 @@ public final class SendingService implements Service {
     return slot < 0 ? OptionalLong.empty() : OptionalLong.of(slot);
   }
 
-  /// Why transactions cannot be sent or confirmed now; empty if they can.
+  /// Why transactions cannot be sent or confirmed: for 15 s no leader was reached, or the RPC node
+  /// was not current. Empty if they can.
   public Optional<String> problem() {
-    Running started = started();
-    return started
-        .driver
-        .rpcFailure()
-        .or(() -> started.epochs.latestPoll().failing())
-        .or(started.service.plan()::problem);
+    return started().problem().map(Problem::reason);
+  }
+
+  @Override
+  public Optional<String> notReadyReason() {
+    return running.flatMap(Running::problem).map(Problem::reason);
   }
 
   @Override
   public List<ComponentStatus> status() {
-    return running.isEmpty()
-        ? List.of()
-        : List.of(SendingRow.of(transactions(), problem(), started().driver.droppedEvents()));
+    return running.stream()
+        .map(
+            started ->
+                SendingRow.of(
+                    started.service,
+                    started.problem().or(started::rpcFailure),
+                    started.driver.droppedEvents()))
+        .toList();
   }
 
   @Override

@@ -1,18 +1,27 @@
 package org.vexor.runtime.status;
 
+import static java.util.stream.Collectors.joining;
+
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.DropReason;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// Diagnoses why a receiver gets no valid shreds, from how its counters have changed since the last
-/// valid shred.
+/// Whether a receiver completes blocks and, if not, why: from how its counters have changed since
+/// the last valid shred, and from what the node knows about gossip and the cluster.
 ///
 /// One thread calls [#tick] once a second; the other methods are thread-safe.
 @API(status = API.Status.INTERNAL)
@@ -25,7 +34,7 @@ public final class ReceiveHealth {
 
   /// The node's gossip membership, as far as it affects the delivery of shreds.
   public interface Company {
-    /// The number of known gossip peers.
+    /// The number of known gossip peers; 0 while none of them sends updates.
     int peers();
 
     /// The advertised TVU address.
@@ -41,32 +50,61 @@ public final class ReceiveHealth {
     default Optional<Trouble> diagnosis() {
       return Optional.empty();
     }
+
+    /// Whether an entrypoint reached a local port at start; empty if that was not checked.
+    default Optional<Boolean> wasReachable(Endpoint local) {
+      return Optional.empty();
+    }
   }
 
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// Invalid packets are reported once they are all that has arrived for this long.
-  private static final long INVALID_TIMEOUT_NS = 5 * SECOND_NS;
+  /// The time without a valid shred after which the cause is sought.
+  private static final long SILENCE_NS = 5 * SECOND_NS;
 
   private static final int MIN_INVALID_PACKETS = 8;
 
-  /// The timeout for receiving nothing. A cluster needs several seconds to discover a node.
-  private static final long IDLE_TIMEOUT_NS = 30 * SECOND_NS;
+  /// The time after the start in which receiving nothing is normal, since a cluster needs several
+  /// seconds to discover a node.
+  private static final long DISCOVERY_NS = 30 * SECOND_NS;
+
+  /// The time for which the cluster's slot must stand still to explain the lack of shreds.
+  private static final long MIN_STANDSTILL_SECONDS = 4;
+
+  private static final Problem INCOMPLETE =
+      new Problem(
+          "shreds arrive, but too few of each block, or only those of old slots",
+          "check the repair row, and the network for UDP packet loss");
 
   private final TvuReceiver receiver;
   private final LongSupplier clockNs;
+  private final JobHealth job;
+  private final long startNs;
   private volatile Optional<Company> gossip = Optional.empty();
-  private volatile Optional<Trouble> trouble = Optional.empty();
+  private volatile Supplier<Optional<Duration>> standstill = Optional::empty;
+
+  /// Why no valid shreds arrive; empty if they do, or if it is too early to tell.
+  private volatile Optional<Problem> cause = Optional.empty();
+
+  private volatile boolean isStarting = true;
   private long lastValidNs;
   private long validShreds;
   private long datagramsAtLastValid;
+  private long refusedAtLastValid;
   private Map<String, Long> dropsAtLastValid = Map.of();
 
   /// @param clockNs monotonic nanoseconds
   public ReceiveHealth(TvuReceiver receiver, LongSupplier clockNs) {
     this.receiver = receiver;
     this.clockNs = clockNs;
-    lastValidNs = clockNs.getAsLong();
+    job = new JobHealth("no block completed", clockNs);
+    startNs = clockNs.getAsLong();
+    lastValidNs = startNs;
+  }
+
+  /// Includes in the diagnosis for how long the cluster's slot has stood still, if that is known.
+  public void compareWith(Supplier<Optional<Duration>> clusterStandstill) {
+    standstill = clusterStandstill;
   }
 
   /// Includes the node's gossip state in the diagnosis.
@@ -74,9 +112,22 @@ public final class ReceiveHealth {
     gossip = Optional.of(membership);
   }
 
-  /// The diagnosis; empty while shreds arrive, and before a timeout.
+  /// Why blocks are not being completed; empty if they are.
+  public Optional<Problem> problem() {
+    job.observe(receiver.finishedBlocks());
+    return job.problem(() -> cause.orElse(isStarting ? new Problem("", "") : INCOMPLETE));
+  }
+
+  /// Why no valid shreds arrive, which also stops every job that needs blocks; empty if they do.
+  public Optional<Problem> shredProblem() {
+    return cause;
+  }
+
+  /// Like [#problem], but empty while the node has just started and knows of nothing wrong.
   public Optional<Trouble> diagnosis() {
-    return trouble;
+    return problem()
+        .filter(_ -> !isStarting || cause.isPresent())
+        .map(problem -> new Trouble(problem.reason(), problem.action()));
   }
 
   /// @deprecated use [#diagnosis]
@@ -89,28 +140,32 @@ public final class ReceiveHealth {
   public void tick() {
     IntakeCounters counters = receiver.counters();
     long nowNs = clockNs.getAsLong();
+    job.observe(receiver.finishedBlocks());
     long validShredsNow = counters.kept() + counters.duplicates() + counters.surplus();
-    gossip.ifPresent(
-        joined ->
-            joined.silent(
-                validShredsNow <= validShreds && nowNs - lastValidNs >= INVALID_TIMEOUT_NS));
     if (validShredsNow > validShreds) {
       validShreds = validShredsNow;
       lastValidNs = nowNs;
       datagramsAtLastValid = counters.datagrams();
+      refusedAtLastValid = refusedSenders();
       dropsAtLastValid = counters.drops();
-      trouble = Optional.empty();
-      return;
     }
+    boolean isSilent = nowNs - lastValidNs >= SILENCE_NS;
+    boolean isDiscovering = receiver.finishedBlocks() == 0 && nowNs - startNs < DISCOVERY_NS;
+    gossip.ifPresent(joined -> joined.silent(isSilent));
     long received = counters.datagrams() - datagramsAtLastValid;
-    if (received >= MIN_INVALID_PACKETS && nowNs - lastValidNs >= INVALID_TIMEOUT_NS) {
-      trouble = Optional.of(diagnoseInvalid(received, counters.drops()));
-    } else if (received < MIN_INVALID_PACKETS && nowNs - lastValidNs >= IDLE_TIMEOUT_NS) {
-      trouble = Optional.of(silent((nowNs - lastValidNs) / SECOND_NS));
+    if (isSilent && received >= MIN_INVALID_PACKETS) {
+      cause = Optional.of(diagnoseInvalid(received, counters.drops()));
+    } else {
+      cause = isSilent && !isDiscovering ? Optional.of(diagnoseSilence()) : Optional.empty();
     }
+    isStarting = isDiscovering;
   }
 
-  private Trouble diagnoseInvalid(long received, Map<String, Long> dropsNow) {
+  private long refusedSenders() {
+    return receiver.engine().counters().dropped(DropReason.RECEIVE_NOT_ALLOWED);
+  }
+
+  private Problem diagnoseInvalid(long received, Map<String, Long> dropsNow) {
     var since = new HashMap<String, Long>();
     dropsNow.forEach(
         (name, count) -> since.put(name, count - dropsAtLastValid.getOrDefault(name, 0L)));
@@ -122,76 +177,134 @@ public final class ReceiveHealth {
     String what = "dropped the last %d packets (%s): ".formatted(received, topReason);
     return switch (topReason) {
       case "wrong_version" ->
-          new Trouble(
+          new Problem(
               what + "their shred version differs from this node's",
               "set the cluster's --shred-version, or use --entrypoint to detect it");
       case "bad_signature", "other_root", "signature_budget" ->
-          new Trouble(
+          new Problem(
               what + "they are not signed by the slot leader",
               "the leader schedule is for another cluster or epoch: check --rpc, --leader"
                   + " and --leader-schedule");
       case "unknown_leader" ->
-          new Trouble(
+          new Problem(
               what + "the leader schedule does not cover their slots",
               "check that the RPC node (--rpc) responds, or that --leader-schedule is for"
                   + " this epoch");
       case "slot_too_old", "slot_too_far_ahead", "parent_too_old" ->
-          new Trouble(
+          new Problem(
               what + "their slots are too far from the current slot",
               "if the cluster was restarted, restart this node");
       case "unknown_variant" ->
-          new Trouble(
+          new Problem(
               what + "their shred variant is unknown",
               "upgrade Vexor if the cluster uses a newer format, or check what else sends to UDP port "
                   + receiver.port().localEndpoint().port());
       default ->
-          new Trouble(
+          new Problem(
               what + "they are not valid Merkle shreds",
               "check what else sends to UDP port " + receiver.port().localEndpoint().port());
     };
   }
 
-  private Trouble silent(long seconds) {
-    int port = receiver.port().localEndpoint().port();
-    String what = "no shreds received for %d s: ".formatted(seconds);
-    long refused = receiver.engine().counters().dropped(DropReason.RECEIVE_NOT_ALLOWED);
+  private Problem diagnoseSilence() {
+    Optional<Duration> still = standstill.get();
+    Optional<Problem> stall =
+        still
+            .filter(time -> time.toSeconds() >= MIN_STANDSTILL_SECONDS)
+            .map(
+                time ->
+                    new Problem(
+                        "the cluster has stalled, since the RPC node's slot has not advanced for %d s"
+                            .formatted(time.toSeconds()),
+                        "wait for the cluster; if other RPC nodes advance, change --rpc"));
+    List<Problem> causes = Stream.concat(localCause().stream(), stall.stream()).toList();
+    if (causes.isEmpty()) {
+      causes = List.of(unknownCause(still.filter(Duration::isZero).isPresent()));
+    }
+    return new Problem(
+        causes.stream().map(Problem::reason).collect(joining("; ", "no shreds received: ", "")),
+        causes.stream().map(Problem::action).collect(joining("; ")));
+  }
+
+  /// A reason on this node's side why no shreds arrive.
+  private Optional<Problem> localCause() {
+    Endpoint local = receiver.port().localEndpoint();
+    long refused = refusedSenders() - refusedAtLastValid;
     if (refused > 0) {
-      return new Trouble(
-          what + "%d packets came from senders outside the allowlist".formatted(refused),
-          "check --tvu-allow");
+      return Optional.of(
+          new Problem(
+              "%d packets came from senders outside the allowlist".formatted(refused),
+              "check --tvu-allow"));
     }
-    Optional<Company> cluster = gossip;
-    if (cluster.isEmpty()) {
-      return new Trouble(
-          what + "the TVU port is not advertised in gossip",
-          "join a cluster with --entrypoint, or forward shreds to port " + port);
+    Company membership = gossip.orElse(null);
+    if (membership == null) {
+      return Optional.of(
+          new Problem(
+              "the TVU port is not advertised in gossip",
+              "join a cluster with --entrypoint, or forward shreds to port " + local.port()));
     }
-    Company membership = cluster.get();
-    Optional<Trouble> known = membership.diagnosis();
+    Optional<Problem> known =
+        membership
+            .diagnosis()
+            .map(trouble -> new Problem(trouble.why(), trouble.action()))
+            .or(
+                () ->
+                    membership
+                        .twin()
+                        .map(
+                            twin ->
+                                new Problem(
+                                    "node "
+                                        + twin
+                                        + " advertises the same address, "
+                                        + membership.address(),
+                                    "use a different --tvu-bind port for each node")));
     if (known.isPresent()) {
-      return new Trouble(what + known.get().why(), known.get().action());
+      return known;
     }
-    Optional<String> twin = membership.twin();
-    if (twin.isPresent()) {
-      return new Trouble(
-          what + "node " + twin.get() + " advertises the same address, " + membership.address(),
-          "use a different --tvu-bind port for each node");
+    if (validShreds == 0 && !membership.wasReachable(local).orElse(true)) {
+      return Optional.of(
+          new Problem(
+              "the entrypoint could not reach UDP port %d at start".formatted(local.port()),
+              firewallAdvice()));
     }
-    return membership.peers() == 0
-        ? new Trouble(
-            what + "no gossip peer knows this node's address",
-            "check that UDP passes both ways between the gossip port and the entrypoints")
-        : new Trouble(
-            String.format(
-                Locale.ROOT,
-                "%s%d gossip peers, advertised TVU address %s",
-                what,
-                membership.peers(),
-                membership.address()),
-            receiver.engine().report().backend() == Backend.TUNNEL
-                ? "set --bound-udp-ports on the MASQUE proxy, and open that UDP range in its firewall"
-                : "check that peers can reach this address, and that firewalls and NAT pass UDP port "
-                    + port
-                    + "; without port forwarding, use a MASQUE proxy with --proxy URL --masque-bind");
+    return Optional.of(
+            new Problem(
+                "no gossip peer responds",
+                "check that UDP passes both ways between the gossip port and the entrypoints"))
+        .filter(_ -> membership.peers() == 0);
+  }
+
+  /// States what works, and so is not the cause.
+  private Problem unknownCause(boolean isClusterAdvancing) {
+    Company membership = gossip.orElseThrow();
+    Endpoint local = receiver.port().localEndpoint();
+    var facts = new StringJoiner(", ", "the cause is unknown (", ")");
+    facts.add(
+        "%d gossip peers, advertised TVU address %s"
+            .formatted(membership.peers(), membership.address()));
+    if (isClusterAdvancing) {
+      facts.add("the RPC node's slot advances");
+    }
+    String action = firewallAdvice();
+    if (validShreds > 0) {
+      facts.add("shreds arrived earlier");
+      action = "look for a recent change of the network, firewall or NAT";
+    } else if (membership.wasReachable(local).orElse(false)) {
+      facts.add("the entrypoint reached UDP port %d at start".formatted(local.port()));
+      action =
+          "check that no other node, even a stopped validator, uses this IP address, and that the provider does not filter UDP by sender or rate";
+    }
+    return new Problem(
+        facts.toString(),
+        isClusterAdvancing ? action : action + "; check that 'solana slot' advances");
+  }
+
+  private String firewallAdvice() {
+    return receiver.engine().report().backend() == Backend.TUNNEL
+        ? "set --bound-udp-ports on the MASQUE proxy, and open that UDP range in its firewall"
+        : "check that peers can reach this address, and that firewalls and NAT pass UDP port "
+            + receiver.port().localEndpoint().port()
+            + "; without port forwarding, use a MASQUE proxy with --proxy URL --masque-bind";
   }
 }

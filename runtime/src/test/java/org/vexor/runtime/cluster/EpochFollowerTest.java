@@ -184,13 +184,43 @@ final class EpochFollowerTest {
   }
 
   @Test
-  void theRowIsDegradedByLagAndByAStalledPoll() {
+  void theRowIsDegradedByALastingLagAndByAStalledPoll() {
+    follower.compareWith(() -> 510);
+    pollAfterSeconds(5, 11);
+    assertEquals(Optional.empty(), follower.problem());
+    pollAfterSeconds(11, 12);
     ComponentStatus lagging = new LeadersRow(follower, () -> 510).status().getFirst();
     assertEquals(ComponentStatus.State.DEGRADED, lagging.state());
-    assertEquals(500L, lagging.metrics().get("rpc_lag_slots"));
+    assertTrue(lagging.reason().endsWith("is 498 slots behind the shreds"), lagging.reason());
+    assertEquals(498L, lagging.metrics().get("rpc_lag_slots"));
+    assertEquals(Optional.empty(), follower.standstill());
+    pollAfterSeconds(1, 510);
+    assertEquals(Optional.empty(), follower.problem());
     nowNs += TimeUnit.SECONDS.toNanos(31);
-    assertTrue(
-        new LeadersRow(follower).status().getFirst().reason().endsWith("no RPC response for 31 s"));
+    String silent = new LeadersRow(follower).status().getFirst().reason();
+    assertTrue(silent.matches(".*from the RPC node for 31 s: .* does not respond"), silent);
+  }
+
+  @Test
+  void aSlotThatStandsStillIsTheClustersUnlessShredsAdvance() {
+    pollAfterSeconds(5, 11);
+    assertEquals(Optional.of(Duration.ZERO), follower.standstill());
+    pollAfterSeconds(15, 11);
+    assertEquals(Optional.of(Duration.ofSeconds(15)), follower.standstill());
+    assertEquals(Optional.empty(), follower.problem());
+    String reason = new LeadersRow(follower).status().getFirst().reason();
+    assertTrue(reason.endsWith("the cluster's slot has not advanced for 15 s"), reason);
+
+    follower.compareWith(() -> 50);
+    pollAfterSeconds(16, 11);
+    assertEquals(Optional.empty(), follower.standstill());
+    assertTrue(follower.problem().orElseThrow().reason().endsWith("39 slots behind the shreds"));
+  }
+
+  private void pollAfterSeconds(int seconds, long slot) {
+    nowNs += TimeUnit.SECONDS.toNanos(seconds);
+    rpc.slot(slot);
+    follower.follow();
   }
 
   @Test

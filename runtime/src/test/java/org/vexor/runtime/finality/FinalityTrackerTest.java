@@ -184,10 +184,17 @@ final class FinalityTrackerTest {
   @Test
   void towerBlocksHaveNoFinality() {
     var row = new FinalityRow(tracker.metrics(), source, () -> head);
-    assertEquals(Optional.of("no block is complete yet"), row.notReadyReason());
+    assertEquals(Optional.of("no block completed yet"), row.notReadyReason());
     receive(block(7, new BlockComponent.Entries(1, 0)));
     assertEquals(List.of(), row.status());
     assertEquals(Optional.empty(), row.notReadyReason());
+    assertEquals(Optional.empty(), row.failure(), "one block may be a faulty leader's");
+    for (long slot = 8; slot <= 10; slot++) {
+      receive(block(slot, new BlockComponent.Entries(1, 0)));
+    }
+    assertTrue(row.failure().orElseThrow().contains("Tower"));
+    receive(11, 11);
+    assertEquals(Optional.empty(), row.failure());
   }
 
   @Test
@@ -339,12 +346,7 @@ final class FinalityTrackerTest {
   @Test
   void aForgedCertificateIsCountedAndIgnored() {
     receive(block(11, Optional.empty()));
-    receive(
-        block(
-            12,
-            Optional.of(
-                new FinalCertificate(
-                    11, id(11), votes(CertificateKind.FAST_FINALIZE, 10), Optional.empty()))));
+    receive(block(12, forgedCertificate(11)));
     assertEquals(List.of(), events);
     assertEquals(1, tracker.metrics().refusals());
     assertEquals(State.DEGRADED, row().state());
@@ -396,5 +398,37 @@ final class FinalityTrackerTest {
                 OptionalLong.of(220_000_000),
                 OptionalLong.of(12))),
         verified);
+  }
+
+  @Test
+  void onlyALastingStallMakesTheNodeNotReady() {
+    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    receive(block(10, forgedCertificate(9)));
+    receive(11, 12);
+    advanceMs(14_000);
+    assertEquals(Optional.empty(), row.notReadyReason());
+    advanceMs(60_000);
+    assertEquals(
+        Optional.of("no current block finalized for 74 s: no new certificate has arrived"),
+        row.notReadyReason());
+    assertEquals(Optional.empty(), row.failure(), "consumers wait through an outage");
+  }
+
+  @Test
+  void blocksWithoutAValidCertificateAreAFailureAfter30Seconds() {
+    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    for (long slot = 10; slot < 170; slot++) {
+      assertEquals(slot > 160, row.failure().isPresent(), "slot " + slot);
+      receive(block(slot, slot % 50 == 0 ? forgedCertificate(slot - 1) : Optional.empty()));
+    }
+    assertEquals(Optional.of("certificates failed verification: 3"), row.failure());
+    receive(170, 170);
+    assertEquals(Optional.empty(), row.failure());
+  }
+
+  private Optional<FinalCertificate> forgedCertificate(long slot) {
+    return Optional.of(
+        new FinalCertificate(
+            slot, id(slot), votes(CertificateKind.FAST_FINALIZE, slot - 1), Optional.empty()));
   }
 }

@@ -1,11 +1,13 @@
 package org.vexor.runtime.tvu;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +129,43 @@ final class TvuWatchTest {
             .contains("node Twin advertises the same"));
   }
 
-  private record FakeGossip(int peers, Optional<String> twin) implements ReceiveHealth.Company {
+  private Trouble diagnose(Optional<Boolean> portCheck, Duration standstill) {
+    watch.receiveHealth().joined(new FakeGossip(3, Optional.empty(), portCheck));
+    watch.receiveHealth().compareWith(() -> Optional.of(standstill));
+    for (int i = 0; i < 30; i++) {
+      runOneSecond(0);
+    }
+    return watch.receiveHealth().diagnosis().orElseThrow();
+  }
+
+  @Test
+  void blamesTheFirewallOnlyIfThePortCheckDidNotPass() {
+    Trouble closed = diagnose(Optional.of(false), Duration.ZERO);
+    assertTrue(closed.why().endsWith("could not reach UDP port 9004 at start"), closed::why);
+    assertTrue(closed.action().contains("firewall"), closed::action);
+
+    Trouble open = diagnose(Optional.of(true), Duration.ZERO);
+    assertEquals(
+        "no block completed yet: no shreds received: the cause is unknown (3 gossip peers, advertised TVU address 192.0.2.1:9004, the RPC node's slot advances, the entrypoint reached UDP port 9004 at start)",
+        open.why());
+    assertFalse(open.action().contains("firewall"), open::action);
+
+    Trouble halted = diagnose(Optional.of(true), Duration.ofSeconds(25));
+    assertTrue(halted.why().contains("the cluster has stalled"), halted::why);
+    assertFalse(halted.action().contains("firewall"), halted::action);
+  }
+
+  private record FakeGossip(int peers, Optional<String> twin, Optional<Boolean> portCheck)
+      implements ReceiveHealth.Company {
+    FakeGossip(int peers, Optional<String> twin) {
+      this(peers, twin, Optional.empty());
+    }
+
+    @Override
+    public Optional<Boolean> wasReachable(Endpoint local) {
+      return portCheck;
+    }
+
     @Override
     public String address() {
       return "192.0.2.1:9004";

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.runtime.Subscriptions;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.access.AccessControl;
@@ -286,8 +287,10 @@ final class Outputs implements ComponentSource {
     return statuses;
   }
 
-  /// Why the streams are degraded, and what the operator should do about it.
-  private record Problem(String reason, String action) {}
+  /// Why an output does not work, although the node may deliver blocks to it.
+  Optional<String> notReadyReason() {
+    return nats.flatMap(NatsFeed::notReadyReason);
+  }
 
   private Optional<Problem> problem() {
     String overloadAdvice = "lower --stream-max-subscribers or give the node more CPU";

@@ -36,7 +36,7 @@ public final class StreamService implements Service {
     streams = Optional.of(newStreams);
     newStreams.outputs.subscribe(node.subscriptions());
     node.supervisor().watch("streams", newStreams::execute);
-    node.supervisor().everySecond(() -> newStreams.setReady(node.notReadyReason().isEmpty()));
+    node.supervisor().everySecond(() -> newStreams.setReady(node.chainProblem().isEmpty()));
     String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
     newStreams
         .sseAddress()
@@ -83,7 +83,8 @@ public final class StreamService implements Service {
             lookupTableBytes,
             node.environment()::nanoTime),
         new FinalitySource(
-            node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)),
+            node.config().verifiesFinality(),
+            slot -> missingValidatorSet(node, slot).or(node::finalityFailure)),
         () -> node.receiver().newestSlot(),
         node.config().joinsGossip() ? Optional.of(() -> contacts(node)) : Optional.empty());
   }
@@ -100,7 +101,8 @@ public final class StreamService implements Service {
     RankSource ranks = node.ranks();
     return ranks
         .failure()
-        .filter(_ -> node.finality().metrics().newestSlot() >= 0 && ranks.apply(slot).isEmpty());
+        .filter(_ -> node.finality().metrics().newestSlot() >= 0 && ranks.apply(slot).isEmpty())
+        .map(why -> "it has no validator set: " + why);
   }
 
   /// The bound gRPC address; empty before [#prepare] or if gRPC is disabled.
@@ -126,6 +128,11 @@ public final class StreamService implements Service {
   @Override
   public List<ComponentStatus> status() {
     return streams.map(Streams::status).orElse(List.of());
+  }
+
+  @Override
+  public Optional<String> notReadyReason() {
+    return streams.flatMap(open -> open.outputs.notReadyReason());
   }
 
   @Override

@@ -24,6 +24,7 @@ final class NatsSubscriber implements FinalizedBlockReader.Listener {
   private final Set<Long> deliveredSlots = new HashSet<>();
   private long nextSlot = ScriptedChain.FIRST_SLOT;
   private long nextSequence = 1;
+  private long lastBlockSlot = -1;
 
   /// Creates a consumer at the beginning of the stream.
   ///
@@ -60,6 +61,11 @@ final class NatsSubscriber implements FinalizedBlockReader.Listener {
     assertTrue(deliveredSlots.add(slot), context + " is delivered twice");
     assertTrue(block.parentSlot() < nextSlot, context + " follows neither its parent nor a gap");
     nextSlot = Math.max(nextSlot, slot + 1);
+    lastBlockSlot = Math.max(lastBlockSlot, slot);
+  }
+
+  long lastBlockSlot() {
+    return lastBlockSlot;
   }
 
   @Override

@@ -64,10 +64,6 @@ final class NodeObserver implements NodeListener, Service {
   /// The slot at which the chain of the node's first run began.
   private long firstSlotEver = Long.MAX_VALUE;
 
-  /// The slot from which the node must keep up. A node without a ledger starts anew in each run.
-  private long startSlot = ScriptedChain.FIRST_SLOT;
-
-  private long lastProgressNs;
   private boolean isRunning;
 
   /// Creates the observer of a node that has not started yet.
@@ -86,10 +82,6 @@ final class NodeObserver implements NodeListener, Service {
   public synchronized void prepare(NodeContext node) {
     isRunning = true;
     firstSlotOfRun = Long.MAX_VALUE;
-    if (!hasLedger()) {
-      startSlot = cluster.slot();
-      lastProgressNs = cluster.nanoTime();
-    }
     node.subscriptions().shreds(this::onShred);
   }
 
@@ -223,12 +215,6 @@ final class NodeObserver implements NodeListener, Service {
     return entry == null ? -1 : entry.getValue();
   }
 
-  /// Whether the finalized chain has stalled or is far behind the cluster.
-  synchronized boolean isLagging() {
-    return cluster.nanoTime() - lastProgressNs >= 7_000_000_000L
-        || cluster.slot() - Math.max(nextSlot, startSlot) >= 48;
-  }
-
   @Override
   public synchronized void finished(BlockSummary block) {
     trace.accept("complete " + block.slot());
@@ -277,6 +263,5 @@ final class NodeObserver implements NodeListener, Service {
     firstSlotEver = Math.min(firstSlotEver, entry.firstSlot());
     nextSlot = entry.lastSlot() + 1;
     nextSlotHistory.put(cluster.slot(), nextSlot);
-    lastProgressNs = cluster.nanoTime();
   }
 }

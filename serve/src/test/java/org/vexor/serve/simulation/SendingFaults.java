@@ -39,7 +39,10 @@ final class SendingFaults {
     /// The cluster and the RPC node are suspended for a while.
     PAUSE,
     SLOW,
-    FAST
+    FAST,
+
+    /// No leader can be reached. Slots are slow, so that the fault outlasts every health check.
+    LEADER_OUTAGE
   }
 
   private final RandomGenerator random;
@@ -74,7 +77,7 @@ final class SendingFaults {
         stepCount
             + switch (fault) {
               case STALL, PAUSE -> random.nextInt(30, MAX_STALL_STEPS);
-              case SLOW -> random.nextInt(8, 13);
+              case SLOW, LEADER_OUTAGE -> random.nextInt(8, 13);
               case FAST -> 2;
               default -> STEPS_PER_SLOT;
             };
@@ -88,6 +91,10 @@ final class SendingFaults {
 
   boolean isStalled() {
     return fault == Fault.STALL || fault == Fault.PAUSE;
+  }
+
+  boolean reachesLeaders() {
+    return fault != Fault.LEADER_OUTAGE;
   }
 
   boolean isRpcDown() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -60,6 +62,7 @@ import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
+import org.vexor.tpu.send.internal.LeaderLink;
 
 /// One run of the sending simulation, determined by a seed. Transactions are sent to an
 /// [ExecutingChain] with forks and skipped leaders, under [SendingFaults], and checked by
@@ -90,6 +93,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private final List<ExecutingChain.Block> blocks = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
   private boolean isLeaderDown;
+  private long leaderResponseNs;
   private long scheduledTaskCount;
   private int submittedCount;
 
@@ -146,7 +150,14 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             .log((level, message) -> assertNotEquals(System.Logger.Level.ERROR, level, message))
             .build();
     try (VexorNode node = VexorNode.startEmbedded(config)) {
-      run(sending.transactions(), node::doWork, _ -> {});
+      var readiness = new SendingReadiness(faults, trace::add);
+      IntSupplier cycle =
+          () -> {
+            int work = node.doWork();
+            readiness.check(sending.problem(), node.notReadyReason());
+            return work;
+          };
+      run(sending.transactions(), cycle, _ -> {});
       // Throws if the node has terminated with a failure.
       node.termination().getNow(null);
       assertTrue(sending.finalizedSlot().orElse(0) > faults.slot() - 100, "finality must keep up");
@@ -198,6 +209,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       while (tasks.element().atNs() <= nanoTime()) {
         tasks.remove().action().run();
       }
+      leaderResponseNs = faults.reachesLeaders() ? nanoTime() : leaderResponseNs;
       invariants.afterStep(service);
       if (faults.elapsedSlots() > 20
           && faults.elapsedSlots() < SUBMITTING_SLOTS
@@ -281,6 +293,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     if (step == Step.QUEUED
         && !request.isIgnored
         && !faults.isStalled()
+        && faults.reachesLeaders()
         && random.nextInt(3) != 0) {
       inbox(detail.substring(0, detail.indexOf('@'))).put(signature, request.transaction);
     }
@@ -288,14 +301,24 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private TransactionSender createSender(
       SenderOptions options, LeaderSource leaders, SendListener listener) {
-    return QuicSender.start(
-        _ -> new CompletableFuture<>(),
-        options.withUnreachableTimeout(Duration.ZERO),
-        leaders,
-        listener,
-        this,
-        random(),
-        CacheObserver.NONE);
+    TransactionSender sender =
+        QuicSender.start(
+            _ -> new CompletableFuture<>(),
+            options.withUnreachableTimeout(Duration.ZERO),
+            leaders,
+            listener,
+            this,
+            random(),
+            CacheObserver.NONE);
+    // There are no connections, so the leaders' responses are simulated.
+    return (TransactionSender)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {TransactionSender.class},
+            (_, method, arguments) ->
+                method.getName().equals("link")
+                    ? Optional.of(new LeaderLink(OptionalLong.of(leaderResponseNs), "timeout"))
+                    : method.invoke(sender, arguments));
   }
 
   @Override

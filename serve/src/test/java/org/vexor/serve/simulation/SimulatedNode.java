@@ -1,6 +1,5 @@
 package org.vexor.serve.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -26,7 +25,8 @@ final class SimulatedNode implements AutoCloseable {
   private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
 
   /// A running node.
-  private record Instance(VexorNode node, SimulatedStreams streams, GossipObserver gossip) {}
+  private record Instance(
+      VexorNode node, SimulatedStreams streams, GossipObserver gossip, NodeReadiness readiness) {}
 
   final NodeObserver observer;
   private final int number;
@@ -86,7 +86,8 @@ final class SimulatedNode implements AutoCloseable {
   /// Applies the faults of the current slot, and runs the node and its consumers for one step.
   ///
   /// @param mayStart whether the node may start if it is down
-  void step(boolean mayStart) throws IOException, InterruptedException {
+  /// @param natsSlot the last slot that a consumer of the NATS stream has received as a block
+  void step(boolean mayStart, long natsSlot) throws IOException, InterruptedException {
     long slot = cluster.slot();
     boolean isFaultStep = cluster.stepsInSlot() == faultStep;
     if (isFaultStep && faults.isActive(Kind.CRASH, slot)) {
@@ -120,18 +121,18 @@ final class SimulatedNode implements AutoCloseable {
     if (!broker.isBlocked()) {
       instance.streams().publish();
     }
-    assertFalse(
-        observer.isLagging() && node.notReadyReason().isEmpty(),
-        "the node must not report ready while it lags the cluster");
+    instance.readiness().check(node, natsSlot);
   }
 
   private void start() throws InterruptedException {
     var streams = new SimulatedStreams(broker);
+    var readiness = new NodeReadiness(cluster, faults, observer.hasLedger(), trace);
     NodeConfig.Builder config =
         cluster
             .join(number, faults)
             .repair(LIMITS)
             .listener(observer)
+            .listener(readiness)
             .service(observer)
             .service(streams)
             .log(this::log);
@@ -142,7 +143,7 @@ final class SimulatedNode implements AutoCloseable {
     try {
       VexorNode node = VexorNode.startEmbedded(config.build());
       node.context().supervisor().decorate(this::withStalls);
-      instance = new Instance(node, streams, new GossipObserver(node, cluster));
+      instance = new Instance(node, streams, new GossipObserver(node, cluster), readiness);
     } catch (ConfigException e) {
       assertTrue(disk.isFailing(), () -> "the node does not start: " + e.getMessage());
       trace.accept("cannot start: " + e.getMessage());

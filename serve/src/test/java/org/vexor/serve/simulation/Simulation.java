@@ -136,7 +136,7 @@ final class Simulation implements AutoCloseable {
       // A node that waits for its RPC node at start runs the cluster, but not the other node.
       boolean mayStart = nodes.size() == 1 || !cluster.isRpcDown();
       for (SimulatedNode node : nodes) {
-        node.step(mayStart);
+        node.step(mayStart, natsSubscriber.lastBlockSlot());
       }
       natsSubscriber.poll();
       cluster.step();

@@ -1,6 +1,7 @@
 package org.vexor.serve.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.serve.simulation.FaultSchedule.Fault;
 import org.vexor.serve.simulation.FaultSchedule.Kind;
@@ -48,6 +50,25 @@ final class SimulationTest {
                 new Fault(Kind.WITHHELD, deadFork - 2, deadFork + 2)));
     var node = new Scenario.Node(Scenario.SEGMENTED_LEDGER, faults);
     Simulation.run(1, new Scenario(variant, List.of(node), Scenario.NatsLimits.NONE), directory);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PARTITION, no block completed for .*no gossip peer responds",
+    "TURBINE_OUTAGE, no block completed for .*the cause is unknown .*the RPC node's slot advances.*",
+    "DISK_WRITE_ERRORS, no block stored for .*Input/output error",
+    "NATS_OUTAGE, no block published to NATS for .*Connection refused"
+  })
+  void aLongOutageIsReportedWithItsCause(Kind kind, String reason, @TempDir Path directory)
+      throws Exception {
+    long firstSlot = ScriptedChain.FIRST_SLOT + 10;
+    var faults = new FaultSchedule(List.of(new Fault(kind, firstSlot, firstSlot + 80)));
+    var node = new Scenario.Node(Scenario.SEGMENTED_LEDGER, faults);
+    List<String> trace =
+        Simulation.run(1, new Scenario(2, List.of(node), Scenario.NatsLimits.NONE), directory);
+    assertLinesMatch(
+        List.of(".*not ready: " + reason),
+        trace.stream().filter(line -> line.contains("not ready: ")).toList());
   }
 
   @Test

@@ -85,6 +85,11 @@ public final class SimulatedStreams implements Service {
     outputs().subscribe(node.subscriptions());
   }
 
+  @Override
+  public Optional<String> notReadyReason() {
+    return outputs().notReadyReason();
+  }
+
   private Outputs outputs() {
     return Objects.requireNonNull(outputs);
   }

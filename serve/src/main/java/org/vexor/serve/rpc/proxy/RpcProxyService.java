@@ -111,6 +111,11 @@ public final class RpcProxyService implements Service {
   }
 
   @Override
+  public Optional<String> notReadyReason() {
+    return sending.notReadyReason();
+  }
+
+  @Override
   public void close() {
     server.ifPresent(RpcServer::close);
     subscriptions.ifPresent(ProxySubscriptions::close);

@@ -8,8 +8,8 @@ import java.util.function.LongFunction;
 ///
 /// @param isConfigured whether this node is configured with an RPC endpoint or a file that supplies
 ///   validator sets
-/// @param failures returns, for a slot, why its validator set is unavailable; empty if the set is
-///   known or still expected to arrive
+/// @param failures returns why a slot cannot be finalized; empty if it can, or if its validator set
+///   is still expected to arrive
 public record FinalitySource(boolean isConfigured, LongFunction<Optional<String>> failures) {
   /// Returns the result of `failures` for `slot`; always empty if no source of validator sets is
   /// configured.
@@ -17,7 +17,7 @@ public record FinalitySource(boolean isConfigured, LongFunction<Optional<String>
     return isConfigured ? failures.apply(slot) : Optional.empty();
   }
 
-  /// Whether the validator set of `slot` is known or still expected to arrive.
+  /// Whether `slot` is expected to be finalized.
   public boolean canVerify(long slot) {
     return isConfigured && failure(slot).isEmpty();
   }

@@ -97,8 +97,7 @@ final class GeyserFeed extends SubscriberFeed {
         subscriber.outbox.end(
             Disconnect.UNAVAILABLE,
             Status.FAILED_PRECONDITION.withDescription(
-                "the node cannot verify finality without a validator set: %s; use PROCESSED"
-                    .formatted(reason)));
+                "the node cannot verify finality: %s; use PROCESSED".formatted(reason)));
       }
     }
   }

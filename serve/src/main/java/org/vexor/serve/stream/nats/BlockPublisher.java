@@ -46,6 +46,10 @@ final class BlockPublisher {
   /// The number of slots that could not be published.
   final AtomicLong lostSlots = new AtomicLong();
 
+  /// Whether a slot was lost after the last block that was published whole. Confined to the
+  /// publishing thread. It also suppresses further warnings about lost slots.
+  boolean isLosingSlots;
+
   private final NatsWriter writer;
   private final StreamFollower follower;
   private final StreamContents stream;
@@ -55,9 +59,6 @@ final class BlockPublisher {
 
   /// The complete blocks whose batches are not acknowledged yet.
   private final List<StreamEvent.Completed> unacknowledged = new ArrayList<>();
-
-  /// Suppresses further warnings about lost slots until a slot is published.
-  private boolean hasLoggedLostSlot;
 
   /// Creates a publisher.
   ///
@@ -137,7 +138,7 @@ final class BlockPublisher {
           && find(slot, block.batches.values(), block.replacement).isPresent()) {
         writer.queueComplete(completed, completed.id(), block.replacement);
         block.completion = Optional.of(completed);
-        hasLoggedLostSlot = false;
+        isLosingSlots = false;
       } else {
         writer.queueAbandoned(slot, block.replacement);
         if (!canRefill.getAsBoolean()) {
@@ -195,7 +196,7 @@ final class BlockPublisher {
     if (!stream.isFinal(slot, id)) {
       return false;
     }
-    hasLoggedLostSlot = false;
+    isLosingSlots = false;
     liveBlocks.keySet().removeIf(each -> each <= slot);
     queueCompletions();
     return true;
@@ -289,12 +290,12 @@ final class BlockPublisher {
 
   /// Counts a slot as lost, once, and warns.
   void recordLostSlot(long slot) {
-    if (!hasLoggedLostSlot) {
+    if (!isLosingSlots) {
       String hint = hasLedger ? "" : "; use --ledger to republish them";
       String reason =
           writer.lastRefusal.isEmpty() ? "batches are missing" + hint : writer.lastRefusal;
       LOG.log(Level.WARNING, "NATS: cannot publish slot " + slot + ": " + reason);
-      hasLoggedLostSlot = true;
+      isLosingSlots = true;
     }
     LiveBlock block = liveBlock(slot);
     lostSlots.addAndGet(block.isCountedAsLost ? 0 : 1);

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.history.Feed;
@@ -29,13 +33,14 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   /// published: one minute.
   private static final int DEGRADED_TICKS = 60_000 / Feed.TICK_MS;
 
-  /// The status is degraded once the lag has exceeded this many slots for [#LAG_TICKS] in a row.
+  /// A feed that lags further is not publishing the current blocks.
   private static final int MAX_LAG_SLOTS = 32;
-
-  private static final int LAG_TICKS = 5_000 / Feed.TICK_MS;
 
   /// How often the feed reconnects while it may not read the stream, to notice new permissions.
   private static final int READ_RETRY_TICKS = 60_000 / Feed.TICK_MS;
+
+  private static final String SLOW_PATH_ADVICE =
+      "check the bandwidth and the round-trip time to the NATS server";
 
   private final NatsConfig config;
   private final History history;
@@ -48,7 +53,11 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
       Optional.of(new IOException("not connected yet"));
   private volatile boolean isClosed;
   private volatile long lagSlots;
-  private final AtomicInteger laggingTicks = new AtomicInteger();
+  private final AtomicLong ticks = new AtomicLong();
+  private final JobHealth health =
+      new JobHealth(
+          "no block published to NATS",
+          () -> TimeUnit.MILLISECONDS.toNanos(ticks.get() * Feed.TICK_MS));
   private final AtomicInteger readDeniedTicks = new AtomicInteger();
   private final AtomicInteger degradedTicksLeft = new AtomicInteger();
 
@@ -130,11 +139,11 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         publisher.publish(event);
         currentEvent = null;
         if (publisher.writer.flushes() > flushes) {
-          clearFailure();
+          onFlushed();
         }
       }
       publisher.flush();
-      clearFailure();
+      onFlushed();
       return true;
     } catch (IOException e) {
       failure = Optional.of(e);
@@ -152,9 +161,13 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     broker.disconnect();
   }
 
-  private void clearFailure() {
+  /// Records that the server has acknowledged everything that was sent.
+  private void onFlushed() {
     failure = Optional.empty();
     hasWarned = false;
+    if (lagSlots <= MAX_LAG_SLOTS && !publisher.blocks.isLosingSlots) {
+      health.succeeded();
+    }
   }
 
   /// Advances the queue's retry timers, and updates the lag and the degraded state that [#status]
@@ -164,7 +177,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     long checkpoint = publisher.checkpoint();
     lagSlots =
         Math.max(queue.lagSlots(), checkpoint < 0 ? 0 : history.finalizedSlot() - checkpoint);
-    laggingTicks.set(lagSlots > MAX_LAG_SLOTS ? laggingTicks.get() + 1 : 0);
+    ticks.incrementAndGet();
     if (publisher.follower.denial().isPresent()) {
       readDeniedTicks.incrementAndGet();
     }
@@ -205,7 +218,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         "server_rollbacks",
         "Times that the server lost acknowledged messages",
         publisher.rollbacks.get());
-    Optional<Problem> problem = problem();
+    Optional<Problem> problem = health.problem(this::cause).or(this::knownProblem);
     return List.of(
         new ComponentStatus(
             "nats",
@@ -223,10 +236,17 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
             metrics));
   }
 
-  /// Why the feed is degraded, and what the operator should do about it.
-  private record Problem(String reason, String action) {}
+  /// Why blocks are not being published; empty if they are, or if there are none.
+  public Optional<String> notReadyReason() {
+    return health.problem(this::cause).map(Problem::reason);
+  }
 
-  private Optional<Problem> problem() {
+  private Problem cause() {
+    return knownProblem()
+        .orElse(new Problem("the server does not acknowledge messages", SLOW_PATH_ADVICE));
+  }
+
+  private Optional<Problem> knownProblem() {
     String seeLog = "the log gives the reason";
     return failure
         .or(publisher.follower::denial)
@@ -236,9 +256,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
             () ->
                 Optional.of(
                         new Problem(
-                            "publishing is " + lagSlots + " slots behind",
-                            "check the bandwidth and the round-trip time to the NATS server"))
-                    .filter(_ -> laggingTicks.get() >= LAG_TICKS))
+                            "publishing is " + lagSlots + " slots behind", SLOW_PATH_ADVICE))
+                    .filter(_ -> lagSlots > MAX_LAG_SLOTS && !health.isWorking()))
         .or(
             () ->
                 Optional.of(new Problem("slots were lost", seeLog))

@@ -314,8 +314,14 @@ final class RpcProxyServiceTest {
   }
 
   @Test
-  void fetchesEachLeaderScheduleOnce() throws Exception {
-    assertEquals("ok", post(call(1, "getHealth")).path("result").asText());
+  void isUnhealthyWhileNoLeaderResponds() throws Exception {
+    String message = post(call(1, "getHealth")).at("/error/message").asText();
+    assertTrue(message.startsWith("Node is unhealthy: no leader reached yet: "), message);
+    assertTrue(proxy.notReadyReason().orElseThrow().startsWith("no leader reached yet: "));
+  }
+
+  @Test
+  void fetchesEachLeaderScheduleOnce() {
     assertEquals(
         2,
         Collections.frequency(upstreamMethods, "getLeaderSchedule"),

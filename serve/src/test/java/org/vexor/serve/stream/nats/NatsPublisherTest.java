@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -246,14 +247,18 @@ final class NatsPublisherTest {
   }
 
   @Test
-  void queuedEventsCountAsLagAndDegradeTheStatus() throws Exception {
+  void aLastingLagMakesTheNodeNotReady() throws Exception {
     var node = rig.start("a", NO_LEDGER).receive(10, 10).publish().receive(11, 50);
-    for (int tick = 0; tick < 50; tick++) {
+    for (int tick = 0; tick < 150; tick++) {
       assertEquals(ComponentStatus.State.READY, node.status().state());
       node.streams.run(node.feed::tick);
     }
     assertTrue(node.status().reason().contains("39 slots behind"), node.status().reason());
+    assertTrue(
+        node.feed.notReadyReason().orElseThrow().startsWith("no block published to NATS for"));
+    node.publish().streams.run(node.feed::tick);
     assertEquals(ComponentStatus.State.READY, node.publish().status().state());
+    assertEquals(Optional.empty(), node.feed.notReadyReason());
   }
 
   @Test

@@ -1,0 +1,43 @@
+package org.vexor.runtime;
+
+import java.util.function.LongSupplier;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.turbine.tvu.IntakeCounters;
+
+/// Degrades the TVU's status while repair supplies most shreds. Blocks still complete then, but
+/// late and at the peers' expense, so that a broken path from turbine would go unnoticed.
+final class RepairShare {
+  private static final int PERIOD_SECONDS = 30;
+  private static final int MAX_PERCENT = 50;
+  private static final String ADVICE =
+      "unless the node is catching up after an outage, turbine reaches it only in part: check for UDP packet loss, and for another node on this IP address";
+
+  private final RecentDrops share;
+
+  RepairShare(LongSupplier repaired, LongSupplier others) {
+    share = new RecentDrops(repaired, others, "shreds", PERIOD_SECONDS);
+  }
+
+  static RepairShare of(IntakeCounters counters) {
+    return new RepairShare(
+        counters::repairedShreds,
+        () ->
+            counters.kept()
+                + counters.duplicates()
+                + counters.surplus()
+                - counters.repairedShreds());
+  }
+
+  /// Called once a second, by one thread.
+  void sample() {
+    share.sample();
+  }
+
+  /// Returns `row`, changed from ready to degraded if the share is too high. Thread-safe.
+  ComponentStatus apply(ComponentStatus row) {
+    long percent = Math.min(share.percent(), 100);
+    return percent > MAX_PERCENT
+        ? RecentDrops.degrade(row, "repair supplies " + percent + " % of the shreds", ADVICE)
+        : row;
+  }
+}

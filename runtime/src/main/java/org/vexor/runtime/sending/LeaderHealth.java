@@ -1,0 +1,107 @@
+package org.vexor.runtime.sending;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
+import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.leader.LeaderPlan;
+import org.vexor.tpu.leader.PlannedLeader;
+import org.vexor.tpu.leader.Trouble;
+import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.send.TransactionSender;
+import org.vexor.tpu.send.internal.LeaderLink;
+
+/// Whether a sender reaches the leaders: one of the current or next ones acknowledges transactions
+/// or, while there are none, the handshakes and keep-alives that the sender makes anyway.
+/// Thread-safe.
+final class LeaderHealth {
+  /// After this long without a new slot, the planned leaders are only a guess. It exceeds the
+  /// interval at which the RPC node is polled.
+  private static final long MAX_SLOT_AGE_NS = TimeUnit.SECONDS.toNanos(7);
+
+  private final SendTransactionService service;
+  private final TransactionSender sender;
+  private final LongSupplier reportedSlot;
+  private final LongSupplier clockNs;
+  private final JobHealth job;
+  private long lastSlot = -1;
+  private volatile long advancedNs;
+
+  /// @param reportedSlot the highest slot of the shreds and the RPC node
+  LeaderHealth(
+      SendTransactionService service,
+      TransactionSender sender,
+      LongSupplier reportedSlot,
+      LongSupplier clockNs) {
+    this.service = service;
+    this.sender = sender;
+    this.reportedSlot = reportedSlot;
+    this.clockNs = clockNs;
+    job = new JobHealth("no leader reached", clockNs);
+    advancedNs = clockNs.getAsLong();
+  }
+
+  /// Records the leaders' latest responses. Call it once a second.
+  synchronized void sample() {
+    long slot = reportedSlot.getAsLong();
+    advancedNs = slot == lastSlot ? advancedNs : clockNs.getAsLong();
+    lastSlot = slot;
+    LeaderPlan plan = service.plan();
+    if (plan.targets().isEmpty() || slotAgeNs() > MAX_SLOT_AGE_NS) {
+      return;
+    }
+    for (TpuTarget target : targets(Stream.concat(plan.targets().stream(), plan.warm().stream()))) {
+      sender
+          .link(target)
+          .ifPresentOrElse(
+              link -> link.lastResponseNs().ifPresent(job::succeededAt),
+              () -> {
+                // Another implementation may only know whether it is connected.
+                if (sender.isConnected(target)) {
+                  job.succeeded();
+                }
+              });
+    }
+  }
+
+  Optional<Problem> problem() {
+    if (!job.isWorking()) {
+      sample();
+    }
+    return job.problem(this::cause);
+  }
+
+  private Problem cause() {
+    LeaderPlan plan = service.plan();
+    String checkSources = "check the TVU, Gossip and Leaders rows";
+    if (slotAgeNs() > MAX_SLOT_AGE_NS) {
+      return new Problem(new Trouble.Coasting(slotAgeNs()).toString(), checkSources);
+    }
+    List<TpuTarget> targets = targets(plan.targets().stream());
+    if (targets.isEmpty()) {
+      return new Problem(
+          plan.problem().orElse("no upcoming leader has a TPU address"),
+          service.exclusions().isEmpty() ? checkSources : "check the leader list");
+    }
+    TpuTarget first = targets.getFirst();
+    return new Problem(
+        first + ": " + sender.link(first).map(LeaderLink::failure).orElse("not connected"),
+        "check that the firewall passes outgoing UDP and its responses, or use a MASQUE proxy");
+  }
+
+  private long slotAgeNs() {
+    long thenNs = advancedNs;
+    return clockNs.getAsLong() - thenNs;
+  }
+
+  private static List<TpuTarget> targets(Stream<PlannedLeader> leaders) {
+    return leaders
+        .map(PlannedLeader::contact)
+        .flatMap(leader -> leader.tpu().map(tpu -> new TpuTarget(leader.identity(), tpu)).stream())
+        .toList();
+  }
+}
