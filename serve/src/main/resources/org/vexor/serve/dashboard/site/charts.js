@@ -3,6 +3,8 @@ import { $, brief, colour, el, items, show } from './dom.js';
 import { headline } from './panels.js';
 
 const SECONDS = 600, SMOOTHING = 3;
+// The server takes a sample every two seconds, unless it is paused.
+const PAUSE_SECONDS = 6;
 const CHARTS = {
   'chart-transactions': [['transactions', 'in blocks', '--final']],
   'chart-shreds': [['repair', 'repair', '--recovered'], ['in', 'turbine', '--received']],
@@ -33,10 +35,17 @@ export function update(history) {
       swatch.style.color = `var(${ink})`;
       return [swatch, label + ' ', el('b', '', latest(name).length ? brief(mean(name)) : 'unknown')];
     }));
-    const data = [history.time, ...series.map(([name]) => history[name])];
+    const data = withPauses(history.time, series.map(([name]) => history[name]));
     if (plots.has(id)) plots.get(id).setData(data);
     else plots.set(id, plot($(id).querySelector('.chart'), series, data));
   }
+}
+
+// Returns uPlot's columns, with a null in each pause, at which the lines break.
+function withPauses(times, columns) {
+  const followsPause = at => at > 0 && times[at] - times[at - 1] > PAUSE_SECONDS;
+  return [times.flatMap((time, at) => followsPause(at) ? [time - 1, time] : [time]),
+    ...columns.map(values => values.flatMap((value, at) => followsPause(at) ? [null, value] : [value]))];
 }
 
 function plot(container, series, data) {

@@ -16,7 +16,6 @@ function table(id, { count, list }, order, row) {
 }
 
 export function subscribers(now) {
-  show('delivery');
   table('subscribers', now, 'the highest lag', each => [client(each), each.protocol,
     el('td', each.lagSlots > MAX_LAG_SLOTS ? 'n lost' : 'n', number(each.lagSlots)), n(size(each.queuedBytes)), n(duration(each.ageSeconds))]);
 }

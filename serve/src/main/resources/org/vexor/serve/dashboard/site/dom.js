@@ -8,9 +8,14 @@ export function el(tag, className, ...children) {
   return element;
 }
 
+// Parses JSON, and escapes the bidirectional controls in its strings, with which remote text could reorder its surroundings.
+export const parse = json => JSON.parse(json, (_, value) => typeof value === 'string'
+  ? value.replace(/\p{Bidi_Control}/gu, control => '\\u' + control.charCodeAt(0).toString(16).padStart(4, '0')) : value);
+
 const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
 export const number = value => integer.format(value);
+export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 export const brief = value => Math.abs(value) < 10000 ? integer.format(value) : short.format(value);
 
 export const duration = seconds => {

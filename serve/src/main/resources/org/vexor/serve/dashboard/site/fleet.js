@@ -1,7 +1,9 @@
 // The aggregator's table of all nodes.
-import { $, brief, duration, el, n, number, rows, show } from './dom.js';
-import { headline, setNodeAlerts, title, withReadiness } from './panels.js';
+import { $, brief, duration, el, n, number, plural, rows, show } from './dom.js';
+import { headline, setAlerts, title, withReadiness } from './panels.js';
 
+// In the order of the table.
+const STATES = ['down', 'not ready', 'degraded', 'starting', 'ready'];
 const isStarting = node => node.alerts.some(each => each.name === 'startup');
 
 // Returns a node's state, its CSS class and the reason.
@@ -29,12 +31,16 @@ function row(node) {
 
 export function nodes(list) {
   show('nodes');
-  setNodeAlerts(list.filter(node => node.live).flatMap(node => withReadiness(node.alerts, node.notReady).map(each => ({ ...each, node: node.name }))));
-  const states = list.map(node => status(node)[0]), count = (...names) => number(states.filter(state => names.includes(state)).length);
+  const losses = node => node.gapSlots > 0 ? [{ name: 'finalized chain', state: 'loss', why: plural(node.gapSlots, 'slot') + ' in gaps' }] : [];
+  setAlerts('nodes', list.filter(node => node.live)
+    .flatMap(node => [...withReadiness(node.alerts, node.notReady), ...losses(node)].map(each => ({ ...each, node: node.name }))));
+  const states = list.map(node => status(node)[0]), count = (...names) => states.filter(state => names.includes(state)).length;
+  const unhealthy = count('degraded', 'not ready'), down = count('down');
   headline('Nodes', number(list.length));
-  headline('Ready', count('ready'));
-  headline('Starting', count('starting'));
-  headline('Unhealthy', count('degraded', 'not ready'));
-  headline('Down', count('down'));
-  rows($('nodes').querySelector('tbody'), list.map(row));
+  headline('Ready', number(count('ready')));
+  headline('Starting', number(count('starting')));
+  headline('Unhealthy', number(unhealthy), unhealthy > 0);
+  headline('Down', number(down), down > 0);
+  const rank = node => STATES.indexOf(status(node)[0]);
+  rows($('nodes').querySelector('tbody'), list.toSorted((a, b) => rank(a) - rank(b) || (b.gapSlots > 0) - (a.gapSlots > 0)).map(row));
 }

@@ -1,5 +1,5 @@
 // Subscribes to the server's events while the page is visible.
-import { $, repaint } from './dom.js';
+import { $, parse, repaint } from './dom.js';
 import * as slots from './slots.js';
 import * as charts from './charts.js';
 import * as panels from './panels.js';
@@ -64,7 +64,7 @@ function listen() {
     // Browsers give up after an error status, such as a reverse proxy's 502.
     if (target.readyState === EventSource.CLOSED) setTimeout(() => source === target && !document.hidden && listen(), 3000);
   };
-  for (const topic in topics) source.addEventListener(topic, event => { restartSilenceTimer(); topics[topic](JSON.parse(event.data)); });
+  for (const topic in topics) source.addEventListener(topic, event => { restartSilenceTimer(); topics[topic](parse(event.data)); });
 }
 
 document.addEventListener('visibilitychange', () => {

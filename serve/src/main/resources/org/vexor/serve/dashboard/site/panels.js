@@ -1,30 +1,24 @@
 // One function for each topic of the event stream.
-import { $, duration, el, items, key, markStale, n, number, rows, show, th } from './dom.js';
+import { $, duration, el, items, key, markStale, n, number, plural, rows, show, th } from './dom.js';
 import { state } from './slots.js';
 
 const SHOWN = 50;
 const OUTCOMES = new Map([['kept', 'accepted'], ['kept before', 'duplicate'], ['of complete slots', 'late']]);
-// Their packet rates cover other periods than the headline's, so only the details show them.
-const WITH_RATES = new Set(['AF_XDP', 'io_uring', 'UDP', 'TVU']);
+// A packet backend is off when another one is in use.
+const BACKENDS = new Set(['AF_XDP', 'io_uring', 'UDP']);
 const TUNNEL_FIGURES = [
   ['http_version', 'HTTP version', value => [undefined, '1.1', '2', '3'][value]], ['echo_us', 'Round-trip time', us => (us / 1000).toFixed(1) + ' ms'],
   ['peers_direct_now', 'Leaders reached directly', number], ['peers_tunnel_now', 'Leaders through the proxy', number], ['peers_unreached_now', 'Leaders unreachable', number],
 ];
 const REQUEST_COUNTERS = /^(requests|refused|tunnels|clients|connections|handshakes|udp_sockets)_/;
 const body = id => $(id).querySelector('tbody');
-const headlines = new Map();
 
-// Sets one of the large numbers at the top.
-export function headline(name, value) {
-  if (headlines.get(name) === value) return;
-  if (!headlines.has(name)) {
-    const cell = el('dd');
-    $('headline').append(el('div', '', el('dt', '', name), cell));
-    headlines.set(name, undefined);
-    cell.id = 'headline-' + name.replaceAll(' ', '-');
-  }
-  headlines.set(name, value);
-  $('headline-' + name.replaceAll(' ', '-')).textContent = value;
+// Sets one of the large numbers at the top. One that reports a fault is red.
+export function headline(name, value, isFault = false) {
+  const id = 'headline-' + name.replaceAll(' ', '-');
+  if (!$(id)) $('headline').append(el('div', '', el('dt', '', name), Object.assign(el('dd'), { id })));
+  if ($(id).textContent !== value) $(id).textContent = value;
+  $(id).parentElement.classList.toggle('lost', isFault);
 }
 
 export function slots() {
@@ -89,9 +83,10 @@ export function startup(steps) {
     : [el('b', 'starting', sentence(subject)), ` for ${duration(seconds)}`, el('small', '', detail)]);
   if (steps.every(step => step.done)) list.push([el('b', 'starting', 'Starting'), el('small', '', 'contacting the cluster, and opening the ledger and the ports')]);
   items(show('startup').querySelector('ol'), list);
+  alerts();
 }
 
-export const title = name => name === 'io_uring' ? name : sentence(name);
+export const title = name => name === 'io_uring' ? name : name === 'nats' ? 'NATS' : sentence(name);
 
 function alert({ node, name, state, why, action }) {
   return [el('span', 'badge', state === 'ready' ? 'notice' : state), ' ', el('b', '', [node, name && title(name)].filter(Boolean).join(' / ')), ' ', why,
@@ -107,15 +102,18 @@ export function withReadiness(list, reason) {
   return [{ why: reason, ...cause, state: cause?.name === 'startup' ? 'starting' : 'not ready' }, ...list.filter(each => each !== cause)];
 }
 
-let nodeAlerts = [];
-export function setNodeAlerts(list) {
-  nodeAlerts = list;
+const otherAlerts = { nodes: [], losses: [] };
+export function setAlerts(source, list) {
+  otherAlerts[source] = list;
   alerts();
 }
 
 function alerts() {
-  const all = (outage ? [{ state: 'offline', why: outage + '. The values below are stale.' }]
-    : [...withReadiness(components.filter(part => part.now), notReady), ...nodeAlerts]).map(alert);
+  // The start-up panel already says why the node is not ready. Nodes of earlier releases have no such panel.
+  const isStarting = !$('startup').hidden && components.some(part => part.name === 'startup');
+  $('panels').classList.toggle('startup', isStarting);
+  const own = withReadiness(components.filter(part => part.now && !(isStarting && part.name === 'startup')), !isStarting && notReady);
+  const all = (outage ? [{ state: 'offline', why: outage + '. The values below are stale.' }] : [...own, ...Object.values(otherAlerts).flat()]).map(alert);
   $('needs').classList.toggle('now', all.length > 0);
   items($('needs-list'), all.length ? all : ['None']);
   document.title = (all.length ? '(' + all.length + ') ' : '') + 'Vexor ' + $('program').textContent;
@@ -127,9 +125,15 @@ export function parts(list) {
   // The fleet page shows only the alerts of the aggregator's own components.
   if (program === 'aggregate') return;
   markStale($('gossip'), list.some(part => part.name === 'Gossip' && part.state !== 'ready') && 'may be stale: gossip is degraded');
-  items(show('parts').querySelector('ul'), list.map(part => [el('b', '', title(part.name)), ' ', el('span', part.state, part.state),
-    el('small', '', (WITH_RATES.has(part.name) || part.state !== 'ready') && part.why || part.measured || part.why)]));
-  rows(body('parts'), list.map(part => [th(title(part.name)), part.measured, el('td', '', part.why, el('small', '', part.action))]));
+  const isCollapsed = part => part.state === 'ready' || (part.state === 'off' && BACKENDS.has(part.name));
+  // The alerts already give the reason and the fix of a component that is among them.
+  const row = part => [el('td', '', title(part.name), ' ', el('span', part.state, part.state)),
+    el('td', '', part.now ? '' : part.why, el('small', '', part.measured), el('small', '', part.now ? '' : part.action))];
+  const collapsed = list.filter(isCollapsed), unused = collapsed.filter(part => part.state === 'off').length;
+  rows(body('parts-open'), list.filter(part => !isCollapsed(part)).map(row));
+  rows(body('parts-collapsed'), collapsed.map(row));
+  show('parts').querySelector('details').hidden = !collapsed.length;
+  $('parts').querySelector('summary').textContent = `${collapsed.length - unused} ready` + (unused ? ', ' + plural(unused, 'unused backend') : '');
   const sources = list.filter(part => part.name.startsWith('source '));
   $('sources').hidden = !sources.length;
   rows(body('sources'), sources.map(part => [th(part.name.slice('source '.length)), el('td', part.state, part.state), part.measured]));
