@@ -143,9 +143,7 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
     for (int turn = 0; turn < 300 && !isLive; turn++) {
       Thread.sleep(100);
       isLive =
-          evaluate(
-                  "!!document.querySelector('#headline dd') && !!document.querySelector('#chart canvas,"
-                      + " #nodes td')")
+          evaluate("!!document.querySelector('#charts canvas, #nodes td, #startup li')")
               .asBoolean();
     }
     Thread.sleep(12_000); // Let the charts collect data.
