@@ -2,6 +2,8 @@ package org.vexor.serve.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -49,6 +51,21 @@ final class MonitoringFilesTest {
             .readTree(DIRECTORY.resolve("grafana.json").toFile())
             .path("title")
             .asText());
+  }
+
+  /// PromQL's `or` ignores metric names, so its left side hides series of its right side. A range
+  /// of one minute has no rate at Prometheus's default scrape interval.
+  @Test
+  void noPanelHidesASeries() throws IOException {
+    var panels = new JsonMapper().readTree(DIRECTORY.resolve("grafana.json").toFile());
+    for (var target : panels.findParents("expr")) {
+      String query = target.path("expr").asText();
+      assertFalse(query.matches(".*\\bor\\b.*"), query);
+      if (query.contains("[")) {
+        assertTrue(query.contains("[$__rate_interval]"), query);
+        assertEquals("1m", target.path("interval").asText(), query);
+      }
+    }
   }
 
   @Test
