@@ -2,6 +2,28 @@
 groups:
   - name: vexor
     rules:
+      # The loss counters that are above zero, as one series for each counter and process.
+      # increase() would miss a loss that a restarted process shows in its first scrape.
+      - record: vexor:losses
+        expr: |
+          (
+            label_replace(vexor_final_gaps_total, "loss", "chain", "", "")
+            or label_replace(vexor_component_streams_gaps, "loss", "streams", "", "")
+            or label_replace(vexor_component_nats_gaps, "loss", "nats_gaps", "", "")
+            or label_replace(vexor_component_nats_lost_slots, "loss", "nats_slots", "", "")
+            or label_replace(vexor_component_ledger_blocks_lost, "loss", "ledger", "", "")
+            or label_replace(vexor_component_formats_unknown_markers, "loss", "format_markers", "", "")
+            or label_replace(vexor_component_formats_unreadable_batches, "loss", "format_batches", "", "")
+            or label_replace(vexor_component_formats_invalid_poh, "loss", "format_poh", "", "")
+            or label_replace(vexor_component_streams_unknown_formats, "loss", "format_streams", "", "")
+          )
+          * ignoring (loss, started) group_left (started) count_values without () ("started", process_start_time_seconds)
+          > 0
+      # Those that have appeared or grown in the last 15 minutes. The range of a day keeps an old loss from firing again after failed scrapes.
+      - record: vexor:losses:new15m
+        expr: |
+          last_over_time(vexor:losses[15m])
+          unless last_over_time(vexor:losses[15m]) == last_over_time(vexor:losses[1d] offset 15m)
       - alert: VexorTargetDown
         expr: up{job=~".*vexor.*"} == 0
         for: 1m
@@ -45,7 +67,8 @@ groups:
         annotations:
           summary: "Shreds or finality lag by more than 128 slots"
       - alert: VexorLedgerWriteFailed
-        expr: vexor_component_state{component="ledger", state="degraded"} == 1
+        # A failed read also degrades the ledger, but leaves the node ready.
+        expr: vexor_component_state{component="ledger", state="degraded"} == 1 and ignoring (component, state) vexor_ready == 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -75,27 +98,27 @@ groups:
         annotations:
           summary: "Publishing to NATS stays behind"
       - alert: VexorChainGap
-        expr: increase(vexor_final_gaps_total[15m]) > 0
+        expr: count without (loss, started) (vexor:losses:new15m{loss="chain"})
         labels: { severity: critical }
         annotations:
           summary: "Finalized blocks are missing; the log names the slots"
       - alert: VexorStreamGap
-        expr: increase(vexor_component_streams_gaps[15m]) > 0
+        expr: count without (loss, started) (vexor:losses:new15m{loss="streams"})
         labels: { severity: critical }
         annotations:
           summary: "The streams could not deliver a block; the log names the slot and the reason"
       - alert: VexorNatsLostSlots
-        expr: increase(vexor_component_nats_lost_slots[15m]) > 0 or increase(vexor_component_nats_gaps[15m]) > 0
+        expr: count without (loss, started) (vexor:losses:new15m{loss=~"nats_.*"})
         labels: { severity: critical }
         annotations:
           summary: "Slots are missing from the NATS stream"
       - alert: VexorLedgerBlocksLost
-        expr: increase(vexor_component_ledger_blocks_lost[15m]) > 0
+        expr: count without (loss, started) (vexor:losses:new15m{loss="ledger"})
         labels: { severity: critical }
         annotations:
           summary: "Stored blocks are damaged, and could not be fetched again; check the disk"
       - alert: VexorUnknownFormat
-        expr: increase(vexor_component_streams_unknown_formats[15m]) > 0
+        expr: count without (loss, started) (vexor:losses:new15m{loss=~"format_.*"})
         labels: { severity: warning }
         annotations:
           summary: "Blocks have a format that this release cannot read; upgrade Vexor"
