@@ -38,7 +38,8 @@ export const evaluate = async script => (await call('Runtime.evaluate', { expres
 
 export async function open(url, width, height) {
   await call('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: false });
-  await call('Page.navigate', { url });
+  const failure = (await call('Page.navigate', { url }))?.errorText;
+  if (failure) errors.push(`cannot open ${url}: ${failure}`);
 }
 
 export function close(message) {
