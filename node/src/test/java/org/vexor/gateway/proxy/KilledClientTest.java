@@ -96,7 +96,7 @@ final class KilledClientTest {
       Await.until(
           () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       Await.until("the removal of the connection", () -> proxy.connections() == 0);
-      assertEquals(0, ProxyFigures.totals(proxy).tunnels());
+      Await.until(() -> ProxyFigures.totals(proxy).tunnels() == 0);
       assertEquals(1L, ProxyFigures.of(proxy).get("clients_http3_lost"));
     }
   }
