@@ -20,7 +20,8 @@ class ReleasedInterfaceTest {
   /// The commit IDs of past releases. For each, a file in `src/test/resources/released` lists the
   /// names that the release added, one per line. A line starts with the kind of name, as in `flag
   /// run --ledger`, `key run.ledger` or `metric run NAME TYPE`.
-  private static final List<String> RELEASES = List.of("c46e6e7", "760deec1", "6ce4cf1e");
+  private static final List<String> RELEASES =
+      List.of("c46e6e7", "760deec1", "6ce4cf1e", "6f1be7d5");
 
   @Test
   void keepsReleasedFlagsKeysJsonFieldsAndMetrics(@TempDir Path directory) throws Exception {

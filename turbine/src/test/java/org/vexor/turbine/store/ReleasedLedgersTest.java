@@ -56,7 +56,12 @@ final class ReleasedLedgersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"c46e6e7, false, -1", "760deec1, true, -1", "6ce4cf1e, true, 111"})
+  @CsvSource({
+    "c46e6e7, false, -1",
+    "760deec1, true, -1",
+    "6ce4cf1e, true, 111",
+    "6f1be7d5, true, 111"
+  })
   void opensWhole(String release, boolean hasChain, long unverifiedSlot) throws IOException {
     unzip("ledger-" + release + ".zip");
     assertWhole(StoreContent.open(directory), hasChain);
