@@ -35,6 +35,7 @@ final class LinkState {
 
   private final long createdNs;
   private final List<MovableRequest> movableRequests = new ArrayList<>();
+  private boolean hasEnded;
   private long lastProbeNs;
   private int consecutiveMissedProbes;
 
@@ -85,8 +86,34 @@ final class LinkState {
         interval, link.version() == HttpVersion.HTTP_3 ? QUIC_TIMEOUT : TCP_TIMEOUT);
   }
 
-  /// Returns whether the connection carries no tunnels and no other streams.
-  boolean isUnused() {
-    return tunnelCount == 0 && link.openStreams() == 0;
+  /// Records that the connection accepts no more requests.
+  ///
+  /// @return whether it still carries movable requests
+  boolean end() {
+    hasEnded = true;
+    return hasMovable();
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  private boolean hasMovable() {
+    return movableRequests.stream().anyMatch(MovableRequest::isOpen);
+  }
+
+  /// Closes the connection if it carries no tunnels and no other streams. A suspect connection is
+  /// kept until it has a replacement, because it may recover first.
+  ///
+  /// @return whether it was closed
+  boolean closeIfUnused(boolean hasReplacement) {
+    boolean isUnused =
+        tunnelCount == 0
+            && link.openStreams() == 0
+            && !(hasEnded ? hasMovable() : isSuspect && !hasReplacement);
+    if (isUnused) {
+      link.close("no longer used");
+    }
+    return isUnused;
   }
 }

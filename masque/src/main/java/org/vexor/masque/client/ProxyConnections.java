@@ -171,25 +171,16 @@ final class ProxyConnections {
     closeUnused();
   }
 
-  /// Closes retired connections that are unused. A suspect connection is kept while there is no
-  /// active one, because it may recover before a replacement is established.
+  /// Closes the retired connections that are no longer needed.
   void closeUnused() {
-    retiredLinks.removeIf(
-        linkState -> {
-          boolean shouldClose =
-              linkState.isUnused() && !(linkState.isSuspect && activeLinks.isEmpty());
-          if (shouldClose) {
-            linkState.link.close("no longer used");
-          }
-          return shouldClose;
-        });
+    retiredLinks.removeIf(linkState -> linkState.closeIfUnused(!activeLinks.isEmpty()));
   }
 
-  /// Called when a connection closes or receives GOAWAY. After GOAWAY, the tunnels that are already
-  /// open on the connection keep working.
+  /// Called when a connection closes or receives GOAWAY. Open tunnels continue after GOAWAY, so a
+  /// connection with movable requests is still probed.
   private void onClosed(LinkState linkState, String reason) {
     boolean wasActive = activeLinks.remove(linkState);
-    retiredLinks.remove(linkState);
+    boolean _ = linkState.end() ? retiredLinks.add(linkState) : retiredLinks.remove(linkState);
     if (wasActive) {
       reconnect(reason);
     }
@@ -215,10 +206,11 @@ final class ProxyConnections {
   /// migrate, and wait for the old connection to recover.
   private void suspect(LinkState linkState) {
     linkState.isSuspect = true;
-    boolean _ = activeLinks.remove(linkState);
     boolean _ = retiredLinks.add(linkState);
     tunnels.suspect(linkState, unresponsiveReason());
-    reconnect(unresponsiveReason());
+    if (activeLinks.remove(linkState)) {
+      reconnect(unresponsiveReason());
+    }
   }
 
   private String unresponsiveReason() {
@@ -231,7 +223,7 @@ final class ProxyConnections {
   private void recover(LinkState linkState) {
     linkState.isSuspect = false;
     tunnels.recover(linkState);
-    if (activeLinks.isEmpty()) {
+    if (activeLinks.isEmpty() && !linkState.hasEnded()) {
       cancelRace();
       boolean _ = retiredLinks.remove(linkState);
       activate(linkState);
@@ -284,9 +276,9 @@ final class ProxyConnections {
       linkState.probe(nowNs);
       boolean isUnresponsive =
           linkState.isUnresponsive(interval, options.timeouts().livenessTimeout());
-      if (linkState.hasTimedOut(interval)) {
+      if (linkState.hasTimedOut(interval) && !linkState.hasEnded()) {
         linkState.link.close("the connection to the proxy timed out");
-      } else if (isUnresponsive && activeLinks.contains(linkState)) {
+      } else if (isUnresponsive && !linkState.isSuspect) {
         suspect(linkState);
       } else if (!isUnresponsive && linkState.isSuspect) {
         recover(linkState);

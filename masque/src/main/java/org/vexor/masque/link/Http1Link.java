@@ -1,6 +1,9 @@
 package org.vexor.masque.link;
 
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,7 +17,7 @@ import org.vexor.masque.http1.Http1Connection;
 import org.vexor.quic.Turns;
 
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed
-/// as soon as one connection attempt fails.
+/// as soon as one connection attempt fails, or the host's address changes.
 final class Http1Link implements ProxyLink {
   /// The limit on concurrent dials (connection attempts). Hundreds at once would all time out on a
   /// busy host.
@@ -28,6 +31,8 @@ final class Http1Link implements ProxyLink {
   /// An asynchronous semaphore that enforces [#MAX_CONCURRENT_DIALS].
   private final Turns dialLimiter;
 
+  private final @Nullable SocketAddress initialLocalAddress;
+  private final @Nullable SocketAddress initialRemoteAddress;
   private final CompletableFuture<String> closed = new CompletableFuture<>();
 
   /// Creates a link.
@@ -37,6 +42,8 @@ final class Http1Link implements ProxyLink {
   Http1Link(Channel initialChannel, Supplier<CompletionStage<Channel>> connectionFactory) {
     this.connectionFactory = connectionFactory;
     this.spareChannel = new AtomicReference<>(initialChannel);
+    this.initialLocalAddress = initialChannel.localAddress();
+    this.initialRemoteAddress = initialChannel.remoteAddress();
     this.dialLimiter = new Turns(MAX_CONCURRENT_DIALS, initialChannel.eventLoop());
   }
 
@@ -63,6 +70,7 @@ final class Http1Link implements ProxyLink {
                 (channel, failure) -> {
                   dialLimiter.release();
                   if (failure == null) {
+                    closeIfRoamed(channel);
                     send(channel, head, handler);
                   } else {
                     String reason = DialException.reason(failure);
@@ -70,6 +78,16 @@ final class Http1Link implements ProxyLink {
                     handler.failed(new RequestFailure(RequestFailure.Kind.CONNECTION, 0, reason));
                   }
                 });
+  }
+
+  /// Closes the link if the host's address has changed, which breaks its earlier connections.
+  private void closeIfRoamed(Channel channel) {
+    if (channel.localAddress() instanceof InetSocketAddress now
+        && initialLocalAddress instanceof InetSocketAddress before
+        && !now.getAddress().equals(before.getAddress())
+        && Objects.equals(channel.remoteAddress(), initialRemoteAddress)) {
+      closed.complete("this host's address has changed");
+    }
   }
 
   private static void send(Channel channel, RequestHead head, ResponseHandler handler) {
@@ -81,11 +99,11 @@ final class Http1Link implements ProxyLink {
     return closed.minimalCompletionStage();
   }
 
-  /// Sends no probe, because there is no shared connection to test. Returns an idle time of 0, so
-  /// the proxy always counts as alive.
+  /// Sends no probe, because there is no shared connection to test. The proxy counts as alive until
+  /// the link closes, and then as silent, so that the remaining tunnels move to another link.
   @Override
   public long probe(long nowNs) {
-    return 0;
+    return closed.isDone() ? Long.MAX_VALUE : 0;
   }
 
   @Override

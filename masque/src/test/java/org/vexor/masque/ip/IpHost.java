@@ -1,5 +1,6 @@
 package org.vexor.masque.ip;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,6 +22,7 @@ final class IpHost implements IpTunnelListener {
   final MemoryPort port = new MemoryPort();
   final BlockingQueue<IpConfiguration> configurations = new LinkedBlockingQueue<>();
   final BlockingQueue<String> lossReasons = new LinkedBlockingQueue<>();
+  final MasqueClient client;
   final IpTunnel tunnel;
   volatile Runnable afterEvent = () -> {};
 
@@ -28,14 +30,18 @@ final class IpHost implements IpTunnelListener {
   ///
   /// @param proxyPort the port of the proxy, or of a relay in front of it
   IpHost(MasqueLab lab, int proxyPort, HttpVersion version, IpScope scope) {
-    var client =
+    this(lab, proxyPort, List.of(version), scope);
+  }
+
+  IpHost(MasqueLab lab, int proxyPort, List<HttpVersion> versions, IpScope scope) {
+    client =
         lab.register(
             MasqueClient.start(
                 ClientOptions.of(
                         UriTemplate.ofProxy("https://127.0.0.1:" + proxyPort),
                         MasqueLab.clientTls())
                     .withQuic(ProxyOptions.quic(100))
-                    .withVersions(version),
+                    .withVersions(versions.toArray(HttpVersion[]::new)),
                 Optional.of(lab.transport),
                 Optional.of(TcpTransport.nio(lab.loops()))),
             MasqueClient::close);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,13 +14,16 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
+import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.ip.proxy.IpCounters;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.policy.Network;
+import org.vexor.testkit.net.FreePorts;
 
 /// Tests CONNECT-IP between our client and our proxy over real connections.
 ///
@@ -126,6 +130,29 @@ final class IpTunnelTest {
       firstHost.tunnel.close();
       MasqueLab.await("the tunnel to close", () -> counters(lab).open() == 0);
       assertEquals("10.9.0.2", lab.host(HttpVersion.HTTP_2, IpScope.ALL).nextAddress());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
+  void leavesASilentFallbackConnectionAfterHttp3HasReturned(HttpVersion fallback) throws Exception {
+    try (var lab = new IpLab("10.9.0.0/24");
+        var udp = UdpRelay.start(FreePorts.reserve(), lab.proxy.localAddress().getPort());
+        var tcp =
+            TcpRelay.start(
+                lab.lab.loops(), udp.port(), lab.proxy.localAddress().getPort(), Duration.ZERO)) {
+      udp.outage(true);
+      var host =
+          new IpHost(lab.lab, udp.port(), List.of(HttpVersion.HTTP_3, fallback), IpScope.ALL);
+      assertEquals("10.9.0.2", host.nextAddress());
+      udp.outage(false);
+      MasqueLab.await("HTTP/3", () -> host.client.status().phase() == ClientStatus.Phase.READY);
+      tcp.setPaused(true);
+      MasqueLab.await(
+          "a tunnel over HTTP/3",
+          () ->
+              lab.proxy.counters().openTunnels().stream()
+                  .anyMatch(tunnel -> tunnel.version() == HttpVersion.HTTP_3));
     }
   }
 
