@@ -37,6 +37,7 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
           entry("tunnel", List.of("FrontCounters", "IpMode")),
           entry("BACKEND", List.of("BackendRows")),
           entry("aggregator", List.of("Uplink")),
+          entry("certificate", List.of("CertificateExpiry")),
           entry("cluster", List.of("LocalnetStatus")),
           entry("consensus", List.of("ConsensusWatch")),
           entry("finality", List.of("FinalityRow")),

@@ -17,11 +17,12 @@ public record LogLevels(Level base, Map<String, Level> components) {
   public static final List<String> COMPONENTS =
       List.of(
           """
-          af_xdp aggregator base cluster consensus finality formats forward gateway gossip io_uring \
-          ip_tunnels leader_list leaders ledger limits linux localnet lookup_tables masque \
-          masque_client masque_proxy nats netty node nodes output packet quic repair report \
-          retransmit routes rpc rpc_subscriptions runtime sending serve serve_repair solana source \
-          stakes startup streams threads token tpu tpu_client tunnel turbine tvu udp votor"""
+          af_xdp aggregator base certificate cluster consensus finality formats forward gateway \
+          gossip io_uring ip_tunnels leader_list leaders ledger limits linux localnet \
+          lookup_tables masque masque_client masque_proxy nats netty node nodes output packet quic \
+          repair report retransmit routes rpc rpc_subscriptions runtime sending serve serve_repair \
+          solana source stakes startup streams threads token tpu tpu_client tunnel turbine tvu udp \
+          votor"""
               .split(" ", -1));
 
   /// Maps package names of earlier releases, without the prefix `org.vexor.`, to their current

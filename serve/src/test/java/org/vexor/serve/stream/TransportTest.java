@@ -18,6 +18,8 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -43,10 +45,12 @@ import org.vexor.proto.SubscribeReplayInfoRequest;
 import org.vexor.proto.SubscribeRequestFilterEntry;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.grpc.GrpcServer;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -159,6 +163,31 @@ final class TransportTest {
       ChannelCredentials secondCredentials = issueCertificate();
       await(() -> connects(rig, secondCredentials));
       assertFalse(connects(rig, firstCredentials));
+    }
+  }
+
+  @Test
+  void reportsAnExpiredCertificateUntilItIsReplaced() throws Exception {
+    Instant issued = Instant.now().minus(Duration.ofDays(821));
+    LocalAuthority.create(Set.of("localhost"), Set.of(), issued, new SecureRandom())
+        .save(directory);
+    var tls = new GrpcConfig.Tls(directory.resolve("cert.pem"), directory.resolve("key.pem"));
+    var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (var server =
+        new GrpcServer(
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
+            loops,
+            new AccessControl(Optional.empty(), StreamLimits.DEFAULT),
+            1,
+            List.of())) {
+      assertEquals("renew --grpc-cert", server.certificateProblem().orElseThrow().action());
+      assertEquals(State.DEGRADED, server.certificateStatus().getFirst().state());
+      var _ = issueCertificate();
+      server.reloadCertificate();
+      assertEquals(Optional.empty(), server.certificateProblem());
+      assertEquals(State.READY, server.certificateStatus().getFirst().state());
+    } finally {
+      var _ = loops.shutdownGracefully();
     }
   }
 

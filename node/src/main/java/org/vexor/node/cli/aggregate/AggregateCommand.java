@@ -28,6 +28,7 @@ import org.vexor.node.process.StopSignal;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
+import org.vexor.runtime.internal.CertificateExpiry;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
@@ -112,9 +113,9 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     OptionEffects.report(spec);
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
-    Optional<TlsIdentity> identity = loadTlsIdentity();
+    Optional<TlsIdentity> identity = loadTlsIdentity().map(initial -> reloading(initial, log));
     Optional<TcpTlsContext> tls =
-        identity.map(initialIdentity -> reloadingTlsContext(initialIdentity, log));
+        identity.map(each -> TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(each)));
     if (tls.isEmpty() && !listensOnLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
@@ -123,6 +124,10 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     OpenFileLimit.check(spec, NodeRegistry.MAX_NODES, "the maximum number of nodes");
     var components = new Components();
     components.add(registry);
+    identity.ifPresent(
+        each ->
+            components.add(
+                new CertificateExpiry(each::certificates, "renew --cert, and send SIGHUP")));
     var termination = new CompletableFuture<Optional<NodeFailure>>();
     // SIGINT and SIGTERM complete `termination`. Shutdown may take 2 s longer than by default.
     StopSignal stopSignal =
@@ -219,8 +224,8 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     }
   }
 
-  /// Creates a TLS context whose certificate is reloaded on SIGHUP.
-  private TcpTlsContext reloadingTlsContext(TlsIdentity initialIdentity, NodeLog log) {
+  /// Returns an identity whose certificate is reloaded on SIGHUP.
+  private TlsIdentity reloading(TlsIdentity initialIdentity, NodeLog log) {
     var currentIdentity = new AtomicReference<>(initialIdentity);
     HangupSignal.on(
         () -> {
@@ -231,9 +236,6 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
             log.warn("keeping the old certificate: " + e.getMessage());
           }
         });
-    return TcpTlsContext.server(
-        TlsOptions.of("http/1.1")
-            .withIdentity(
-                TlsIdentity.delegatingTo(() -> Objects.requireNonNull(currentIdentity.get()))));
+    return TlsIdentity.delegatingTo(() -> Objects.requireNonNull(currentIdentity.get()));
   }
 }

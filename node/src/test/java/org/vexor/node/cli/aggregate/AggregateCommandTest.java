@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,19 @@ final class AggregateCommandTest {
       for (Socket node : nodes) {
         node.close();
       }
+    }
+  }
+
+  @Test
+  void warnsBeforeItsCertificateExpires() throws Exception {
+    Instant issued = Instant.now().minus(Duration.ofDays(815));
+    LocalAuthority.create(List.of("localhost"), List.of(), issued, new SecureRandom())
+        .save(directory);
+    try (var aggregator =
+        VexorProcess.start(
+            "aggregate", "--listen=0", "--cert", pathOf("cert.pem"), "--key", pathOf("key.pem"))) {
+      aggregator.awaitErr(
+          line -> line.contains("certificate expires at") && line.contains("SIGHUP"));
     }
   }
 

@@ -26,12 +26,16 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.vexor.base.MemoryBudget;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.internal.CertificateExpiry;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.access.AccessControl;
 
 /// The gRPC server for the stream services, with health checks and reflection. I/O runs on the
@@ -52,7 +56,9 @@ public final class GrpcServer implements AutoCloseable {
   private final ConnectionLimit connectionLimit;
   private final Server server;
   private final InetSocketAddress address;
-  private List<X509Certificate> certificates = List.of();
+  private volatile List<X509Certificate> certificates = List.of();
+  private final CertificateExpiry expiry =
+      new CertificateExpiry(() -> certificates, "renew --grpc-cert");
 
   /// Binds the port. The health service reports `NOT_SERVING` until `setReady(true)` is called.
   public GrpcServer(
@@ -150,6 +156,16 @@ public final class GrpcServer implements AutoCloseable {
         throw new IOException("--grpc-cert: " + FileFailure.explain(e), e);
       }
     }
+  }
+
+  /// The status row `certificate`; empty without TLS.
+  public List<ComponentStatus> certificateStatus() {
+    return config.tls().isPresent() ? expiry.status() : List.of();
+  }
+
+  /// Why clients reject the certificate: it has expired, or is not yet valid. Empty without TLS.
+  public Optional<Problem> certificateProblem() {
+    return config.tls().flatMap(_ -> expiry.invalidity());
   }
 
   /// Sets what `Health/Check` and `Health/Watch` report.
