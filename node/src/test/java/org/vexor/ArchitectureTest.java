@@ -114,6 +114,8 @@ final class ArchitectureTest {
   /// `OPENS_CONNECTION`.
   private static final Set<String> TCP_CLIENTS =
       Set.of(
+          // Connects only to the process's own listener.
+          "org.vexor.gateway.proxy.ListenerProbe",
           "org.vexor.base.net.Connector",
           "org.vexor.base.net.RoutedHttpClient",
           // Library clients that open their own sockets, but ask Connector whether to use a proxy.

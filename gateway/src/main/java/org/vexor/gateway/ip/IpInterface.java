@@ -12,11 +12,14 @@ import org.vexor.linux.KernelException;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.ip.client.IpTunnelListener;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.internal.Problem;
 
 /// Applies the addresses, routes and MTU from the proxy to a TUN interface, on a dedicated thread.
 /// Routes and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
 public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private static final long REFRESH_SECONDS = 1;
+  private static final String OUTAGE_ACTION =
+      "check --auth and the proxy's --ip-pool, or run vexor doctor --proxy";
 
   private final String name;
   private final RouteOptions options;
@@ -63,8 +66,10 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   }
 
   /// Why the interface carries no traffic; empty while it does.
-  public Optional<String> problem() {
-    return failure.or(() -> outage);
+  public Optional<Problem> problem() {
+    return failure
+        .map(why -> new Problem(name + " " + why, "restart the tunnel if this persists"))
+        .or(() -> outage.map(why -> new Problem(why, OUTAGE_ACTION)));
   }
 
   private void report(String line) {

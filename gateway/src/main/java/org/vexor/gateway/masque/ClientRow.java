@@ -2,71 +2,58 @@ package org.vexor.gateway.masque;
 
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.vexor.base.internal.Metrics;
 import org.vexor.masque.client.ClientStatus;
-import org.vexor.masque.client.MasqueClient;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
 
 /// The status row of a MASQUE client.
 public final class ClientRow implements ComponentSource {
-  private final MasqueClient client;
+  private final TunnelHealth health;
   private final RefusalTracker refused;
 
-  public ClientRow(MasqueClient client) {
-    this(client, new RefusalTracker());
+  public ClientRow(TunnelHealth health) {
+    this(health, new RefusalTracker(System::nanoTime));
   }
 
   /// @param refused tracks the refusals of the client's tunnels
-  public ClientRow(MasqueClient client, RefusalTracker refused) {
-    this.client = client;
+  public ClientRow(TunnelHealth health, RefusalTracker refused) {
+    this.health = health;
     this.refused = refused;
   }
 
   @Override
   public List<ComponentStatus> status() {
-    ClientStatus status = client.status();
-    if (status.phase() == ClientStatus.Phase.READY && refused.last().isPresent()) {
-      return List.of(refusedStatus(status, refused.last().get()));
-    }
+    ClientStatus status = health.client().status();
+    Optional<Problem> failure = health.problem();
+    Optional<Problem> problem = failure.or(() -> limitation(status));
     return List.of(
         new ComponentStatus(
             "MASQUE client",
-            state(status),
-            status.toString(),
+            failure.isPresent() ? State.OFF : problem.isPresent() ? State.DEGRADED : State.READY,
+            problem.map(Problem::reason).orElseGet(status::toString),
             "since " + status.since().truncatedTo(ChronoUnit.SECONDS),
-            action(client, status),
+            problem.map(Problem::action).orElse(""),
             metrics(status)));
   }
 
-  /// The row of a client that is connected, but whose tunnels are refused.
-  private static ComponentStatus refusedStatus(
-      ClientStatus status, RefusalTracker.Refusal refusal) {
-    return new ComponentStatus(
-        "MASQUE client",
-        refusal.affectsAll() ? ComponentStatus.State.OFF : ComponentStatus.State.DEGRADED,
-        "no tunnel to " + refusal.target() + ": " + refusal.reason(),
-        status.toString(),
-        refusal.affectsAll()
-            ? "set valid proxy credentials: --auth FILE"
-            : "check the target and the proxy's --allow and --deny rules",
-        metrics(status));
-  }
-
-  static ComponentStatus.State state(ClientStatus status) {
-    return switch (status.phase()) {
-      case READY -> ComponentStatus.State.READY;
-      case DEGRADED -> ComponentStatus.State.DEGRADED;
-      case CONNECTING, UNREACHABLE, CLOSED -> ComponentStatus.State.OFF;
-    };
-  }
-
-  static String action(MasqueClient client, ClientStatus status) {
-    return switch (status.phase()) {
-      case DEGRADED, UNREACHABLE ->
-          "run vexor doctor --proxy " + client.options().template().authority();
-      case READY, CONNECTING, CLOSED -> "";
-    };
+  /// What is wrong with a client that has recently carried a tunnel.
+  private Optional<Problem> limitation(ClientStatus status) {
+    if (status.phase() != ClientStatus.Phase.READY) {
+      return Optional.of(new Problem(status.toString(), health.doctorAction()));
+    }
+    return refused
+        .totalFailure()
+        .filter(refusal -> !refusal.isLoss())
+        .or(() -> refused.last().filter(refusal -> !refusal.affectsAll()))
+        .map(
+            refusal ->
+                new Problem(
+                    "no tunnel to " + refusal.target() + ": " + refusal.reason(),
+                    health.action(refusal.cause())));
   }
 
   private static Metrics metrics(ClientStatus status) {

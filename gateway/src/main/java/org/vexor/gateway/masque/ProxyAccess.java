@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.internal.ProbeRequest;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.Ed25519Key;
@@ -38,7 +39,7 @@ public record ProxyAccess(
     List<String> http) {
   /// The target of health checks: the discard port of an unassigned address (RFC 5737). A proxy
   /// that grants this tunnel, or denies only the destination, has accepted the client.
-  public static final UdpTarget UNASSIGNED_TARGET = UdpTarget.of("192.0.2.1:9");
+  public static final UdpTarget UNASSIGNED_TARGET = ProbeRequest.NO_TARGET;
 
   private static final String SCHEME = "https://";
 

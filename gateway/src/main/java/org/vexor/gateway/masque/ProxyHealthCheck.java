@@ -2,6 +2,7 @@ package org.vexor.gateway.masque;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,11 +17,8 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Continuously checks a proxy's health: the connection, a UDP tunnel, and the responses of an echo
+/// Continuously checks a node's proxy: the connection, a [ProxyProbe], and the responses of an echo
 /// server if one is configured. Runs on one executor thread; the accessors are thread-safe.
-///
-/// Without an echo server the tunnel's target is an unassigned address (RFC 5737). The check passes
-/// if the proxy grants the tunnel or denies only that destination.
 final class ProxyHealthCheck implements TunnelListener {
   private static final long POLL_INTERVAL_MS = 50;
 
@@ -34,9 +32,9 @@ final class ProxyHealthCheck implements TunnelListener {
 
   private final MasqueClient client;
   private final ScheduledExecutorService executor;
-  private final Optional<UdpTarget> echo;
+  private final ProxyProbe probe;
   private final Consumer<ProxyVerdict> onChange;
-  private final UdpTunnel tunnel;
+  private final Optional<UdpTunnel> echoTunnel;
   private final AtomicLong responses = new AtomicLong();
   private volatile long respondedNs;
   private volatile long roundTripNs = -1;
@@ -56,9 +54,11 @@ final class ProxyHealthCheck implements TunnelListener {
       Consumer<ProxyVerdict> onChange) {
     this.client = client;
     this.executor = executor;
-    this.echo = echo;
     this.onChange = onChange;
-    tunnel = client.open(echo.orElse(ProxyAccess.UNASSIGNED_TARGET), this);
+    probe = ProxyProbe.ofTargets(client, List.of(echo.orElse(ProxyAccess.UNASSIGNED_TARGET)));
+    echoTunnel = echo.map(target -> client.open(target, this));
+    probe.onResult(this::checkIfUnknown);
+    client.onStatus(_ -> checkIfUnknown());
     isStarted = true;
     var _ =
         executor.scheduleWithFixedDelay(this::check, 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -116,8 +116,7 @@ final class ProxyHealthCheck implements TunnelListener {
 
   private ProxyVerdict evaluate(long nowNs) {
     ClientStatus status = client.status();
-    TunnelState state = tunnel.state();
-    boolean open = state instanceof TunnelState.Open;
+    boolean open = echoTunnel.filter(each -> each.state() instanceof TunnelState.Open).isPresent();
     if (open && !wasOpen) {
       openSinceNs = nowNs;
       sentNs = nowNs - ECHO_INTERVAL_NS;
@@ -129,12 +128,18 @@ final class ProxyHealthCheck implements TunnelListener {
           ? ProxyVerdict.UNKNOWN
           : new ProxyVerdict(Kind.UNREACHABLE, Optional.empty(), status.reason());
     }
-    return switch (state) {
-      case TunnelState.Open _ -> echo.isPresent() ? evaluateEcho(status, nowNs) : healthy(status);
-      case TunnelState.Refused refused -> refused(status, refused);
-      case TunnelState.Opening _, TunnelState.Lost _, TunnelState.Closed _ ->
-          verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN;
-    };
+    if (open) {
+      probe.reset();
+      return evaluateEcho(echoTunnel.orElseThrow(), status, nowNs);
+    }
+    boolean isAccepted = probe.poll();
+    if (probe.result().orElse(null) instanceof ProxyProbe.Result.Refused refused) {
+      return refused(status, refused);
+    }
+    if (isAccepted && (echoTunnel.isEmpty() || verdict.kind() == Kind.REFUSED)) {
+      return healthy(status);
+    }
+    return verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN;
   }
 
   private static ProxyVerdict healthy(ClientStatus status) {
@@ -142,10 +147,10 @@ final class ProxyHealthCheck implements TunnelListener {
     return new ProxyVerdict(best ? Kind.READY : Kind.DEGRADED, status.version(), status.reason());
   }
 
-  private ProxyVerdict evaluateEcho(ClientStatus status, long nowNs) {
+  private ProxyVerdict evaluateEcho(UdpTunnel tunnel, ClientStatus status, long nowNs) {
     boolean answered = respondedNs - openSinceNs > 0;
     if (nowNs - sentNs >= (answered && expectedToken == 0 ? ECHO_INTERVAL_NS : ECHO_RETRY_NS)) {
-      sendEcho(nowNs);
+      sendEcho(tunnel, nowNs);
     }
     if (answered && nowNs - respondedNs < ECHO_INTERVAL_NS + ECHO_TIMEOUT_NS) {
       return healthy(status);
@@ -156,26 +161,21 @@ final class ProxyHealthCheck implements TunnelListener {
             Kind.SILENT, status.version(), "no echo response from " + tunnel.target());
   }
 
-  private void sendEcho(long nowNs) {
+  private void sendEcho(UdpTunnel tunnel, long nowNs) {
     sentNs = nowNs;
     expectedToken = nowNs | 1; // 0 means that no response is outstanding
     boolean _ = tunnel.send(Unpooled.directBuffer(Long.BYTES).writeLong(nowNs | 1));
   }
 
-  /// Classifies a refusal. Denying the unassigned address counts as healthy.
-  private ProxyVerdict refused(ClientStatus status, TunnelState.Refused refused) {
-    RefusalCause cause = RefusalCause.of(refused.status(), refused.proxyStatus());
-    if (cause == RefusalCause.CREDENTIALS) {
-      return new ProxyVerdict(
-          Kind.REFUSED, status.version(), "credentials are not accepted: " + refused.reason());
-    }
-    return echo.isEmpty() && cause == RefusalCause.DESTINATION
-        ? healthy(status)
+  private static ProxyVerdict refused(ClientStatus status, ProxyProbe.Result.Refused refused) {
+    return refused.cause() == RefusalCause.CREDENTIALS
+        ? new ProxyVerdict(
+            Kind.REFUSED, status.version(), "credentials are not accepted: " + refused.reason())
         : new ProxyVerdict(
-            Kind.SILENT, status.version(), tunnel.target() + ": " + refused.reason());
+            Kind.SILENT, status.version(), refused.target() + ": " + refused.reason());
   }
 
   void close() {
-    tunnel.close();
+    echoTunnel.ifPresent(UdpTunnel::close);
   }
 }

@@ -18,6 +18,11 @@ public enum RefusalCause {
   private static final int FORBIDDEN = 403;
   private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
 
+  /// Whether `status` demands authentication.
+  static boolean isAuthentication(int status) {
+    return status == UNAUTHORIZED || status == PROXY_AUTHENTICATION_REQUIRED;
+  }
+
   /// Classifies a response by its status and its `Proxy-Status` members.
   public static RefusalCause of(int status, List<ProxyStatus> proxyStatus) {
     boolean isDestination =
@@ -28,10 +33,7 @@ public enum RefusalCause {
                 error ->
                     error.equals(ProxyError.DESTINATION_IP_PROHIBITED.token())
                         || error.equals(ProxyError.DESTINATION_IP_UNROUTABLE.token()));
-    boolean isCredentials =
-        status == UNAUTHORIZED
-            || status == PROXY_AUTHENTICATION_REQUIRED
-            || (status == FORBIDDEN && !isDestination);
+    boolean isCredentials = isAuthentication(status) || (status == FORBIDDEN && !isDestination);
     return isCredentials ? CREDENTIALS : isDestination ? DESTINATION : OTHER;
   }
 }

@@ -18,6 +18,8 @@ import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.internal.CertificateExpiry;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ConfigException;
 
 /// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
@@ -29,6 +31,7 @@ public final class ProxyCertificate {
 
   private final ProxyConfig config;
   private final FileWatcher files;
+  private final CertificateExpiry expiry;
   private volatile TlsIdentity current;
   private volatile boolean reloadRequested;
   private long loadedNs = System.nanoTime();
@@ -37,6 +40,12 @@ public final class ProxyCertificate {
     this.config = config;
     files = new FileWatcher(files(config));
     current = read();
+    expiry =
+        new CertificateExpiry(
+            () -> current.certificates(),
+            config.cert().isPresent()
+                ? "renew " + config.cert().get()
+                : "send SIGHUP to renew it; without ca-key.pem, use a new --self-signed directory");
   }
 
   /// Loads the certificate, or creates a self-signed one.
@@ -49,6 +58,10 @@ public final class ProxyCertificate {
   /// The certificate in use now; unlike [#identity], it does not follow reloads.
   TlsIdentity current() {
     return current;
+  }
+
+  CertificateExpiry expiry() {
+    return expiry;
   }
 
   private static List<Path> files(ProxyConfig config) {
@@ -197,8 +210,9 @@ public final class ProxyCertificate {
   /// @throws ConfigException if there is no listen address
   public Optional<String> problem() throws ConfigException {
     TlsIdentity now = current;
-    if (now.validUntil().isBefore(Instant.now())) {
-      return Optional.of("the certificate has expired and clients will reject it: renew it");
+    Optional<Problem> invalidity = expiry.invalidity();
+    if (invalidity.isPresent()) {
+      return invalidity.map(each -> each.reason() + ", so clients reject it: " + each.action());
     }
     if (now.names().toString().isEmpty()) {
       return Optional.of("the certificate has no subjectAltName, so most clients will reject it");

@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 import org.vexor.gateway.ip.ForwardFirewall;
 import org.vexor.gateway.ip.ProxyInterface;
 import org.vexor.gateway.masque.ClientRow;
+import org.vexor.gateway.masque.ProxyProbe;
+import org.vexor.gateway.masque.TunnelHealth;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindService;
@@ -19,15 +21,18 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 
 /// A running proxy, with what it needs on its host: certificate renewal, reloads, and the interface
-/// of its IP tunnels. Not thread-safe, except for [#components] and [#requestReload].
+/// of its IP tunnels. Not thread-safe, except for [#components], [#notReadyReason] and
+/// [#requestReload].
 public final class ProxyService implements AutoCloseable {
   private static final int POLLS_PER_SECOND = 5;
   private static final int FIREWALL_CHECK_SECONDS = 60;
@@ -40,6 +45,9 @@ public final class ProxyService implements AutoCloseable {
   private final ProxyReload reload;
   private final PacketEngine engine;
   private final RateSampler rates;
+  private final ListenerHealth listeners;
+  private final ProxyRow row;
+  private final Optional<TunnelHealth> upstream;
   private final Components components = new Components();
   private final Consumer<String> messages;
   private List<String> firewallWarnings = List.of();
@@ -92,16 +100,42 @@ public final class ProxyService implements AutoCloseable {
     reload = new ProxyReload(proxy, config, dependencies.source(), watchedFiles, credentials);
     engine = proxy.sockets().all().getFirst().engine();
     rates = new RateSampler(engine.counters(), System::nanoTime);
-    components.add(new ProxyRow(proxy));
-    dependencies.upstream().ifPresent(next -> components.add(new ClientRow(next.client())));
+    listeners =
+        new ListenerHealth(
+            proxy, () -> certificate.current().certificates().getFirst(), System::nanoTime);
+    row = new ProxyRow(proxy, listeners, certificate.expiry());
+    upstream =
+        dependencies
+            .upstream()
+            .map(ProxyClient::client)
+            .map(
+                next ->
+                    new TunnelHealth(
+                        next, ProxyProbe.ofAdmission(next), "--upstream-auth", System::nanoTime));
+    components.add(row);
+    components.add(certificate.expiry());
+    upstream.ifPresent(health -> components.add(new ClientRow(health)));
     components.add(
         () ->
             interfaceFailure.stream()
                 .map(
                     why ->
                         new ComponentStatus(
-                            "IP tunnels", ComponentStatus.State.DEGRADED, why, "", ""))
+                            "IP tunnels",
+                            ComponentStatus.State.DEGRADED,
+                            why,
+                            "",
+                            "restart the proxy"))
                 .toList());
+    listeners.start();
+  }
+
+  /// Why the proxy does not serve new clients; empty if it does.
+  public Optional<String> notReadyReason() {
+    return row.problem()
+        .map(Problem::reason)
+        .or(() -> upstream.flatMap(TunnelHealth::problem).map(each -> "upstream: " + each.reason()))
+        .or(() -> interfaceFailure);
   }
 
   public MasqueProxy proxy() {
@@ -133,6 +167,7 @@ public final class ProxyService implements AutoCloseable {
     reload.checkForMissedChange();
     for (long poll = 1; !isDone.getAsBoolean(); poll++) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / POLLS_PER_SECOND);
+      upstream.ifPresent(health -> health.poll(upstreamTunnels(), Optional.empty()));
       if (poll % (FIREWALL_CHECK_SECONDS * POLLS_PER_SECOND) == 0) {
         checkFirewall();
       }
@@ -146,7 +181,12 @@ public final class ProxyService implements AutoCloseable {
         checkInterface();
       }
     }
+    listeners.close();
     drain();
+  }
+
+  private long upstreamTunnels() {
+    return proxy.counters().granted(TunnelKind.UDP) + proxy.counters().granted(TunnelKind.TCP);
   }
 
   /// Warns, once each, of firewall chains that drop the traffic of IP tunnels.
@@ -200,6 +240,7 @@ public final class ProxyService implements AutoCloseable {
 
   @Override
   public void close() {
+    listeners.close();
     try {
       proxy.close();
     } finally {

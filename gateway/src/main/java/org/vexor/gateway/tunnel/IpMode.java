@@ -6,13 +6,16 @@ import java.util.Optional;
 import org.vexor.base.internal.Metrics;
 import org.vexor.gateway.ip.IpInterface;
 import org.vexor.gateway.ip.RouteOptions;
+import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.client.IpTunnel;
 import org.vexor.masque.ip.port.TunPort;
 import org.vexor.masque.uri.UriTemplate;
+import org.vexor.runtime.internal.Problem;
 
 /// A VPN: a TUN interface whose packets travel in a CONNECT-IP tunnel.
 public final class IpMode implements TunnelMode {
@@ -65,8 +68,19 @@ public final class IpMode implements TunnelMode {
   }
 
   @Override
-  public Optional<String> problem() {
+  public Optional<Problem> problem() {
     return configuration.problem();
+  }
+
+  /// The client moves the tunnel off a connection that is silent while another one responds.
+  @Override
+  public ProxyProbe probe(MasqueClient client) {
+    return ProxyProbe.ofConnection(client);
+  }
+
+  @Override
+  public long received() {
+    return tunnel.packetsIn();
   }
 
   @Override

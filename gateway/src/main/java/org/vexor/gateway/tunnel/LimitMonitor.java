@@ -3,6 +3,7 @@ package org.vexor.gateway.tunnel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 
@@ -10,6 +11,7 @@ import org.vexor.runtime.status.ComponentStatus;
 /// evicted before their first response. One thread samples; [#status] is thread-safe.
 final class LimitMonitor implements ComponentSource {
   private static final int REPORT_SECONDS = 30;
+  private static final int CURRENT_SECONDS = 5;
   private static final String ACTION = "raise --tunnels";
 
   private final Consumer<String> warnings;
@@ -39,6 +41,13 @@ final class LimitMonitor implements ComponentSource {
     }
     refusedBefore = refused;
     evictedBefore = evicted;
+  }
+
+  /// The problem, if the limit has cost traffic in the last few samples. Not thread-safe.
+  Optional<Problem> currentProblem() {
+    return problem
+        .filter(_ -> secondsLeft > REPORT_SECONDS - CURRENT_SECONDS)
+        .map(why -> new Problem(why, ACTION));
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.vexor.masque.front.TransparentFront;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.internal.Problem;
 
 /// Captures the host's TCP and UDP traffic with TPROXY.
 public final class TransparentMode implements TunnelMode {
@@ -156,8 +157,9 @@ public final class TransparentMode implements TunnelMode {
   }
 
   @Override
-  public Optional<String> problem() {
-    return rules.isLost() ? Optional.of(RULES_LOST) : routingFailure;
+  public Optional<Problem> problem() {
+    return (rules.isLost() ? Optional.of(RULES_LOST) : routingFailure)
+        .map(why -> new Problem(why, "restart the tunnel"));
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.vexor.gateway.masque.RefusalCause;
 import org.vexor.gateway.masque.RefusalTracker;
@@ -27,7 +28,8 @@ public final class TunnelEvents implements FrontListener {
   private final String proxy;
   private final Consumer<Event> sink;
   private final Map<UdpTarget, String> lastReported = new HashMap<>();
-  private final RefusalTracker refusals = new RefusalTracker();
+  private final RefusalTracker refusals = new RefusalTracker(System::nanoTime);
+  private final LongAdder tcpGranted = new LongAdder();
   private final DatagramSizes sizes = new DatagramSizes();
 
   /// Something to report.
@@ -45,6 +47,16 @@ public final class TunnelEvents implements FrontListener {
 
   RefusalTracker refusals() {
     return refusals;
+  }
+
+  @Override
+  public void tcpGranted() {
+    tcpGranted.increment();
+  }
+
+  /// The number of TCP tunnels that the proxy has granted.
+  long tcpTunnels() {
+    return tcpGranted.sum();
   }
 
   synchronized void emit(Level level, String name, Map<String, String> fields, String text) {

@@ -4,8 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.vexor.base.internal.Metrics;
+import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.front.FrontCounters;
+import org.vexor.runtime.internal.Problem;
 
 /// The local side of a tunnel: its ports, interfaces and rules. Closing it restores the host.
 public interface TunnelMode extends AutoCloseable {
@@ -24,8 +27,18 @@ public interface TunnelMode extends AutoCloseable {
   }
 
   /// Why no traffic passes although the proxy may be connected. Thread-safe.
-  default Optional<String> problem() {
+  default Optional<Problem> problem() {
     return Optional.empty();
+  }
+
+  /// Creates the probe that stands in for this mode's traffic while there is none.
+  default ProxyProbe probe(MasqueClient client) {
+    return ProxyProbe.ofAdmission(client);
+  }
+
+  /// The number of datagrams or packets that have arrived through the proxy.
+  default long received() {
+    return counters().stream().mapToLong(FrontCounters::payloadsIn).sum();
   }
 
   /// Called once a second.

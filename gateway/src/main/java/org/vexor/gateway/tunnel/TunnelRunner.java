@@ -2,17 +2,23 @@ package org.vexor.gateway.tunnel;
 
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.gateway.masque.ClientRow;
+import org.vexor.gateway.masque.TunnelHealth;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.front.FrontCounters;
+import org.vexor.runtime.internal.CertificateExpiry;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 
 /// A running tunnel: a proxy client, the mode that feeds it, and their status rows. Not
-/// thread-safe, except for [#components] and [#metrics].
+/// thread-safe, except for [#components], [#metrics] and [#notReadyReason].
 public final class TunnelRunner implements AutoCloseable {
   private static final int POLLS_PER_SECOND = 5;
 
@@ -20,6 +26,8 @@ public final class TunnelRunner implements AutoCloseable {
   private final TunnelEvents events;
   private final TunnelMode mode;
   private final LimitMonitor limits;
+  private final TunnelHealth health;
+  private final Optional<CertificateExpiry> certificate;
   private final Components components = new Components();
 
   /// @param proxy not closed with this runner
@@ -31,12 +39,31 @@ public final class TunnelRunner implements AutoCloseable {
     mode = factory.open(proxy, events);
     limits =
         new LimitMonitor(text -> events.emit(Level.WARNING, "limit", Map.of("state", text), text));
-    components.add(new ClientRow(proxy.client(), events.refusals()));
+    MasqueClient client = proxy.client();
+    health = new TunnelHealth(client, mode.probe(client), "--auth", System::nanoTime);
+    certificate =
+        client
+            .options()
+            .tls()
+            .identity()
+            .map(
+                identity ->
+                    new CertificateExpiry(
+                        identity::certificates, "renew --cert, and restart the tunnel"));
+    components.add(new ClientRow(health, events.refusals()));
     components.add(
         () ->
             mode.problem().stream()
-                .map(why -> new ComponentStatus("Tunnel", ComponentStatus.State.OFF, why, "", ""))
+                .map(
+                    problem ->
+                        new ComponentStatus(
+                            "Tunnel",
+                            ComponentStatus.State.OFF,
+                            problem.reason(),
+                            "",
+                            problem.action()))
                 .toList());
+    certificate.ifPresent(components::add);
     components.add(limits);
   }
 
@@ -48,10 +75,42 @@ public final class TunnelRunner implements AutoCloseable {
     return mode.metrics();
   }
 
+  /// Why the tunnel carries no traffic; empty if it does.
+  public Optional<String> notReadyReason() {
+    String certificateNote =
+        certificate
+            .flatMap(CertificateExpiry::invalidity)
+            .map(invalid -> "; --cert: " + invalid.reason())
+            .orElse("");
+    return health.problem().or(mode::problem).map(problem -> problem.reason() + certificateNote);
+  }
+
+  /// Why the users' traffic is failing now, if that is known.
+  private Optional<Problem> trafficFailure() {
+    return mode.problem()
+        .or(limits::currentProblem)
+        .or(
+            () ->
+                FileDescriptors.PROCESS
+                    .recentFailure()
+                    .map(why -> new Problem(why, FileDescriptors.REMEDY)))
+        .or(
+            () ->
+                events
+                    .refusals()
+                    .totalFailure()
+                    .map(
+                        refusal ->
+                            new Problem(
+                                refusal.target() + ": " + refusal.reason(),
+                                health.action(refusal.cause()))));
+  }
+
   /// Runs the periodic work on the calling thread until `isDone`.
   public void run(BooleanSupplier isDone) {
     for (long poll = 1; !isDone.getAsBoolean(); poll++) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / POLLS_PER_SECOND);
+      health.poll(mode.received() + events.tcpTunnels(), trafficFailure());
       if (mode.reportsDatagramSize()) {
         events.sampleDatagramSize(proxy.client().maxPayloadBytes());
       }

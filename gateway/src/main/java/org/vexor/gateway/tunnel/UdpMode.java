@@ -2,7 +2,9 @@ package org.vexor.gateway.tunnel;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.front.FrontCounters;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.UdpFront;
@@ -12,12 +14,15 @@ import org.vexor.packet.Endpoint;
 /// Forwards local UDP ports, each to one target behind the proxy.
 public final class UdpMode implements TunnelMode {
   private final List<UdpFront> listeners = new ArrayList<>();
+  private final List<UdpTarget> targets;
 
   /// A local address, and the target of its datagrams.
   public record Port(UdpTarget target, Endpoint listen) {}
 
   /// @throws IllegalStateException if a port cannot be bound
   public UdpMode(ProxyClient proxy, TunnelEvents events, List<Port> ports, FrontLimits limits) {
+    targets = ports.stream().map(Port::target).distinct().toList();
+    events.refusals().setFixedTargets(targets);
     try {
       for (Port port : ports) {
         UdpFront listener =
@@ -35,6 +40,11 @@ public final class UdpMode implements TunnelMode {
       close();
       throw e;
     }
+  }
+
+  @Override
+  public ProxyProbe probe(MasqueClient client) {
+    return ProxyProbe.ofTargets(client, targets);
   }
 
   @Override

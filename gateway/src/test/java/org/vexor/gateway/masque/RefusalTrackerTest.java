@@ -3,6 +3,7 @@ package org.vexor.gateway.masque;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.client.TunnelState;
@@ -16,7 +17,40 @@ final class RefusalTrackerTest {
   private static final UdpTarget OTHER_TARGET = UdpTarget.of("b.test:1");
   private static final TunnelState OPEN = new TunnelState.Open(HttpVersion.HTTP_3, true, List.of());
 
-  private final RefusalTracker refused = new RefusalTracker();
+  private long nowNs;
+  private final RefusalTracker refused = new RefusalTracker(() -> nowNs);
+
+  @Test
+  void failsTotallyOnlyWhileEveryFixedTargetFails() {
+    refused.setFixedTargets(List.of(TARGET, OTHER_TARGET));
+    refused.state(TARGET, new TunnelState.Refused(502, List.of()));
+    assertTrue(refused.totalFailure().isEmpty());
+    refused.state(OTHER_TARGET, new TunnelState.Refused(502, List.of()));
+    nowNs += Duration.ofSeconds(30).toNanos();
+    assertEquals(TARGET, refused.totalFailure().orElseThrow().target());
+    refused.state(OTHER_TARGET, OPEN);
+    assertTrue(refused.totalFailure().isEmpty());
+  }
+
+  @Test
+  void aLossOutlastsTheReopeningForAFewSeconds() {
+    refused.setFixedTargets(List.of(TARGET));
+    refused.state(TARGET, new TunnelState.Lost("reset"));
+    refused.state(TARGET, OPEN);
+    assertEquals("reset", refused.totalFailure().orElseThrow().reason());
+    nowNs += Duration.ofSeconds(6).toNanos();
+    assertTrue(refused.totalFailure().isEmpty());
+  }
+
+  @Test
+  void withoutFixedTargetsOnlyRecentlyRejectedCredentialsFailTotally() {
+    refused.state(TARGET, new TunnelState.Refused(502, List.of()));
+    assertTrue(refused.totalFailure().isEmpty());
+    refused.state(TARGET, new TunnelState.Refused(407, List.of()));
+    assertTrue(refused.totalFailure().isPresent());
+    nowNs += Duration.ofSeconds(6).toNanos();
+    assertTrue(refused.totalFailure().isEmpty());
+  }
 
   @Test
   void wrongCredentialsConcernEveryTunnel() {

@@ -15,6 +15,9 @@ public interface FrontListener {
   /// Called when a tunnel to `target` changes its state.
   void state(UdpTarget target, TunnelState state);
 
+  /// Called when the proxy has granted a TCP tunnel.
+  default void tcpGranted() {}
+
   /// Called for each datagram from a local application that is dropped because it exceeds the
   /// tunnel's maximum payload size.
   ///

@@ -98,6 +98,7 @@ final class SocksConnect implements ResponseHandler {
       runOn(channel.eventLoop(), () -> onRefused.accept(replyCode(head)));
       return Unheard.STREAM;
     }
+    listener.tcpGranted();
     return onGranted.apply(stream);
   }
 

@@ -122,6 +122,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
       if (head.isSuccess() && connection.isActive()) {
+        listener.tcpGranted();
         var relay =
             new TcpRelay(
                 stream,

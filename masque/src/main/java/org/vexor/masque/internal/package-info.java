@@ -1,4 +1,5 @@
-/// Isolates the clients from their users' listeners. Not a public API. Entry type: [Listeners].
+/// Isolates the clients from their users' listeners ([Listeners]), and defines the health probe
+/// ([ProbeRequest]). Not a public API.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.internal;

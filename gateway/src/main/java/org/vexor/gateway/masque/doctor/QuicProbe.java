@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import jdk.net.ExtendedSocketOptions;
@@ -17,7 +18,7 @@ import jdk.net.ExtendedSocketOptions;
 /// Probes a UDP port for QUIC without a handshake: a server responds to an unknown version with
 /// Version Negotiation (RFC 9000 §6.1, RFC 8999 §6). Unfragmented probes of several sizes measure
 /// the path MTU.
-final class QuicProbe {
+public final class QuicProbe {
   /// A reserved version of the pattern 0x?a?a?a?a (RFC 9000 §15).
   private static final int RESERVED_VERSION = 0x1a2a3a4a;
 
@@ -70,7 +71,22 @@ final class QuicProbe {
 
   /// Sends probes, and blocks for at most `timeout`.
   static Outcome probe(InetSocketAddress to, Duration timeout) {
-    var probe = new QuicProbe(to.getAddress() instanceof Inet4Address ? SIZES_V4 : SIZES_V6);
+    return probe(to, to.getAddress() instanceof Inet4Address ? SIZES_V4 : SIZES_V6, timeout);
+  }
+
+  /// Returns why no QUIC server responds at `to`, or empty if one does. Blocks for at most
+  /// `timeout`.
+  public static Optional<String> failure(InetSocketAddress to, Duration timeout) {
+    return switch (probe(to, new int[] {MIN_BYTES}, timeout)) {
+      case Outcome.Answers _ -> Optional.empty();
+      case Outcome.Refused _ -> Optional.of("port unreachable");
+      case Outcome.Silent _ -> Optional.of("no response");
+      case Outcome.Unsent(String why) -> Optional.of(why);
+    };
+  }
+
+  private static Outcome probe(InetSocketAddress to, int[] sizes, Duration timeout) {
+    var probe = new QuicProbe(sizes);
     try (var socket = new DatagramSocket()) {
       forbidFragments(socket);
       socket.connect(to);

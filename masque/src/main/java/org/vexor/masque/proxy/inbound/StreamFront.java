@@ -25,10 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http1.Http1Connection;
@@ -78,6 +80,8 @@ public final class StreamFront implements AutoCloseable {
   private final Map<InetAddress, Integer> connectionsByAddress = new HashMap<>();
   private final LongAdder refusedConnections = new LongAdder();
   private final LongAdder failedHandshakes = new LongAdder();
+  private final LongAdder completedHandshakes = new LongAdder();
+  private final AtomicReference<@Nullable InetSocketAddress> probeSource = new AtomicReference<>();
   private final Set<Channel> openChannels = ConcurrentHashMap.newKeySet();
 
   /// Binds the address and starts accepting connections.
@@ -129,6 +133,11 @@ public final class StreamFront implements AutoCloseable {
     @Override
     protected void initChannel(SocketChannel channel) {
       InetAddress clientAddress = channel.remoteAddress().getAddress();
+      if (channel.remoteAddress().equals(probeSource.get())) {
+        probeSource.set(null);
+        acceptProbe(channel);
+        return;
+      }
       if (!tryAcquireConnectionSlot(clientAddress)) {
         refusedConnections.increment();
         var _ = channel.close();
@@ -148,11 +157,39 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
+  /// Declares that the next connection from `source` is this process's health probe. It is closed
+  /// after the TLS handshake, or at once at the connection limit, and is not counted.
+  public void expectProbe(InetSocketAddress source) {
+    probeSource.set(source);
+  }
+
+  private void acceptProbe(SocketChannel channel) {
+    if (isFull()) {
+      var _ = channel.close();
+      return;
+    }
+    SslHandler sslHandler = tls.accept(channel.alloc());
+    channel.pipeline().addLast(sslHandler, new ProbeHandler());
+  }
+
+  /// Closes the connection of a probe when its handshake ends. The probe reports any failure.
+  private static final class ProbeHandler extends ChannelInboundHandlerAdapter {
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      var _ = context.close();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      LOG.log(System.Logger.Level.DEBUG, "handshake of the health probe", cause);
+      var _ = context.close();
+    }
+  }
+
   private boolean tryAcquireConnectionSlot(InetAddress clientAddress) {
     synchronized (connectionsByAddress) {
       int connectionCount = connectionsByAddress.getOrDefault(clientAddress, 0);
-      if (openChannels.size() >= limits.connections()
-          || connectionCount >= limits.connectionsPerAddress()) {
+      if (isFull() || connectionCount >= limits.connectionsPerAddress()) {
         return false;
       }
       connectionsByAddress.put(clientAddress, connectionCount + 1);
@@ -182,6 +219,7 @@ public final class StreamFront implements AutoCloseable {
         Optional<PeerIdentity> peer =
             completion.isSuccess() ? tls.verify(sslHandler.engine()) : Optional.empty();
         if (peer.isPresent()) {
+          completedHandshakes.increment();
           serve(context.channel(), peer.get());
           var _ = context.pipeline().remove(this);
         } else {
@@ -232,6 +270,11 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
+  /// Whether the connection limit is reached.
+  public boolean isFull() {
+    return openChannels.size() >= limits.connections();
+  }
+
   /// The number of open connections.
   public int connections() {
     return openChannels.size();
@@ -240,6 +283,11 @@ public final class StreamFront implements AutoCloseable {
   /// The number of connections that were closed because a connection limit was reached.
   public long refusedConnections() {
     return refusedConnections.sum();
+  }
+
+  /// The number of clients whose TLS handshake succeeded.
+  public long completedHandshakes() {
+    return completedHandshakes.sum();
   }
 
   /// The number of connections whose TLS handshake or certificate verification failed.

@@ -22,6 +22,7 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
+import org.vexor.masque.internal.ProbeRequest;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Reaches targets through an upstream proxy, with one upstream tunnel per client tunnel. The
@@ -123,6 +124,15 @@ public final class Upstream {
   public void connect(UdpTarget target, List<String> via, ResponseHandler handler) {
     FieldLines credentials = client.options().credentials().fields(false);
     client.request(RequestHead.connectTcp(target.toString(), withVia(credentials, via)), handler);
+  }
+
+  /// Sends a health probe to the upstream proxy.
+  ///
+  /// @param via the entries of the `Via` field
+  public void probe(ProbeRequest probe, List<String> via, ResponseHandler handler) {
+    ClientOptions options = client.options();
+    FieldLines credentials = options.credentials().fields(probe.isUdp());
+    client.request(probe.head(options.template(), withVia(credentials, via)), handler);
   }
 
   private static FieldLines withVia(FieldLines fields, List<String> via) {

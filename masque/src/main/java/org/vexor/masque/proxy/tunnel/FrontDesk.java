@@ -9,6 +9,7 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.http.Unheard;
 import org.vexor.masque.page.PageStream;
 import org.vexor.masque.proxy.outbound.TargetSockets;
 import org.vexor.masque.proxy.outbound.TcpDialer;
@@ -71,6 +72,9 @@ public final class FrontDesk {
         if (service.takes(head)) {
           return admission.admit(stream, head, client, service);
         }
+      }
+      if (ProbeResponse.tryRespond(this, stream, head, client)) {
+        return Unheard.STREAM;
       }
       return admission.admitTarget(
           stream, head, client, (request, session) -> open(stream, head, request, session));

@@ -138,7 +138,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
                 });
   }
 
-  private static Refusal refusal(Throwable failure) {
+  static Refusal refusal(Throwable failure) {
     return SocketShortage.refusal(failure)
         .orElseGet(() -> Refusal.of(RefusalReason.UNROUTABLE, "no route to the target"));
   }

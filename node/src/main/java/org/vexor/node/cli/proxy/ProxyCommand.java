@@ -46,10 +46,8 @@ import org.vexor.node.settings.StartupKeys;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
-import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.TrafficJson;
 import org.vexor.serve.metrics.ProxyMetrics;
@@ -212,7 +210,7 @@ public final class ProxyCommand
     try (var _ = statusOptions.serve(components, service::engineStatus, messages);
         var _ =
             httpOptions.serve(
-                monitoringSources(components, proxy),
+                monitoringSources(service),
                 messages,
                 components,
                 Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
@@ -232,27 +230,18 @@ public final class ProxyCommand
     }
   }
 
-  private static MonitoringSources monitoringSources(Components components, MasqueProxy proxy)
-      throws UserException {
-    // The proxy is ready if all its components are ready, except for the uplink, which is the
-    // connection that reports metrics to `vexor aggregate`. An unreachable aggregator must not take
-    // the proxy out of service.
-    var readinessComponents = new Components();
-    readinessComponents.add(
-        () ->
-            components.status().stream()
-                .filter(componentStatus -> !componentStatus.component().equals(Uplink.COMPONENT))
-                .toList());
+  private static MonitoringSources monitoringSources(ProxyService service) throws UserException {
+    MasqueProxy proxy = service.proxy();
     // The dashboard polls the traffic data every second (2 ticks of 500 ms).
     return new MonitoringSources(
-        HttpOptions.createFeed("proxy", components)
+        HttpOptions.createFeed("proxy", service.components())
             .add("traffic", 2, () -> trafficJson(proxy))
             .add(
                 "clients",
                 4,
                 () -> ClientsJson.of(proxy.counters().openTunnels(), System.nanoTime())),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
-        () -> readinessComponents.firstWorseThan(State.READY));
+        service::notReadyReason);
   }
 
   /// Builds the JSON of the dashboard topic `traffic`.

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.vexor.gateway.ip.BypassResolver;
 import org.vexor.gateway.tunnel.TunnelEvents;
 import org.vexor.gateway.tunnel.TunnelMode;
@@ -27,7 +26,6 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.StopSignal;
 import org.vexor.packet.PortException;
-import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.dashboard.MonitoringSources;
@@ -118,7 +116,7 @@ final class TunnelSession {
     try (var _ = statusOptions.serve(components, proxyClient::engine, messages);
         var _ =
             metricsOption.serve(
-                monitoringSources(components, tunnel::metrics),
+                monitoringSources(tunnel),
                 messages,
                 components,
                 Map.of(
@@ -133,15 +131,13 @@ final class TunnelSession {
     }
   }
 
-  private static MonitoringSources monitoringSources(
-      Components components, Supplier<Map<String, Number>> metrics) throws UserException {
-    // The dashboard's traffic data is polled every second (2 ticks of 500 ms). The tunnel counts as
-    // ready unless a component is OFF, the only state that is worse than DEGRADED.
+  private static MonitoringSources monitoringSources(TunnelRunner tunnel) throws UserException {
+    // The dashboard's traffic data is polled every second (2 ticks of 500 ms).
     return new MonitoringSources(
-        MetricsOption.createFeed("tunnel", components)
-            .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
-        new ProxyMetrics("tunnel", metrics),
-        () -> components.firstWorseThan(State.DEGRADED));
+        MetricsOption.createFeed("tunnel", tunnel.components())
+            .add("traffic", 2, () -> TrafficJson.of(tunnel.metrics())),
+        new ProxyMetrics("tunnel", tunnel::metrics),
+        tunnel::notReadyReason);
   }
 
   /// Reports an event as text and, with `--json`, as a JSON line. The text of an oversized-datagram
