@@ -206,7 +206,8 @@ public final class ReceiveHealth {
     };
   }
 
-  private Problem diagnoseSilence() {
+  /// Why no shreds arrive, assuming that none do. Call it on the thread of [#tick].
+  public Problem diagnoseSilence() {
     Optional<Duration> still = standstill.get();
     Optional<Problem> stall =
         still

@@ -18,8 +18,10 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.cluster.GossipVisibility;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairClient;
@@ -192,6 +194,12 @@ final class TrialNode implements Service {
       report.addProblem("shreds", addressConflict.get().why(), addressConflict.get().action());
     } else if (turbineShredCount.sum() > 0) {
       report.addOk("shreds", shredSummary);
+    } else if (drops.isEmpty()) {
+      var health = new ReceiveHealth(receiver, clockNs);
+      health.joined(new GossipVisibility(membership));
+      follower.ifPresent(epochs -> health.compareWith(epochs::standstill));
+      Problem silence = health.diagnoseSilence();
+      report.addProblem("shreds", silence.reason(), silence.action());
     } else {
       report.addProblem(
           "shreds",
