@@ -16,7 +16,7 @@ from verdict import CONTROL, Check, Failure, Job
 LOCALNET, LOCALNET_WEBSOCKET = ("127.0.0.1", 8899), 8900
 TVU, GOSSIP, METRICS, GRPC, RPC, UPSTREAM, NATS, NATS_MONITOR, RECORDER = 9004, 9001, 9100, 9010, 7000, 7100, 4222, 8222, 9200
 SHRED_VERSION_OFFSET = 77
-MAX_LAG_SLOTS, MIN_BLOCK_BYTES = 8, 32_000
+MAX_LAG_SLOTS, MAX_FINALITY_LAG_SLOTS, MIN_BLOCK_BYTES = 8, 32, 32_000
 
 
 async def rpc(address, method, *params):
@@ -134,24 +134,31 @@ class Follower(Lane):
             "/metrics", group=self.number)
         self.tasks.append(asyncio.create_task(self.subscribe()))
         self.jobs |= {CONTROL: Job(advances(self.localnet.finalized_slot)),
-                      "finalize": Job(advances(self.finalized_blocks), "no block finalized|no shreds received"),
+                      "finalize": Job(self.finalize, "no block completed|no current block finalized"),
                       "store": Job(advances(self.ledger_end), "no block stored"),
                       "publish": Job(advances(self.nats_sequence), "no block published")}
         self.checks |= {"/readyz": Check(readyz(None, (self.ip, METRICS)), ["finalize", "store", "publish"]),
                         "gRPC health": Check(self.grpc_health, ["finalize", "store"], has_reason=False)}
 
     async def subscribe(self):
-        """Counts the updates of a Yellowstone subscription to `blocks_meta` at FINALIZED."""
+        """Records the slots of a Yellowstone subscription to `blocks_meta` at FINALIZED."""
         def on_update(update):
-            self.finalized += update.startswith(field(1, b"all"))  # a ping names no filter
+            # The filter's name, then `block_meta` and its length, and then the slot. All numbers are varints.
+            if block := re.match(re.escape(field(1, b"all")) + rb"\x3a[\x80-\xff]*.\x08([\x80-\xff]*.)", update, re.S):
+                self.finalized = sum((byte & 0x7F) << 7 * i for i, byte in enumerate(block[1]))
 
         while True:
             with contextlib.suppress(*CLOSED):
                 await grpc((self.ip, GRPC), "/geyser.Geyser/Subscribe", field(5, field(1, b"all"), field(2)) + b"\x30\x02", on_update)
             await asyncio.sleep(1)
 
-    async def finalized_blocks(self):
+    async def finalized_slot(self):
         return self.finalized
+
+    async def finalize(self):
+        await advances(self.finalized_slot)()
+        if (lag := await self.localnet.finalized_slot() - self.finalized) > MAX_FINALITY_LAG_SLOTS:
+            raise Failure("%d slots behind" % lag)
 
     async def ledger_end(self):
         """Reads the files, since a subscriber would get recent blocks from memory."""

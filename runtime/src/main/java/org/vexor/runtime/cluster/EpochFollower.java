@@ -134,8 +134,6 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   private int pollIfDue() {
-    // A response stands until the next poll, which then has the whole timeout to fail over.
-    recordHealth();
     if (!isDue && clockNs.getAsLong() - polledNs < TimeUnit.MILLISECONDS.toNanos(periodMs())) {
       return 0;
     }
@@ -168,12 +166,6 @@ public final class EpochFollower implements AutoCloseable {
     }
   }
 
-  private void recordHealth() {
-    if (isCurrent) {
-      health.succeeded();
-    }
-  }
-
   private long pollSlot() throws RpcException {
     long head = clusterHead.getAsLong();
     long slot = -1;
@@ -196,6 +188,10 @@ public final class EpochFollower implements AutoCloseable {
     }
     lastResponseNs = clockNs.getAsLong();
     advancedNs = slot == known.slot() ? advancedNs : lastResponseNs;
+    if (isCurrent) {
+      // A response stands until the next poll, which then has the whole timeout to fail over.
+      health.succeededAt(lastResponseNs + TimeUnit.MILLISECONDS.toNanos(periodMs()));
+    }
     checkClock();
     publish(slot);
     long epoch = epochs.epoch(slot);
@@ -255,7 +251,6 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   private void publish(long slot) {
-    recordHealth();
     publish(slot, known.failures(), known.failing());
   }
 

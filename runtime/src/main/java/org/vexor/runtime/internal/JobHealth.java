@@ -32,7 +32,7 @@ public final class JobHealth {
     succeededAt(clockNs.getAsLong());
   }
 
-  /// Records a result at an earlier time, unless a later one is known.
+  /// Records that the job works at a given time, unless a later one is known.
   public synchronized void succeededAt(long timeNs) {
     if (!hasSucceeded || timeNs - successNs > 0) {
       successNs = timeNs;

@@ -25,21 +25,21 @@ final class LeaderHealth {
 
   private final SendTransactionService service;
   private final TransactionSender sender;
-  private final LongSupplier reportedSlot;
+  private final LongSupplier slotProgress;
   private final LongSupplier clockNs;
   private final JobHealth job;
-  private long lastSlot = -1;
+  private long lastProgress = -1;
   private volatile long advancedNs;
 
-  /// @param reportedSlot the highest slot of the shreds and the RPC node
+  /// @param slotProgress changes when the shreds or the RPC node report a new slot
   LeaderHealth(
       SendTransactionService service,
       TransactionSender sender,
-      LongSupplier reportedSlot,
+      LongSupplier slotProgress,
       LongSupplier clockNs) {
     this.service = service;
     this.sender = sender;
-    this.reportedSlot = reportedSlot;
+    this.slotProgress = slotProgress;
     this.clockNs = clockNs;
     job = new JobHealth("no leader reached", clockNs);
     advancedNs = clockNs.getAsLong();
@@ -47,9 +47,9 @@ final class LeaderHealth {
 
   /// Records the leaders' latest responses. Call it once a second.
   synchronized void sample() {
-    long slot = reportedSlot.getAsLong();
-    advancedNs = slot == lastSlot ? advancedNs : clockNs.getAsLong();
-    lastSlot = slot;
+    long progress = slotProgress.getAsLong();
+    advancedNs = progress == lastProgress ? advancedNs : clockNs.getAsLong();
+    lastProgress = progress;
     LeaderPlan plan = service.plan();
     if (plan.targets().isEmpty() || slotAgeNs() > MAX_SLOT_AGE_NS) {
       return;

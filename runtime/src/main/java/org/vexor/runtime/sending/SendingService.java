@@ -201,7 +201,7 @@ public final class SendingService implements Service {
           new LeaderHealth(
               service,
               Objects.requireNonNull(sender.get()),
-              () -> Math.max(feed.newestSlot(), epochs.latestPoll().slot()),
+              () -> feed.newestSlot() + epochs.latestPoll().slot(),
               clockNs);
       driver =
           new SendDriver(
