@@ -113,6 +113,12 @@ tests:
     promql_expr_test:
       - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
       - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNatsBehind", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'vexor_component_state{component="certificate", state="degraded"}', values: _x10 1x20 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorCertificateExpires", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
   - name: a failed ledger read is not a failed write
     interval: 1m
     input_series:

@@ -128,6 +128,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The MASQUE proxy is unreachable or refuses tunnels"
+      - alert: VexorCertificateExpires
+        expr: vexor_component_state{component="certificate", state="degraded"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "A TLS certificate expires soon or has expired; renew it"
       - alert: VexorPartDegraded
         expr: vexor_component_state{state="degraded"} == 1
         for: 5m
