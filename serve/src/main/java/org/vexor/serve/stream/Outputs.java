@@ -287,7 +287,7 @@ final class Outputs implements ComponentSource {
     return statuses;
   }
 
-  /// Why an output does not work, although the node may deliver blocks to it.
+  /// Why NATS does not get the blocks; empty if it does, or is not enabled.
   Optional<String> notReadyReason() {
     return nats.flatMap(NatsFeed::notReadyReason);
   }

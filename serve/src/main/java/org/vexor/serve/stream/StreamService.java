@@ -132,7 +132,7 @@ public final class StreamService implements Service {
 
   @Override
   public Optional<String> notReadyReason() {
-    return streams.flatMap(open -> open.outputs.notReadyReason());
+    return streams.flatMap(Streams::notReadyReason);
   }
 
   @Override

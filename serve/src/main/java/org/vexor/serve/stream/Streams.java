@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -175,9 +176,16 @@ final class Streams implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Sets the status of the gRPC health service.
+  /// Sets the status of the gRPC health service, given whether the node follows the chain.
   void setReady(boolean isReady) {
-    grpc.ifPresent(server -> server.setReady(isReady));
+    grpc.ifPresent(server -> server.setReady(isReady && server.certificateProblem().isEmpty()));
+  }
+
+  /// Why an output does not work, although the node may deliver blocks to it.
+  Optional<String> notReadyReason() {
+    return grpc.flatMap(GrpcServer::certificateProblem)
+        .map(problem -> "gRPC: " + problem.reason())
+        .or(outputs::notReadyReason);
   }
 
   Optional<InetSocketAddress> grpcAddress() {
@@ -190,10 +198,14 @@ final class Streams implements ComponentSource, AutoCloseable {
 
   @Override
   public List<ComponentStatus> status() {
-    return outputs.status(
-        grpc.map(GrpcServer::refusedConnections).orElse(0L)
-            + sse.map(SseServer::refusedConnections).orElse(0L),
-        housekeeping.failure());
+    List<ComponentStatus> rows =
+        new ArrayList<>(
+            outputs.status(
+                grpc.map(GrpcServer::refusedConnections).orElse(0L)
+                    + sse.map(SseServer::refusedConnections).orElse(0L),
+                housekeeping.failure()));
+    grpc.ifPresent(server -> rows.addAll(server.certificateStatus()));
+    return rows;
   }
 
   /// Ends all calls, saves the lookup tables and the NATS checkpoint, and stops all threads. The
