@@ -19,7 +19,7 @@ class Fault:
 
 
 def shreds(name, inject, cause="", false_reason="", **options):
-    return Fault(name, inject, ("finalize", "store", "publish"), "no (block completed|current block finalized).*" + cause,
+    return Fault(name, inject, ("finalize", "store", "publish"), "no current block (completed|finalized).*" + cause,
                  "|".join(filter(None, ["disk|cannot connect to NATS", false_reason])), **options)
 
 

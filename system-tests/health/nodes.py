@@ -134,7 +134,7 @@ class Follower(Lane):
             "/metrics", group=self.number)
         self.tasks.append(asyncio.create_task(self.subscribe()))
         self.jobs |= {CONTROL: Job(advances(self.localnet.finalized_slot)),
-                      "finalize": Job(self.finalize, "no block completed|no current block finalized"),
+                      "finalize": Job(self.finalize, "no current block completed|no current block finalized"),
                       "store": Job(advances(self.ledger_end), "no block stored"),
                       "publish": Job(advances(self.nats_sequence), "no block published")}
         self.checks |= {"/readyz": Check(readyz(None, (self.ip, METRICS)), ["finalize", "store", "publish"]),

@@ -102,7 +102,12 @@ final class TvuService extends ReportingService {
     var repairShare = RepairShare.of(receiver.counters());
     node.supervisor().everySecond(repairShare::sample);
     rows.add(() -> row.status().stream().map(overload::apply).map(repairShare::apply).toList());
-    node.epochs().ifPresent(epochs -> watch.receiveHealth().compareWith(epochs::standstill));
+    node.epochs()
+        .ifPresent(
+            epochs ->
+                watch
+                    .receiveHealth()
+                    .compareWith(() -> epochs.latestPoll().slot(), epochs::standstill));
     health = Optional.of(watch.receiveHealth());
   }
 

@@ -274,7 +274,7 @@ final class VexorNodeTest {
       assertThrows(ConfigException.class, () -> VexorNode.start(config));
     }
     try (VexorNode node = VexorNode.start(fullConfig(ledger).build())) {
-      assertEquals(Optional.of("no block completed yet"), node.notReadyReason());
+      assertEquals(Optional.of("no current block completed yet"), node.notReadyReason());
     }
   }
 

@@ -32,17 +32,19 @@ public final class FinalityFigures implements ChainListener {
   private volatile Optional<FinalBlock> lastVerified = Optional.empty();
   private volatile long newestSlot = -1;
 
-  /// The number of blocks that cannot be finalized, such as those of Tower. Unlike the other
-  /// fields, it is written by the TVU's thread.
-  final LongAdder untrackedBlocks = new LongAdder();
+  /// The number of blocks of Tower, which cannot be finalized. Unlike the other fields, it is
+  /// written by the TVU's thread.
+  final LongAdder towerBlocks = new LongAdder();
 
-  /// Succeeds with each verified block that is delivered close to the newest certificate.
+  /// Succeeds with each verified block that is delivered close to the cluster's head.
   final JobHealth health;
 
+  private volatile LongSupplier head = () -> -1;
   private boolean hasDelivered;
+  private volatile boolean hasUnreadableBlock;
   private final AtomicLong blocksSinceCertificate = new AtomicLong();
   private volatile long refusalsAtCertificate;
-  private volatile long certifiedNs;
+  private volatile long uncertifiedSinceNs;
   private final LongAdder dropped = new LongAdder();
   private final LongAdder gaps = new LongAdder();
   private final LongAdder gapSlots = new LongAdder();
@@ -63,12 +65,44 @@ public final class FinalityFigures implements ChainListener {
   void complete(long slot) {
     if (newestSlot < 0) {
       advancedNs = clockNs.getAsLong();
-      certifiedNs = advancedNs;
     }
     newestSlot = Math.max(newestSlot, slot);
     if (slot > progress.finalizedSlot()) {
-      blocksSinceCertificate.incrementAndGet();
+      uncertified();
     }
+  }
+
+  /// Counts a block of Alpenglow whose ID or parent cannot be read.
+  void unreadable() {
+    hasUnreadableBlock = true;
+    uncertified();
+  }
+
+  private void uncertified() {
+    if (blocksSinceCertificate.get() == 0) {
+      uncertifiedSinceNs = clockNs.getAsLong();
+    }
+    blocksSinceCertificate.incrementAndGet();
+  }
+
+  /// Whether an unreadable block has arrived after the newest verified certificate.
+  boolean hasUnreadableBlock() {
+    return hasUnreadableBlock;
+  }
+
+  /// Sets the source of the cluster's current slot according to turbine; it must be thread-safe.
+  public void compareWith(LongSupplier clusterSlot) {
+    head = clusterSlot;
+  }
+
+  /// Slots between `headSlot`, or the newest certificate if that is higher, and the last finalized
+  /// block delivered.
+  long lagSlots(long headSlot) {
+    ChainProgress current = progress;
+    long verified = lastVerified.map(block -> block.block().slot()).orElse(-1L);
+    long delivered =
+        current.finalizedSlot() < 0 ? verified : Math.max(verified, current.nextSlot() - 1);
+    return delivered < 0 ? 0 : Math.max(0, Math.max(headSlot, current.finalizedSlot()) - delivered);
   }
 
   @Override
@@ -92,20 +126,20 @@ public final class FinalityFigures implements ChainListener {
     if (current.finalizedSlot() != progress.finalizedSlot()) {
       blocksSinceCertificate.set(0);
       refusalsAtCertificate = refusals();
-      certifiedNs = clockNs.getAsLong();
+      hasUnreadableBlock = false;
     }
-    if (hasDelivered && current.finalizedSlot() - current.nextSlot() < MAX_LAG_SLOTS) {
+    progress = current;
+    if (hasDelivered && lagSlots(head.getAsLong()) <= MAX_LAG_SLOTS) {
       health.succeeded();
     }
     hasDelivered = false;
-    progress = current;
   }
 
   /// Whether blocks have kept arriving for a long time without a certificate that could be
   /// verified.
   boolean lacksCertificates() {
     return blocksSinceCertificate.get() >= MAX_UNCERTIFIED_BLOCKS
-        && clockNs.getAsLong() - certifiedNs >= 2 * JobHealth.TIMEOUT.toNanos();
+        && clockNs.getAsLong() - uncertifiedSinceNs >= 2 * JobHealth.TIMEOUT.toNanos();
   }
 
   /// The number of certificates that failed verification after the newest verified one.

@@ -58,20 +58,19 @@ public final class FinalityRow implements ComponentSource {
   /// Why the node is not delivering the cluster's finalized blocks now; empty if it is, or if only
   /// blocks of Tower have arrived.
   public Optional<String> notReadyReason() {
-    if (statistics.newestSlot() < 0) {
-      // The TVU counts a block before the finality thread has seen it.
-      return statistics.untrackedBlocks.sum() > 0
-          ? Optional.empty()
-          : Optional.of("no block completed yet");
-    }
-    return statistics.health.problem(this::cause).map(Problem::reason);
+    return isTower(1)
+        ? Optional.empty()
+        : statistics.health.problem(this::cause).map(Problem::reason);
+  }
+
+  private boolean isTower(int minBlocks) {
+    return statistics.newestSlot() < 0 && statistics.towerBlocks.sum() >= minBlocks;
   }
 
   /// Why blocks arrive, but cannot be finalized; empty if they can, or if none arrive.
   public Optional<String> failure() {
-    if (statistics.newestSlot() < 0) {
-      return Optional.of("the cluster runs Tower consensus, whose blocks have no certificates")
-          .filter(_ -> statistics.untrackedBlocks.sum() >= MIN_TOWER_BLOCKS);
+    if (isTower(MIN_TOWER_BLOCKS)) {
+      return Optional.of("the cluster runs Tower consensus, whose blocks have no certificates");
     }
     return statistics.lacksCertificates()
         ? Optional.of(
@@ -89,17 +88,14 @@ public final class FinalityRow implements ComponentSource {
 
   /// Slots between the cluster's head and the last finalized block delivered.
   public long lagSlots() {
-    ChainProgress progress = statistics.progress();
-    long last = statistics.lastVerified().map(block -> block.block().slot()).orElse(-1L);
-    long delivered = progress.finalizedSlot() < 0 ? last : Math.max(last, progress.nextSlot() - 1);
-    return delivered < 0
-        ? 0
-        : Math.max(0, Math.max(head.getAsLong(), progress.finalizedSlot()) - delivered);
+    return statistics.lagSlots(head.getAsLong());
   }
 
   /// What degrades the row, which is sooner than the node becomes not ready.
   private Optional<Problem> problem() {
-    if (statistics.last().isEmpty() ? statistics.refusals() > 0 : isUnverified()) {
+    if (statistics.last().isEmpty()
+        ? statistics.refusals() > 0 || statistics.hasUnreadableBlock()
+        : isUnverified()) {
       return certificateProblem();
     }
     Duration stall = statistics.sinceAdvance();
@@ -142,12 +138,19 @@ public final class FinalityRow implements ComponentSource {
                                 MISSING_BLOCKS_REMEDY)))
         .orElseGet(
             () ->
-                progress.finalizedSlot() > progress.nextSlot()
-                    ? new Problem("catching up from slot " + progress.nextSlot(), "")
+                lagSlots() > FinalityFigures.MAX_LAG_SLOTS
+                        && statistics.sinceAdvance().compareTo(MAX_STALL) <= 0
+                    ? new Problem(
+                        "finalized blocks are %d slots behind the shreds".formatted(lagSlots()),
+                        "wait if the node is catching up; otherwise check the TVU and repair rows")
                     : new Problem("no new certificate has arrived", NO_CERTIFICATES_REMEDY));
   }
 
   private Optional<Problem> certificateProblem() {
+    if (statistics.hasUnreadableBlock()) {
+      return Optional.of(
+          new Problem("blocks have a format that this release cannot read", "upgrade Vexor"));
+    }
     Optional<String> reason;
     if (isUnverified()) {
       reason = Optional.of("unverified" + ranks.failure().map(why -> ": " + why).orElse(""));
@@ -164,7 +167,7 @@ public final class FinalityRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    if (statistics.newestSlot() < 0) {
+    if (isTower(1) || (statistics.newestSlot() < 0 && !statistics.hasUnreadableBlock())) {
       return List
           .of(); // No Alpenglow block yet. Tower blocks have no certificates, so there is no row.
     }

@@ -146,12 +146,15 @@ public final class FinalityTracker implements Agent, BlockListener {
   @Override
   public void finished(BlockSummary block) {
     List<BlockComponent> components = block.content().components();
-    boolean isTower = components.stream().noneMatch(BlockComponent.Marker.class::isInstance);
-    if (isTower
+    if (components.stream().allMatch(BlockComponent.Entries.class::isInstance)) {
+      metrics.towerBlocks.increment();
+      return;
+    }
+    if (components.stream().noneMatch(BlockComponent.Marker.class::isInstance)
         || block.blockId().isEmpty()
         || block.parentBlockId().isEmpty()
         || block.parentSlot().isEmpty()) {
-      metrics.untrackedBlocks.increment();
+      submit(metrics::unreadable);
       return;
     }
     long slot = block.slot();

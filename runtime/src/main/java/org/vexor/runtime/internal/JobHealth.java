@@ -2,6 +2,7 @@ package org.vexor.runtime.internal;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -14,11 +15,16 @@ public final class JobHealth {
   /// a health check still fails within 30 s of a fault.
   public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+  /// A job is idle this long after its last attempt.
+  private static final Duration IDLE_DELAY = Duration.ofSeconds(10);
+
   private final String missingResult;
   private final LongSupplier clockNs;
   private volatile long successNs;
   private volatile boolean hasSucceeded;
-  private long resultCount;
+
+  /// When the job last began real work that no success has followed.
+  private OptionalLong attemptNs = OptionalLong.empty();
 
   /// @param missingResult what the job fails to do, such as `no block finalized`
   /// @param clockNs monotonic nanoseconds
@@ -37,14 +43,19 @@ public final class JobHealth {
     if (!hasSucceeded || timeNs - successNs > 0) {
       successNs = timeNs;
       hasSucceeded = true;
+      attemptNs = OptionalLong.empty();
     }
   }
 
-  /// Records a result if a counter of results has grown since the last call.
-  public synchronized void observe(long results) {
-    if (results > resultCount) {
-      resultCount = results;
-      succeeded();
+  /// Records that the job has real work, whose result a probe cannot replace.
+  public synchronized void attempted() {
+    attemptNs = OptionalLong.of(clockNs.getAsLong());
+  }
+
+  /// Records the success of a probe, which counts only if the job is idle.
+  public synchronized void probeSucceededAt(long timeNs) {
+    if (attemptNs.isEmpty() || clockNs.getAsLong() - attemptNs.getAsLong() > IDLE_DELAY.toNanos()) {
+      succeededAt(timeNs);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
+import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.PlannedLeader;
@@ -29,6 +30,7 @@ final class LeaderHealth {
   private final LongSupplier clockNs;
   private final JobHealth job;
   private long lastProgress = -1;
+  private long lastAttempts;
   private volatile long advancedNs;
 
   /// @param slotProgress changes when the shreds or the RPC node report a new slot
@@ -50,6 +52,11 @@ final class LeaderHealth {
     long progress = slotProgress.getAsLong();
     advancedNs = progress == lastProgress ? advancedNs : clockNs.getAsLong();
     lastProgress = progress;
+    long attempts = service.history().counts().of(Step.QUEUED);
+    if (attempts != lastAttempts) {
+      lastAttempts = attempts;
+      job.attempted();
+    }
     LeaderPlan plan = service.plan();
     if (plan.targets().isEmpty() || slotAgeNs() > MAX_SLOT_AGE_NS) {
       return;
@@ -58,7 +65,10 @@ final class LeaderHealth {
       sender
           .link(target)
           .ifPresentOrElse(
-              link -> link.lastResponseNs().ifPresent(job::succeededAt),
+              link -> {
+                link.acknowledgedNs().ifPresent(job::succeededAt);
+                link.receivedNs().ifPresent(job::probeSucceededAt);
+              },
               () -> {
                 // Another implementation may only know whether it is connected.
                 if (sender.isConnected(target)) {

@@ -71,6 +71,9 @@ public final class ReceiveHealth {
   /// The time for which the cluster's slot must stand still to explain the lack of shreds.
   private static final long MIN_STANDSTILL_SECONDS = 4;
 
+  /// The distance at which Agave's `getHealth` reports a node as behind.
+  private static final long MAX_LAG_SLOTS = 128;
+
   private static final Problem INCOMPLETE =
       new Problem(
           "shreds arrive, but too few of each block, or only those of old slots",
@@ -82,11 +85,13 @@ public final class ReceiveHealth {
   private final long startNs;
   private volatile Optional<Company> gossip = Optional.empty();
   private volatile Supplier<Optional<Duration>> standstill = Optional::empty;
+  private volatile LongSupplier rpcSlot = () -> -1;
 
   /// Why no valid shreds arrive; empty if they do, or if it is too early to tell.
   private volatile Optional<Problem> cause = Optional.empty();
 
   private volatile boolean isStarting = true;
+  private long observedBlocks;
   private long lastValidNs;
   private long validShreds;
   private long datagramsAtLastValid;
@@ -97,13 +102,17 @@ public final class ReceiveHealth {
   public ReceiveHealth(TvuReceiver receiver, LongSupplier clockNs) {
     this.receiver = receiver;
     this.clockNs = clockNs;
-    job = new JobHealth("no block completed", clockNs);
+    job = new JobHealth("no current block completed", clockNs);
     startNs = clockNs.getAsLong();
     lastValidNs = startNs;
   }
 
-  /// Includes in the diagnosis for how long the cluster's slot has stood still, if that is known.
-  public void compareWith(Supplier<Optional<Duration>> clusterStandstill) {
+  /// Compares the shreds with what an RPC node reports.
+  ///
+  /// @param slot supplies its latest slot
+  /// @param clusterStandstill supplies for how long that slot has stood still, if that is known
+  public void compareWith(LongSupplier slot, Supplier<Optional<Duration>> clusterStandstill) {
+    rpcSlot = slot;
     standstill = clusterStandstill;
   }
 
@@ -114,8 +123,28 @@ public final class ReceiveHealth {
 
   /// Why blocks are not being completed; empty if they are.
   public Optional<Problem> problem() {
-    job.observe(receiver.finishedBlocks());
-    return job.problem(() -> cause.orElse(isStarting ? new Problem("", "") : INCOMPLETE));
+    observeBlocks();
+    return job.problem(
+        () -> cause.or(this::lag).orElse(isStarting ? new Problem("", "") : INCOMPLETE));
+  }
+
+  private synchronized void observeBlocks() {
+    long blocks = receiver.finishedBlocks();
+    if (blocks > observedBlocks && lag().isEmpty()) {
+      job.succeeded();
+    }
+    observedBlocks = blocks;
+  }
+
+  private Optional<Problem> lag() {
+    long newestSlot = receiver.newestSlot();
+    long lagSlots = rpcSlot.getAsLong() - newestSlot;
+    return newestSlot < 0 || lagSlots <= MAX_LAG_SLOTS
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(
+                "the shreds are %d slots behind the RPC node".formatted(lagSlots),
+                "check the source of the shreds, and whether the host is overloaded"));
   }
 
   /// Why no valid shreds arrive, which also stops every job that needs blocks; empty if they do.
@@ -140,7 +169,7 @@ public final class ReceiveHealth {
   public void tick() {
     IntakeCounters counters = receiver.counters();
     long nowNs = clockNs.getAsLong();
-    job.observe(receiver.finishedBlocks());
+    observeBlocks();
     long validShredsNow = counters.kept() + counters.duplicates() + counters.surplus();
     if (validShredsNow > validShreds) {
       validShreds = validShredsNow;
@@ -153,7 +182,8 @@ public final class ReceiveHealth {
     boolean isDiscovering = receiver.finishedBlocks() == 0 && nowNs - startNs < DISCOVERY_NS;
     gossip.ifPresent(joined -> joined.silent(isSilent));
     long received = counters.datagrams() - datagramsAtLastValid;
-    if (isSilent && received >= MIN_INVALID_PACKETS) {
+    // Less than a packet a second is the noise of a public port, and explains nothing.
+    if (isSilent && received >= Math.max(MIN_INVALID_PACKETS, (nowNs - lastValidNs) / SECOND_NS)) {
       cause = Optional.of(diagnoseInvalid(received, counters.drops()));
     } else {
       cause = isSilent && !isDiscovering ? Optional.of(diagnoseSilence()) : Optional.empty();

@@ -3,188 +3,26 @@ package org.vexor.runtime.finality;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.Epochs;
-import org.vexor.solana.Hash;
-import org.vexor.solana.Pubkey;
-import org.vexor.solana.bls.BlsSecretKey;
-import org.vexor.solana.bls.BlsSignature;
 import org.vexor.solana.certificate.BlockRef;
-import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.CertificateKind;
-import org.vexor.solana.certificate.RankMap;
-import org.vexor.solana.certificate.RankedValidator;
-import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.entry.BlockComponent;
-import org.vexor.solana.entry.BlsAggregate;
 import org.vexor.solana.entry.FinalCertificate;
-import org.vexor.solana.transaction.Octets;
-import org.vexor.turbine.block.BlockSummary;
-import org.vexor.turbine.block.PohResult;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
 
-final class FinalityTrackerTest {
-  private static final int SHRED_VERSION = 9;
-
-  private final BlsSecretKey key = BlsSecretKey.generate(filled(1));
-  private final Pubkey validator = Pubkey.of(filled(2));
-  private final RankMap ranks =
-      RankMap.ordered(
-          0, List.of(new RankedValidator(validator, validator, key.publicKey(), 1_000)));
-  private final List<String> events = new ArrayList<>();
-  private final List<FinalBlock> verified = new ArrayList<>();
-  private Optional<RankMap> knownRanks = Optional.of(ranks);
-  private final RankSource source =
-      new RankSource() {
-        @Override
-        public Optional<RankMap> apply(long slot) {
-          return knownRanks;
-        }
-
-        @Override
-        public Optional<String> failure() {
-          return Optional.of("too old");
-        }
-      };
-  private long nowNs;
-  private long head;
-  private FinalityTracker tracker = tracker(-1);
-
-  private static byte[] filled(int value) {
-    byte[] bytes = new byte[32];
-    Arrays.fill(bytes, (byte) value);
-    return bytes;
-  }
-
-  private static Hash id(long slot) {
-    return Hash.of(filled((int) slot));
-  }
-
-  private FinalityTracker tracker(long resumeAfter) {
-    var listener =
-        new ChainListener() {
-          @Override
-          public void finalized(FinalBlock block) {
-            events.add(block.block().slot() + " " + block.evidence());
-            verified.add(block);
-          }
-
-          @Override
-          public void unverified(FinalBlock block) {
-            events.add(block.block().slot() + " " + block.evidence());
-          }
-
-          @Override
-          public void gap(ChainEntry.Gap gap) {
-            events.add(gap.firstSlot() + "-" + gap.lastSlot() + " " + gap.reason());
-          }
-        };
-    return new FinalityTracker(
-        source,
-        SHRED_VERSION,
-        new ChainLimits(true, 40, Duration.ofSeconds(10)),
-        resumeAfter,
-        () -> nowNs,
-        List.of(listener));
-  }
-
-  private BlsAggregate votes(CertificateKind kind, long slot) {
-    Optional<Hash> block = kind.hasBlockId() ? Optional.of(id(slot)) : Optional.empty();
-    BlsSignature signature = key.sign(new Vote(kind.votes(), slot, block).payload(SHRED_VERSION));
-    Certificate sum =
-        Certificate.sum(kind, slot, block, new TreeMap<>(Map.of(0, signature)), Map.of());
-    return new BlsAggregate(
-        Octets.of(sum.signature().compressed()), Octets.of(sum.signers().bytes()));
-  }
-
-  private Optional<FinalCertificate> fastCertificate(long slot) {
-    return Optional.of(
-        new FinalCertificate(
-            slot, id(slot), votes(CertificateKind.FAST_FINALIZE, slot), Optional.empty()));
-  }
-
-  private static BlockSummary block(long slot, Optional<FinalCertificate> finality) {
-    return block(
-        slot,
-        new BlockComponent.Footer(
-            Hash.ZERO, 0, "test", finality, Optional.empty(), Optional.empty()));
-  }
-
-  private static BlockSummary block(long slot, BlockComponent last) {
-    return new BlockSummary(
-        slot,
-        SHRED_VERSION,
-        true,
-        96,
-        List.of(),
-        true,
-        OptionalLong.of(slot - 1),
-        true,
-        List.of(),
-        new BlockSummary.Content(
-            1,
-            1,
-            0,
-            OptionalInt.empty(),
-            1,
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            PohResult.UNKNOWN,
-            0,
-            List.of(),
-            Optional.empty(),
-            List.of(last),
-            1,
-            0),
-        0,
-        0,
-        Map.of(),
-        Optional.of(id(slot)),
-        Optional.of(id(slot - 1)));
-  }
-
-  private void receive(long first, long last) {
-    for (long slot = first; slot <= last; slot++) {
-      receive(block(slot, fastCertificate(slot - 1)));
-    }
-  }
-
-  private void receive(BlockSummary block) {
-    head = Math.max(head, block.slot());
-    tracker.finished(block);
-    advanceMs(200);
-  }
-
-  private void advanceMs(long ms) {
-    for (long i = 0; i < ms; i += 20) {
-      nowNs += 20_000_000;
-      tracker.doWork();
-    }
-  }
-
-  private ComponentStatus row() {
-    return new FinalityRow(tracker.metrics(), source, () -> head).status().getFirst();
-  }
-
+final class FinalityTrackerTest extends FinalityFixture {
   @Test
   void towerBlocksHaveNoFinality() {
     var row = new FinalityRow(tracker.metrics(), source, () -> head);
-    assertEquals(Optional.of("no block completed yet"), row.notReadyReason());
+    assertTrue(row.notReadyReason().orElseThrow().startsWith("no current block finalized yet"));
     receive(block(7, new BlockComponent.Entries(1, 0)));
     assertEquals(List.of(), row.status());
     assertEquals(Optional.empty(), row.notReadyReason());
@@ -398,37 +236,5 @@ final class FinalityTrackerTest {
                 OptionalLong.of(220_000_000),
                 OptionalLong.of(12))),
         verified);
-  }
-
-  @Test
-  void onlyALastingStallMakesTheNodeNotReady() {
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
-    receive(block(10, forgedCertificate(9)));
-    receive(11, 12);
-    advanceMs(14_000);
-    assertEquals(Optional.empty(), row.notReadyReason());
-    advanceMs(60_000);
-    assertEquals(
-        Optional.of("no current block finalized for 74 s: no new certificate has arrived"),
-        row.notReadyReason());
-    assertEquals(Optional.empty(), row.failure(), "consumers wait through an outage");
-  }
-
-  @Test
-  void blocksWithoutAValidCertificateAreAFailureAfter30Seconds() {
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
-    for (long slot = 10; slot < 170; slot++) {
-      assertEquals(slot > 160, row.failure().isPresent(), "slot " + slot);
-      receive(block(slot, slot % 50 == 0 ? forgedCertificate(slot - 1) : Optional.empty()));
-    }
-    assertEquals(Optional.of("certificates failed verification: 3"), row.failure());
-    receive(170, 170);
-    assertEquals(Optional.empty(), row.failure());
-  }
-
-  private Optional<FinalCertificate> forgedCertificate(long slot) {
-    return Optional.of(
-        new FinalCertificate(
-            slot, id(slot), votes(CertificateKind.FAST_FINALIZE, slot - 1), Optional.empty()));
   }
 }

@@ -1,6 +1,8 @@
 package org.vexor.runtime.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,5 +33,20 @@ class JobHealthTest {
 
     job.succeeded();
     assertEquals(Optional.empty(), job.problem(() -> CAUSE));
+  }
+
+  @Test
+  void aProbeCountsOnlyWhileNoRealWorkFails() {
+    job.succeeded();
+    for (int second = 0; second < 16; second++) {
+      job.attempted();
+      nowNs += 1_000_000_000;
+      job.probeSucceededAt(nowNs);
+    }
+    assertFalse(job.isWorking());
+
+    nowNs += 10_000_000_000L;
+    job.probeSucceededAt(nowNs);
+    assertTrue(job.isWorking());
   }
 }

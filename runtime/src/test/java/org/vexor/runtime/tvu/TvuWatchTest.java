@@ -131,7 +131,7 @@ final class TvuWatchTest {
 
   private Trouble diagnose(Optional<Boolean> portCheck, Duration standstill) {
     watch.receiveHealth().joined(new FakeGossip(3, Optional.empty(), portCheck));
-    watch.receiveHealth().compareWith(() -> Optional.of(standstill));
+    watch.receiveHealth().compareWith(() -> 0, () -> Optional.of(standstill));
     for (int i = 0; i < 30; i++) {
       runOneSecond(0);
     }
@@ -146,13 +146,19 @@ final class TvuWatchTest {
 
     Trouble open = diagnose(Optional.of(true), Duration.ZERO);
     assertEquals(
-        "no block completed yet: no shreds received: the cause is unknown (3 gossip peers, advertised TVU address 192.0.2.1:9004, the RPC node's slot advances, the entrypoint reached UDP port 9004 at start)",
+        "no current block completed yet: no shreds received: the cause is unknown (3 gossip peers, advertised TVU address 192.0.2.1:9004, the RPC node's slot advances, the entrypoint reached UDP port 9004 at start)",
         open.why());
     assertFalse(open.action().contains("firewall"), open::action);
 
     Trouble halted = diagnose(Optional.of(true), Duration.ofSeconds(25));
     assertTrue(halted.why().contains("the cluster has stalled"), halted::why);
     assertFalse(halted.action().contains("firewall"), halted::action);
+
+    runOneSecond(20);
+    assertEquals(
+        halted.action(),
+        watch.receiveHealth().diagnosis().orElseThrow().action(),
+        "stray packets explain nothing");
   }
 
   private record FakeGossip(int peers, Optional<String> twin, Optional<Boolean> portCheck)

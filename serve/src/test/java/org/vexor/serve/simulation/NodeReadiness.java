@@ -37,10 +37,12 @@ final class NodeReadiness implements NodeListener {
     this.faults = faults;
     this.trace = trace;
     invariant = new ReadinessInvariant(cluster::nanoTime);
-    completing = invariant.add("completing", MAX_FAILURE_SECONDS, "no block completed");
+    completing = invariant.add("completing", MAX_FAILURE_SECONDS, "no current block completed");
     finalizing =
         invariant.add(
-            "finalizing", MAX_FAILURE_SECONDS, "no current block finalized|no block completed yet");
+            "finalizing",
+            MAX_FAILURE_SECONDS,
+            "no current block finalized|no current block completed yet");
     // The ledger and NATS may be idle, and so working, for some time after the last block.
     publishing = invariant.add("publishing", MAX_FAILURE_SECONDS + 3, "no block published to NATS");
     storing =

@@ -28,7 +28,8 @@ final class SendingReadiness {
         both.stream()
             .map(each -> each.add("querying", 22, "no current slot from the RPC"))
             .toList();
-    following = readiness.add("following", 18, "no block completed|no current block finalized");
+    following =
+        readiness.add("following", 18, "no current block completed|no current block finalized");
   }
 
   /// Checks `getHealth` and `/readyz`, each given as the reason for its failure.

@@ -317,7 +317,11 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             new Class<?>[] {TransactionSender.class},
             (_, method, arguments) ->
                 method.getName().equals("link")
-                    ? Optional.of(new LeaderLink(OptionalLong.of(leaderResponseNs), "timeout"))
+                    ? Optional.of(
+                        new LeaderLink(
+                            OptionalLong.of(leaderResponseNs),
+                            OptionalLong.of(leaderResponseNs),
+                            "timeout"))
                     : method.invoke(sender, arguments));
   }
 

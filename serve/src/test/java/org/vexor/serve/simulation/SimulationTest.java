@@ -54,8 +54,8 @@ final class SimulationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PARTITION, no block completed for .*no gossip peer responds",
-    "TURBINE_OUTAGE, no block completed for .*the cause is unknown .*the RPC node's slot advances.*",
+    "PARTITION, no current block completed for .*no gossip peer responds",
+    "TURBINE_OUTAGE, no current block completed for .*the cause is unknown .*the RPC node's slot advances.*",
     "DISK_WRITE_ERRORS, no block stored for .*Input/output error",
     "NATS_OUTAGE, no block published to NATS for .*Connection refused"
   })

@@ -16,6 +16,7 @@ import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamReceiver;
 import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSender.Taken;
+import org.vexor.tpu.send.internal.LeaderLink;
 
 /// One QUIC connection to a target leader. It sends the attempts in the target's queue as far as
 /// stream limits, congestion control and pacing allow. An attempt is one delivery of one
@@ -65,8 +66,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private volatile boolean awaitsAck;
   private volatile long openedNs;
 
-  /// When the leader last acknowledged a transaction, or else the handshake.
   private volatile long acknowledgedNs;
+  private volatile boolean hasAcknowledged;
 
   private record ProvisionalAck(Attempt attempt, long elapsedNs) {}
 
@@ -85,7 +86,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     connection = Optional.of(newConnection);
     sender = Optional.of(newConnection.messages(queue.options().maxInFlight(), this));
     openedNs = System.nanoTime();
-    acknowledgedNs = openedNs;
+
     lastReceivedNs = openedNs;
     newConnection.onTurn(this::onPackets);
     updatePacer();
@@ -123,15 +124,15 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
   }
 
-  /// When the leader last acknowledged a transaction or, while none is outstanding, a keep-alive.
-  /// Empty while the leader may still reject the connection. Thread-safe once the session is
-  /// registered with its queue.
-  OptionalLong lastResponseNs() {
-    if (System.nanoTime() - openedNs < ADMISSION_NS) {
-      return OptionalLong.empty();
-    }
+  /// The leader's latest responses; none while it may still reject the connection. Thread-safe once
+  /// the session is registered with its queue.
+  LeaderLink link() {
+    boolean isAdmitted = System.nanoTime() - openedNs >= ADMISSION_NS;
     long receivedNs = lastReceivedNs;
-    return OptionalLong.of(awaitsAck || !queue.waiting().isEmpty() ? acknowledgedNs : receivedNs);
+    return new LeaderLink(
+        isAdmitted && hasAcknowledged ? OptionalLong.of(acknowledgedNs) : OptionalLong.empty(),
+        isAdmitted && !awaitsAck ? OptionalLong.of(receivedNs) : OptionalLong.empty(),
+        isAdmitted ? "connected, but nothing is acknowledged" : "connecting");
   }
 
   /// Schedules sending on the event loop. Thread-safe once the session is registered with its
@@ -248,6 +249,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   public void acknowledged(Attempt attempt, long acceptedNs) {
     long nowNs = System.nanoTime();
     acknowledgedNs = nowNs;
+    hasAcknowledged = true;
     long elapsedNs = nowNs - acceptedNs;
     if (onProbation) {
       if (provisionalAcks.isEmpty()) {

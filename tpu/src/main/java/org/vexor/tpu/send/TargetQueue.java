@@ -108,8 +108,8 @@ final class TargetQueue {
   LeaderLink link() {
     Session session = active;
     return session == null
-        ? new LeaderLink(OptionalLong.empty(), lastFailure)
-        : new LeaderLink(session.lastResponseNs(), "connected, but it has not responded");
+        ? new LeaderLink(OptionalLong.empty(), OptionalLong.empty(), lastFailure)
+        : session.link();
   }
 
   /// Returns whether a session is the active one. A session on a better route may have replaced it.

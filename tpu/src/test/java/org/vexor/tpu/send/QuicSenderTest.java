@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
+import org.vexor.tpu.send.internal.LeaderLink;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.TpuServer;
 
@@ -86,20 +87,22 @@ final class QuicSenderTest {
     TpuServer server = lab.server();
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     TpuTarget target = lab.target(server);
-    Supplier<OptionalLong> responseNs = () -> sender.link(target).orElseThrow().lastResponseNs();
+    Supplier<LeaderLink> link = () -> sender.link(target).orElseThrow();
     sender.warm(List.of(target));
-    TpuLab.await("the handshake", () -> responseNs.get().isPresent());
+    TpuLab.await("the handshake", () -> link.get().receivedNs().isPresent());
+    assertEquals(OptionalLong.empty(), link.get().acknowledgedNs());
 
     long sentNs = System.nanoTime();
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(target)));
-    TpuLab.await("the acknowledgement", () -> responseNs.get().orElse(sentNs) - sentNs > 0);
+    TpuLab.await(
+        "the acknowledgement", () -> link.get().acknowledgedNs().orElse(sentNs) - sentNs > 0);
 
     server.close();
     TpuLab.await(
         "the loss of the connection",
         () -> {
           var _ = sender.submit(lab.transfer(target));
-          return responseNs.get().isEmpty();
+          return link.get().acknowledgedNs().isEmpty();
         });
   }
 

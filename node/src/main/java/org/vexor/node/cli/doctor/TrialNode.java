@@ -197,7 +197,8 @@ final class TrialNode implements Service {
     } else if (drops.isEmpty()) {
       var health = new ReceiveHealth(receiver, clockNs);
       health.joined(new GossipVisibility(membership));
-      follower.ifPresent(epochs -> health.compareWith(epochs::standstill));
+      follower.ifPresent(
+          epochs -> health.compareWith(() -> epochs.latestPoll().slot(), epochs::standstill));
       Problem silence = health.diagnoseSilence();
       report.addProblem("shreds", silence.reason(), silence.action());
     } else {

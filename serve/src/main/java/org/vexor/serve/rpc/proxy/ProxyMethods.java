@@ -8,6 +8,9 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.serve.rpc.NodeJson;
 import org.vexor.serve.rpc.RpcMethods;
 import org.vexor.serve.rpc.RpcNode;
@@ -34,6 +37,12 @@ final class ProxyMethods implements RpcMethods {
   private final RpcClient forwarding;
   private final RpcClient checking;
   private final SendTransactionMethod sendTransaction;
+  private final LongSupplier clockNs;
+
+  /// An idle proxy counts as working, since the upstream node has no cheap probe for a simulation.
+  private final JobHealth preflightHealth;
+
+  private volatile String preflightFailure = "";
 
   /// What the local node adds to the upstream node. Thread-safe.
   interface LocalNode extends SendTransactionMethod.Sender {
@@ -52,8 +61,10 @@ final class ProxyMethods implements RpcMethods {
   /// Creates the methods.
   ///
   /// @param upstream remains the caller's to close
-  ProxyMethods(LocalNode node, RpcClient upstream) {
+  ProxyMethods(LocalNode node, RpcClient upstream, LongSupplier clockNs) {
     this.node = node;
+    this.clockNs = clockNs;
+    preflightHealth = new JobHealth("no transaction accepted", clockNs);
     forwarding = upstream.forProxy(FORWARD_TIMEOUT);
     checking = upstream.forProxy(CHECK_TIMEOUT);
     sendTransaction = new SendTransactionMethod(this::preflight, node);
@@ -115,13 +126,44 @@ final class ProxyMethods implements RpcMethods {
         throw new RpcParams.Unrecognized(
             "Invalid params: this proxy does not support the option " + unknownOption.get());
       }
-      return sendTransaction.send(params);
+      return sendAndRecord(params);
     } catch (RpcParams.Unrecognized e) {
       if (node.restrictsLeaders()) {
         throw e;
       }
       return forwardIfSupported("sendTransaction", params).orElseThrow(() -> e);
     }
+  }
+
+  private RpcOutcome sendAndRecord(RpcParams params) throws RpcParams.Invalid, IOException {
+    preflightHealth.probeSucceededAt(clockNs.getAsLong());
+    try {
+      RpcOutcome outcome = sendTransaction.send(params);
+      preflightHealth.succeeded();
+      return outcome;
+    } catch (IOException e) {
+      // The upstream node's verdict on a request is no fault of this proxy.
+      if (!(e instanceof RpcException error && isVerdict(error))) {
+        preflightFailure = String.valueOf(e.getMessage());
+        preflightHealth.attempted();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isVerdict(RpcException error) {
+    return error.code() == RpcOutcome.INVALID_PARAMS
+        || error.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED;
+  }
+
+  /// Why transactions fail in the preflight check, whatever their contents; empty if they do not.
+  Optional<Problem> preflightProblem() {
+    preflightHealth.probeSucceededAt(clockNs.getAsLong());
+    return preflightHealth.problem(
+        () ->
+            new Problem(
+                preflightFailure,
+                "check that the RPC node (--rpc) serves simulateTransaction, and its rate limit"));
   }
 
   private JsonNode preflight(String method, ArrayNode params) throws IOException {
@@ -151,7 +193,10 @@ final class ProxyMethods implements RpcMethods {
         throw e;
       }
     }
-    return node.problem().map(ProxyMethods::unhealthy).orElseGet(() -> RpcOutcome.of("ok"));
+    return node.problem()
+        .or(() -> preflightProblem().map(Problem::reason))
+        .map(ProxyMethods::unhealthy)
+        .orElseGet(() -> RpcOutcome.of("ok"));
   }
 
   private static RpcOutcome unhealthy(String reason) {

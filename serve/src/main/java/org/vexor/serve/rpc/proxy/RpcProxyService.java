@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
@@ -26,6 +28,7 @@ public final class RpcProxyService implements Service {
   private final boolean restrictsLeaders;
   private Optional<ProxySubscriptions> subscriptions = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
+  private volatile Supplier<Optional<Problem>> preflightProblem = Optional::empty;
 
   /// Creates a service that sends transactions over QUIC.
   ///
@@ -65,7 +68,9 @@ public final class RpcProxyService implements Service {
     var methods =
         new ProxyMethods(
             new RunningNode(sending, nodes, node.environment()::nanoTime, restrictsLeaders),
-            node.rpcClient().orElseThrow());
+            node.rpcClient().orElseThrow(),
+            node.environment()::nanoTime);
+    preflightProblem = methods::preflightProblem;
     var proxySubscriptions = new ProxySubscriptions(node, sending);
     subscriptions = Optional.of(proxySubscriptions);
     sending.onBlock((slot, _, signatures) -> proxySubscriptions.onBlock(slot, signatures));
@@ -107,12 +112,25 @@ public final class RpcProxyService implements Service {
   public List<ComponentStatus> status() {
     Optional<ComponentStatus> row =
         server.flatMap(_ -> subscriptions).map(ProxySubscriptions::status);
-    return Stream.concat(sending.status().stream(), row.stream()).toList();
+    Optional<ComponentStatus> preflight =
+        preflightProblem
+            .get()
+            .map(
+                problem ->
+                    new ComponentStatus(
+                        "preflight",
+                        ComponentStatus.State.DEGRADED,
+                        problem.reason(),
+                        "",
+                        problem.action()));
+    return Stream.of(sending.status().stream(), preflight.stream(), row.stream())
+        .flatMap(rows -> rows)
+        .toList();
   }
 
   @Override
   public Optional<String> notReadyReason() {
-    return sending.notReadyReason();
+    return sending.notReadyReason().or(() -> preflightProblem.get().map(Problem::reason));
   }
 
   @Override

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,23 @@ final class SendTransactionTest {
   void aFailedPreflightCallIsAnError(int httpStatus, int code) {
     proxy.httpStatus(SIMULATE, httpStatus);
     assertEquals(code, refusal(send(BASE64, "")).path("code").asInt());
+  }
+
+  @Test
+  void theProxyIsUnhealthyWhileEveryPreflightCheckFails() {
+    proxy.result("getHealth", "'ok'");
+    proxy.httpStatus(SIMULATE, 500);
+    for (int i = 0; i < 4; i++) {
+      assertEquals(Optional.empty(), proxy.methods.preflightProblem());
+      proxy.nowNs += 6_000_000_000L;
+      var _ = refusal(send(BASE64, ""));
+    }
+    String message = proxy.calls.call("getHealth", "[]").at("/error/message").asText();
+    assertTrue(
+        message.startsWith("Node is unhealthy: no transaction accepted for 18 s: "), message);
+
+    proxy.nowNs += 11_000_000_000L;
+    assertEquals("ok", proxy.calls.call("getHealth", "[]").path("result").asText());
   }
 
   @ParameterizedTest

@@ -4,7 +4,9 @@ import java.util.OptionalLong;
 
 /// The state of a sender's path to one leader.
 ///
-/// @param lastResponseNs when the leader last showed on the open connection that it accepts
-///   transactions, in monotonic time; empty without such a connection
+/// @param acknowledgedNs when the leader last acknowledged a transaction on the open connection, in
+///   monotonic time
+/// @param receivedNs when a packet last arrived on that connection; empty while a transaction is
+///   unacknowledged
 /// @param failure why there may be no recent response
-public record LeaderLink(OptionalLong lastResponseNs, String failure) {}
+public record LeaderLink(OptionalLong acknowledgedNs, OptionalLong receivedNs, String failure) {}
