@@ -60,7 +60,7 @@ final class WallClockRule {
           entry("gateway.proxy.ProxyCertificate", "a certificate's validity period"),
           entry("node.cli.ledger.LedgerImportCommand", "a stored shred's timestamp"),
           entry("packet.probe.CapabilityRemedy", "whether a file is newer than the process"),
-          entry("runtime.internal.CertificateExpiry", "a certificate's validity period"),
+          entry("runtime.status.internal.CertificateExpiry", "a certificate's validity period"),
           entry("runtime.cluster.TvuRecord", "when the address was last found unshared"),
           entry("turbine.store.SegmentCatalog", "tests modification times for equality"),
           entry("turbine.store.ShredStore", "compares stored timestamps with the retention"),

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
-import org.vexor.runtime.internal.CertificateExpiry;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.internal.CertificateExpiry;
 
 /// The proxy's row in `vexor status`.
 final class ProxyRow implements ComponentSource {

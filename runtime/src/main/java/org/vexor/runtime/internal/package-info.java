@@ -1,7 +1,5 @@
-/// The health rule that the node, the proxy and the tunnels share. Not an API.
-@NullMarked
+/// The rule of health that the node, the proxy and the tunnels share. Not an API.
 @API(status = API.Status.INTERNAL)
 package org.vexor.runtime.internal;
 
 import org.apiguardian.api.API;
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
 package org.vexor.runtime.finality;
 
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

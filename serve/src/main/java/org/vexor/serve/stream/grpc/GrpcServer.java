@@ -32,10 +32,10 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.base.MemoryBudget;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.TlsIdentity;
-import org.vexor.runtime.internal.CertificateExpiry;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.internal.CertificateExpiry;
 import org.vexor.serve.stream.access.AccessControl;
 
 /// The gRPC server for the stream services, with health checks and reflection. I/O runs on the

@@ -1,4 +1,4 @@
-package org.vexor.runtime.internal;
+package org.vexor.runtime.status.internal;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;

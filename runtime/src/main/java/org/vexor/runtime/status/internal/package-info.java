@@ -1,0 +1,5 @@
+/// Status rows that the node, the proxy and the tunnels share. Not an API.
+@API(status = API.Status.INTERNAL)
+package org.vexor.runtime.status.internal;
+
+import org.apiguardian.api.API;
