@@ -3,11 +3,11 @@ package org.vexor.gateway.masque;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelState;
-import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.internal.ProbeRequest;
 import org.vexor.masque.uri.UdpTarget;
@@ -17,15 +17,15 @@ import org.vexor.masque.uri.UdpTarget;
 public final class ProxyProbe {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /// The interval after a refusal that the proxy has logged.
-  private static final Duration LOGGED_REFUSAL_INTERVAL = Duration.ofSeconds(10);
-
-  /// The interval for a proxy that takes probes for real requests. In between, the connection's own
-  /// PINGs show that it is alive. HTTP/1.1 has none, and keeps [#INTERVAL].
-  private static final Duration LOGGED_SUCCESS_INTERVAL = Duration.ofMinutes(5);
+  /// The interval for a proxy that logs probes: it takes them for real requests, or rejects the
+  /// credentials.
+  private static final Duration LOGGED_INTERVAL = Duration.ofSeconds(10);
 
   /// How long a success remains valid after the next probe is due.
   private static final Duration GRACE = Duration.ofSeconds(1);
+
+  /// How a proxy without `Proxy-Status` denies, or fails to reach, the target of a CONNECT.
+  private static final Set<Integer> TARGET_REFUSALS = Set.of(403, 502, 504);
 
   private final MasqueClient client;
   private final List<ProbeRequest> requests;
@@ -141,7 +141,8 @@ public final class ProxyProbe {
     RefusalCause cause = RefusalCause.of(response.status(), response.proxyStatus());
     // A proxy that ignores the probe's field has admitted the client if it denies only the target.
     boolean isAdmitted =
-        cause == RefusalCause.DESTINATION
+        (cause == RefusalCause.DESTINATION
+                || (!request.isUdp() && TARGET_REFUSALS.contains(response.status())))
             && request.target().equals(ProbeRequest.NO_TARGET)
             && !ProbeRequest.isMarked(response.fields());
     return response.isSuccess() || isAdmitted || acceptsRefusals
@@ -156,15 +157,7 @@ public final class ProxyProbe {
     if (ofRound < resultRound) {
       return;
     }
-    boolean hasPings =
-        probedConnection.flatMap(ClientStatus::version).orElseThrow() != HttpVersion.HTTP_1_1;
-    Duration interval = INTERVAL;
-    if (isLogged && outcome instanceof Result.Refused) {
-      interval = LOGGED_REFUSAL_INTERVAL;
-    } else if (isLogged && hasPings) {
-      interval = LOGGED_SUCCESS_INTERVAL;
-    }
-    long nextNs = System.nanoTime() + interval.toNanos();
+    long nextNs = System.nanoTime() + (isLogged ? LOGGED_INTERVAL : INTERVAL).toNanos();
     if (isLogged) {
       dueNs = nextNs;
     }

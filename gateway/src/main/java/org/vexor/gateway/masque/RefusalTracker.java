@@ -1,28 +1,46 @@
 package org.vexor.gateway.masque;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.masque.client.ClientTimeouts;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.field.ProxyError;
+import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.runtime.internal.Problem;
 
 /// Remembers the refusals and losses of the users' tunnels. Thread-safe.
 public final class RefusalTracker {
-  /// How long a failure is current, if the application has to retry.
-  private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(5);
+  /// How long a failure is current, if the application has to retry. It is below the timeout of the
+  /// health check, so that a single failure is no alarm.
+  private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(11);
 
   /// How long the refusal of a UDP tunnel is current: the client retries within this time.
   private static final long RETRY_NS =
       ClientTimeouts.DEFAULT.maxRefusalBackoff().plusSeconds(1).toNanos();
 
+  /// If so many destinations in a row are unreachable, the fault is taken to be the proxy's.
+  private static final int MIN_UNREACHABLE_HOSTS = 3;
+
+  private static final Set<String> UNREACHABLE_ERRORS =
+      Set.of(
+          ProxyError.DESTINATION_IP_UNROUTABLE.token(),
+          ProxyError.DNS_TIMEOUT.token(),
+          ProxyError.CONNECTION_TIMEOUT.token());
+
   private final LongSupplier clockNs;
   private Optional<Refusal> last = Optional.empty();
   private List<UdpTarget> fixedTargets = List.of();
   private final Map<UdpTarget, Refusal> failures = new HashMap<>();
+  private final Set<String> unreachableHosts = new HashSet<>();
+  private String unreachableReason = "";
+  private long unreachableNs;
 
   /// A refusal, or the loss of a tunnel.
   public record Refusal(
@@ -48,6 +66,9 @@ public final class RefusalTracker {
     switch (state) {
       case TunnelState.Refused refused -> {
         RefusalCause cause = RefusalCause.of(refused.status(), refused.proxyStatus());
+        if (cause == RefusalCause.CREDENTIALS && !RefusalCause.isAuthentication(refused.status())) {
+          cause = RefusalCause.OTHER; // the proxy may deny only this transport
+        }
         last =
             Optional.of(new Refusal(target, refused.reason(), cause, false, clockNs.getAsLong()));
         record(last.get());
@@ -65,6 +86,33 @@ public final class RefusalTracker {
         // These states contain no response of the proxy.
       }
     }
+  }
+
+  /// Records the proxy's response to the request of a TCP tunnel to `HOST:PORT`.
+  public synchronized void tcpResponse(String target, ResponseHead response) {
+    if (response.isSuccess()) {
+      unreachableHosts.clear();
+    } else if (response.proxyStatus().stream()
+        .flatMap(status -> status.error().stream())
+        .anyMatch(UNREACHABLE_ERRORS::contains)) {
+      if (unreachableHosts.size() < MIN_UNREACHABLE_HOSTS) {
+        unreachableHosts.add(target.substring(0, Math.max(0, target.lastIndexOf(':'))));
+      }
+      unreachableReason =
+          new TunnelState.Refused(response.status(), response.proxyStatus()).reason();
+      unreachableNs = clockNs.getAsLong();
+    }
+  }
+
+  /// A current failure of the proxy to reach any of several destinations.
+  public synchronized Optional<Problem> egressFailure() {
+    return unreachableHosts.size() >= MIN_UNREACHABLE_HOSTS
+            && clockNs.getAsLong() - unreachableNs <= RECENT_NS
+        ? Optional.of(
+            new Problem(
+                "the proxy reaches no destination: " + unreachableReason,
+                "check the routes, firewall and DNS of the proxy's host"))
+        : Optional.empty();
   }
 
   private void record(Refusal failure) {

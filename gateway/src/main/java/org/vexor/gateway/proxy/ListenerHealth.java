@@ -40,7 +40,7 @@ final class ListenerHealth implements AutoCloseable {
   ListenerHealth(MasqueProxy proxy, Supplier<X509Certificate> certificate, LongSupplier clockNs) {
     this.proxy = proxy;
     listener = proxy.streams().orElseThrow();
-    probe = new ListenerProbe(listener, certificate);
+    probe = new ListenerProbe(listener, proxy.localAddress(), certificate);
     Endpoint address = Endpoint.of(probe.address());
     tcp = new JobHealth("no client accepted on TCP " + address, clockNs);
     quic = new JobHealth("no QUIC response on UDP " + address, clockNs);

@@ -1,6 +1,7 @@
 package org.vexor.gateway.proxy;
 
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -29,13 +30,16 @@ final class ListenerProbe {
   private final InetSocketAddress address;
   private final SSLContext tls;
 
+  /// @param bound the address of the UDP port, whose family, unlike that of a dual-stack TCP port,
+  ///   is the configured one
   /// @param certificate supplies the leaf certificate that the listener must present
-  ListenerProbe(StreamFront listener, Supplier<X509Certificate> certificate) {
+  ListenerProbe(
+      StreamFront listener, InetSocketAddress bound, Supplier<X509Certificate> certificate) {
     this.listener = listener;
-    InetSocketAddress bound = listener.address();
+    String loopback = bound.getAddress() instanceof Inet6Address ? "::1" : "127.0.0.1";
     address =
         bound.getAddress().isAnyLocalAddress()
-            ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort())
+            ? new InetSocketAddress(InetAddress.ofLiteral(loopback), bound.getPort())
             : bound;
     try {
       tls = SSLContext.getInstance("TLS");

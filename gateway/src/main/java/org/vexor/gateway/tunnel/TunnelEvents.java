@@ -12,6 +12,7 @@ import org.vexor.gateway.masque.RefusalTracker;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.front.FrontListener;
+import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
@@ -50,8 +51,11 @@ public final class TunnelEvents implements FrontListener {
   }
 
   @Override
-  public void tcpGranted() {
-    tcpGranted.increment();
+  public void tcpResponse(String target, ResponseHead response) {
+    if (response.isSuccess()) {
+      tcpGranted.increment();
+    }
+    refusals.tcpResponse(target, response);
   }
 
   /// The number of TCP tunnels that the proxy has granted.

@@ -89,6 +89,7 @@ public final class TunnelRunner implements AutoCloseable {
   private Optional<Problem> trafficFailure() {
     return mode.problem()
         .or(limits::currentProblem)
+        .or(events.refusals()::egressFailure)
         .or(
             () ->
                 FileDescriptors.PROCESS

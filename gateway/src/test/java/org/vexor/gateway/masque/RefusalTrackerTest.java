@@ -9,7 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
+import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.proxy.request.Refusal;
+import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.uri.UdpTarget;
 
 final class RefusalTrackerTest {
@@ -38,7 +42,7 @@ final class RefusalTrackerTest {
     refused.state(TARGET, new TunnelState.Lost("reset"));
     refused.state(TARGET, OPEN);
     assertEquals("reset", refused.totalFailure().orElseThrow().reason());
-    nowNs += Duration.ofSeconds(6).toNanos();
+    nowNs += Duration.ofSeconds(12).toNanos();
     assertTrue(refused.totalFailure().isEmpty());
   }
 
@@ -48,7 +52,7 @@ final class RefusalTrackerTest {
     assertTrue(refused.totalFailure().isEmpty());
     refused.state(TARGET, new TunnelState.Refused(407, List.of()));
     assertTrue(refused.totalFailure().isPresent());
-    nowNs += Duration.ofSeconds(6).toNanos();
+    nowNs += Duration.ofSeconds(12).toNanos();
     assertTrue(refused.totalFailure().isEmpty());
   }
 
@@ -70,5 +74,28 @@ final class RefusalTrackerTest {
     assertEquals(TARGET, refused.last().orElseThrow().target());
     refused.state(TARGET, OPEN);
     assertTrue(refused.last().isEmpty());
+  }
+
+  @Test
+  void aTransportThatIsNotOfferedIsNoTotalFailure() {
+    refused.state(TARGET, new TunnelState.Refused(403, List.of()));
+    assertTrue(refused.totalFailure().isEmpty());
+  }
+
+  @Test
+  void severalUnreachableHostsInARowAreTheProxysFailure() {
+    ResponseHead unroutable = Refusal.of(RefusalReason.UNROUTABLE, "").response("proxy");
+    for (String target : List.of("a.test:1", "a.test:2", "b.test:1")) {
+      refused.tcpResponse(target, unroutable);
+    }
+    refused.tcpResponse(
+        "c.test:1", Refusal.of(RefusalReason.CONNECTION_REFUSED, "").response("proxy"));
+    assertTrue(refused.egressFailure().isEmpty());
+
+    refused.tcpResponse("c.test:1", unroutable);
+    assertTrue(refused.egressFailure().orElseThrow().reason().contains("unroutable"));
+
+    refused.tcpResponse("d.test:1", ResponseHead.tunnel(FieldLines.EMPTY));
+    assertTrue(refused.egressFailure().isEmpty());
   }
 }

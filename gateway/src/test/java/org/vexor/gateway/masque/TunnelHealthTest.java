@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +31,6 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
-import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.Unheard;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.ProxyOptions;
@@ -219,34 +216,24 @@ final class TunnelHealthTest {
   }
 
   @Test
-  void aProxyThatIgnoresTheProbeFieldIsRarelyProbedIfTheConnectionHasPings() throws Exception {
-    List<HttpVersion> requests = new CopyOnWriteArrayList<>();
-    int port =
-        server(
+  void aProxyThatIgnoresTheProbeFieldMayDenyItsTarget() throws Exception {
+    for (ResponseHead denial :
+        List.of(
             Refusal.of(RefusalReason.PROHIBITED, "").response("other"),
-            stream -> requests.add(stream.version()));
-    MasqueClient http2 = client(port, "2");
-    MasqueClient http1 = client(port, "1.1");
-    TunnelHealth withPings = health(http2, ProxyProbe.ofAdmission(http2));
-    TunnelHealth withoutPings = health(http1, ProxyProbe.ofAdmission(http1));
-    awaitWorking(withPings);
-    Await.drive(
-        requests::toString,
-        () -> Collections.frequency(requests, HttpVersion.HTTP_1_1) > 2,
-        () -> List.of(withPings, withoutPings).forEach(each -> each.poll(0, Optional.empty())));
-    passTimeout();
-    awaitWorking(withPings);
-    assertEquals(1, Collections.frequency(requests, HttpVersion.HTTP_2));
+            new ResponseHead(403, FieldLines.EMPTY))) {
+      MasqueClient client = client(server(denial), "2");
+      awaitWorking(health(client, ProxyProbe.ofAdmission(client)));
+    }
   }
 
   @Test
   void aWebServerIsNotAProxy() throws Exception {
-    MasqueClient client = client(server(new ResponseHead(404, FieldLines.EMPTY), _ -> {}), "1.1");
+    MasqueClient client = client(server(new ResponseHead(404, FieldLines.EMPTY)), "1.1");
     var _ = awaitProblem(health(client, ProxyProbe.ofAdmission(client)), "answered 404");
   }
 
   /// Starts a TLS server that gives every request the same response, and returns its port.
-  private int server(ResponseHead response, Consumer<ServerStream> onRequest) throws Exception {
+  private int server(ResponseHead response) throws Exception {
     var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     resources.push(() -> loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync());
     ProxyOptions options = ProxySetup.options(config(""));
@@ -258,7 +245,6 @@ final class TunnelHealthTest {
             ProxyLimits.DEFAULT,
             _ ->
                 (stream, _) -> {
-                  onRequest.accept(stream);
                   stream.respond(response, true);
                   return Unheard.STREAM;
                 });

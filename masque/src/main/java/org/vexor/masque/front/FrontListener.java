@@ -2,6 +2,7 @@ package org.vexor.masque.front;
 
 import org.apiguardian.api.API;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Observes the tunnels of a local listener, such as [SocksFront]. Methods are called on event
@@ -15,8 +16,11 @@ public interface FrontListener {
   /// Called when a tunnel to `target` changes its state.
   void state(UdpTarget target, TunnelState state);
 
-  /// Called when the proxy has granted a TCP tunnel.
-  default void tcpGranted() {}
+  /// Called when the proxy has responded to the request of a TCP tunnel.
+  ///
+  /// @param target `HOST:PORT`
+  @API(status = API.Status.INTERNAL)
+  default void tcpResponse(String target, ResponseHead response) {}
 
   /// Called for each datagram from a local application that is dropped because it exceeds the
   /// tunnel's maximum payload size.

@@ -90,6 +90,7 @@ final class SocksConnect implements ResponseHandler {
 
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
+    listener.tcpResponse(target, head);
     if (!head.isSuccess() || !channel.isActive()) {
       stream.abort(StreamError.CANCELLED);
       if (head.status() == UNAUTHORIZED || head.status() == PROXY_UNAUTHORIZED) {
@@ -98,7 +99,7 @@ final class SocksConnect implements ResponseHandler {
       runOn(channel.eventLoop(), () -> onRefused.accept(replyCode(head)));
       return Unheard.STREAM;
     }
-    listener.tcpGranted();
+
     return onGranted.apply(stream);
   }
 

@@ -121,8 +121,9 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
   private final class ProxyResponse implements ResponseHandler {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
+      listener.tcpResponse(target.toString(), head);
       if (head.isSuccess() && connection.isActive()) {
-        listener.tcpGranted();
+
         var relay =
             new TcpRelay(
                 stream,

@@ -1,6 +1,7 @@
 package org.vexor.masque.link;
 
 import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
@@ -22,6 +23,10 @@ final class Http1Link implements ProxyLink {
   /// The limit on concurrent dials (connection attempts). Hundreds at once would all time out on a
   /// busy host.
   static final int MAX_CONCURRENT_DIALS = 32;
+
+  /// A UDP or IP tunnel whose data stays unacknowledged this long is reopened, as after a NAT has
+  /// lost its mapping. HTTP/1.1 has no PING that would show it.
+  private static final int UNACKNOWLEDGED_TIMEOUT_MS = 10_000;
 
   private final Supplier<CompletionStage<Channel>> connectionFactory;
 
@@ -91,6 +96,12 @@ final class Http1Link implements ProxyLink {
   }
 
   private static void send(Channel channel, RequestHead head, ResponseHandler handler) {
+    // Not for a TCP tunnel, whose receiver may stop reading for any time. The JDK lacks the option.
+    if (head.protocol().isPresent()
+        && channel.isActive()
+        && channel.config() instanceof EpollSocketChannelConfig config) {
+      config.setTcpUserTimeout(UNACKNOWLEDGED_TIMEOUT_MS);
+    }
     channel.eventLoop().execute(() -> Http1Connection.request(channel, head, handler));
   }
 
