@@ -53,7 +53,7 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
           URI.create("http://127.0.0.1:" + upstream.address().getPort() + "/?key=SECRET123"),
           Duration.ofMinutes(1));
 
-  volatile long nowNs;
+  long nowNs;
 
   ProxyFixture() throws IOException {
     methods = new ProxyMethods(this, client, () -> nowNs);
