@@ -1,16 +1,17 @@
 package org.vexor.gateway.masque;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.vexor.base.BoundedMaps;
 import org.vexor.masque.client.ClientTimeouts;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.field.ProxyError;
+import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.runtime.internal.Problem;
@@ -25,7 +26,7 @@ public final class RefusalTracker {
   private static final long RETRY_NS =
       ClientTimeouts.DEFAULT.maxRefusalBackoff().plusSeconds(1).toNanos();
 
-  /// If so many destinations in a row are unreachable, the fault is taken to be the proxy's.
+  /// If so many hosts are unreachable at once, the fault is taken to be the proxy's.
   private static final int MIN_UNREACHABLE_HOSTS = 3;
 
   private static final Set<String> UNREACHABLE_ERRORS =
@@ -38,9 +39,11 @@ public final class RefusalTracker {
   private Optional<Refusal> last = Optional.empty();
   private List<UdpTarget> fixedTargets = List.of();
   private final Map<UdpTarget, Refusal> failures = new HashMap<>();
-  private final Set<String> unreachableHosts = new HashSet<>();
+
+  /// When each of the last few unreachable hosts was refused, since the last granted TCP tunnel.
+  private final Map<String, Long> unreachableHosts = BoundedMaps.lru(MIN_UNREACHABLE_HOSTS);
+
   private String unreachableReason = "";
-  private long unreachableNs;
 
   /// A refusal, or the loss of a tunnel.
   public record Refusal(
@@ -92,22 +95,26 @@ public final class RefusalTracker {
   public synchronized void tcpResponse(String target, ResponseHead response) {
     if (response.isSuccess()) {
       unreachableHosts.clear();
-    } else if (response.proxyStatus().stream()
-        .flatMap(status -> status.error().stream())
-        .anyMatch(UNREACHABLE_ERRORS::contains)) {
-      if (unreachableHosts.size() < MIN_UNREACHABLE_HOSTS) {
-        unreachableHosts.add(target.substring(0, Math.max(0, target.lastIndexOf(':'))));
-      }
+    } else if (response.proxyStatus().stream().anyMatch(RefusalTracker::isUnreachable)) {
+      unreachableHosts.put(
+          target.substring(0, Math.max(0, target.lastIndexOf(':'))), clockNs.getAsLong());
       unreachableReason =
           new TunnelState.Refused(response.status(), response.proxyStatus()).reason();
-      unreachableNs = clockNs.getAsLong();
     }
+  }
+
+  /// Whether the proxy got no response at all, from the destination or from a name server.
+  private static boolean isUnreachable(ProxyStatus status) {
+    String error = status.error().orElse("");
+    return UNREACHABLE_ERRORS.contains(error)
+        || (error.equals(ProxyError.DNS_ERROR.token()) && status.rcode().isEmpty());
   }
 
   /// A current failure of the proxy to reach any of several destinations.
   public synchronized Optional<Problem> egressFailure() {
+    long nowNs = clockNs.getAsLong();
+    unreachableHosts.values().removeIf(timeNs -> nowNs - timeNs > RECENT_NS);
     return unreachableHosts.size() >= MIN_UNREACHABLE_HOSTS
-            && clockNs.getAsLong() - unreachableNs <= RECENT_NS
         ? Optional.of(
             new Problem(
                 "the proxy reaches no destination: " + unreachableReason,

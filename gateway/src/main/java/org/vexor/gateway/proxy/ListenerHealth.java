@@ -41,9 +41,9 @@ final class ListenerHealth implements AutoCloseable {
     this.proxy = proxy;
     listener = proxy.streams().orElseThrow();
     probe = new ListenerProbe(listener, proxy.localAddress(), certificate);
-    Endpoint address = Endpoint.of(probe.address());
-    tcp = new JobHealth("no client accepted on TCP " + address, clockNs);
-    quic = new JobHealth("no QUIC response on UDP " + address, clockNs);
+
+    tcp = new JobHealth("no client accepted on TCP " + Endpoint.of(probe.address()), clockNs);
+    quic = new JobHealth("no QUIC response on UDP " + Endpoint.of(probe.udpAddress()), clockNs);
   }
 
   /// Waits for the first check, and starts the thread that repeats it.

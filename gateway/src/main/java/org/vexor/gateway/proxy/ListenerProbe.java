@@ -28,25 +28,34 @@ final class ListenerProbe {
 
   private final StreamFront listener;
   private final InetSocketAddress address;
+  private final InetSocketAddress udpAddress;
   private final SSLContext tls;
 
-  /// @param bound the address of the UDP port, whose family, unlike that of a dual-stack TCP port,
-  ///   is the configured one
+  /// @param udpBound the address of the UDP port
   /// @param certificate supplies the leaf certificate that the listener must present
   ListenerProbe(
-      StreamFront listener, InetSocketAddress bound, Supplier<X509Certificate> certificate) {
+      StreamFront listener, InetSocketAddress udpBound, Supplier<X509Certificate> certificate) {
     this.listener = listener;
-    String loopback = bound.getAddress() instanceof Inet6Address ? "::1" : "127.0.0.1";
-    address =
-        bound.getAddress().isAnyLocalAddress()
-            ? new InetSocketAddress(InetAddress.ofLiteral(loopback), bound.getPort())
-            : bound;
+    // The TCP port is dual-stack, but the UDP port has only the configured family.
+    address = reachable(listener.address(), "127.0.0.1");
+    udpAddress =
+        reachable(udpBound, udpBound.getAddress() instanceof Inet6Address ? "::1" : "127.0.0.1");
     try {
       tls = SSLContext.getInstance("TLS");
       tls.init(new KeyManager[0], new TrustManager[] {new OwnCertificate(certificate)}, null);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a TLS context: " + e.getMessage(), e);
     }
+  }
+
+  private static InetSocketAddress reachable(InetSocketAddress bound, String loopback) {
+    return bound.getAddress().isAnyLocalAddress()
+        ? new InetSocketAddress(InetAddress.ofLiteral(loopback), bound.getPort())
+        : bound;
+  }
+
+  InetSocketAddress udpAddress() {
+    return udpAddress;
   }
 
   InetSocketAddress address() {
@@ -74,7 +83,7 @@ final class ListenerProbe {
 
   /// Why the UDP port does not respond to QUIC; empty if it does.
   Optional<String> quicFailure() {
-    return QuicProbe.failure(address, UDP_TIMEOUT);
+    return QuicProbe.failure(udpAddress, UDP_TIMEOUT);
   }
 
   /// Trusts exactly the proxy's certificate, whatever its names and issuer.

@@ -92,8 +92,15 @@ final class RefusalTrackerTest {
         "c.test:1", Refusal.of(RefusalReason.CONNECTION_REFUSED, "").response("proxy"));
     assertTrue(refused.egressFailure().isEmpty());
 
+    refused.tcpResponse("c.test:1", Refusal.of(RefusalReason.DNS_ERROR, "").response("proxy"));
+    assertTrue(refused.egressFailure().orElseThrow().reason().contains("dns_error"));
+
+    nowNs += Duration.ofSeconds(12).toNanos();
+    refused.tcpResponse("a.test:1", unroutable);
+    assertTrue(refused.egressFailure().isEmpty(), "one host that is retried proves nothing");
+    refused.tcpResponse("b.test:1", unroutable);
     refused.tcpResponse("c.test:1", unroutable);
-    assertTrue(refused.egressFailure().orElseThrow().reason().contains("unroutable"));
+    assertTrue(refused.egressFailure().isPresent());
 
     refused.tcpResponse("d.test:1", ResponseHead.tunnel(FieldLines.EMPTY));
     assertTrue(refused.egressFailure().isEmpty());
