@@ -45,9 +45,10 @@ final class JoinTest {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
     Keypair leader = Keypair.generate();
-    GossipService entrypoint = startGossipNode(leader, List.of());
+    GossipService entrypoint = startGossipNode(Keypair.generate(), List.of());
+    // The saved peer has stake: the contact info of an unstaked one expires after 15 s.
     try (var rpc = new StubRpc(leader.publicKey().toString());
-        var _ = startGossipNode(Keypair.generate(), List.of(gossipAddress(entrypoint)))) {
+        var _ = startGossipNode(leader, List.of(gossipAddress(entrypoint)))) {
       List<String> arguments = new ArrayList<>(List.of("run", "--backend", "udp"));
       arguments.addAll(List.of("--tvu-bind", "127.0.0.1:0", "--contacts", contacts.toString()));
       arguments.addAll(List.of("--entrypoint", gossipAddress(entrypoint).toString()));
