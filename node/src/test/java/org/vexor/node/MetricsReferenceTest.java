@@ -1,5 +1,6 @@
 package org.vexor.node;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.vexor.node.InterfaceProbe.awaitField;
 import static org.vexor.node.InterfaceProbe.start;
@@ -53,16 +54,16 @@ final class MetricsReferenceTest {
       addScrapedSection("All commands", nodeRows.stream().filter(proxyRows::contains).toList());
       addScrapedSection("Node", nodeRows.stream().filter(row -> !proxyRows.contains(row)).toList());
       Map<String, List<Metric>> declared = DeclaredMetrics.byComponent();
-      List<Metric> proxy = declared.remove("proxy");
+      List<Metric> proxy = requireNonNull(declared.remove("proxy"));
       addSection("Proxy", proxy.stream().map(each -> row(each.commandMetricName("proxy"), each)));
       addSection(
           "Tunnels",
-          declared.remove("tunnel").stream()
+          requireNonNull(declared.remove("tunnel")).stream()
               .map(each -> row(each.commandMetricName("tunnel"), each)));
       addSection(
           "Components",
-          declared.keySet().stream()
-              .flatMap(component -> componentRows(component, declared.get(component))));
+          declared.entrySet().stream()
+              .flatMap(each -> componentRows(each.getKey(), each.getValue())));
       // The metrics of masque_proxy repeat those of the "Proxy" section, and have no table.
       componentRows("masque_proxy", proxy).forEach(documented::add);
       assertEquals(
