@@ -237,8 +237,8 @@ public final class QuicConnection {
   ///
   /// @param streamType the first bytes of each probe stream, which make the peer discard the stream
   public void watchPath(byte[] streamType) {
-    new BlackHoleDetector(channel, streamType, () -> closeDeadPeer("the path MTU is too small"))
-        .schedulePoll();
+    String reason = "no acknowledgement: the path MTU is too small, or sent packets are lost";
+    new BlackHoleDetector(channel, streamType, () -> closeDeadPeer(reason)).schedulePoll();
   }
 
   /// Runs a task on the connection's event loop.
