@@ -90,12 +90,10 @@ final class ChainFollower {
     int delivered = deliverNext();
     long slot = nextSlot.get();
     if (delivered == 0 && (slot < 0 || slot > Math.max(lastChainEndSlot, finalizedSlot))) {
-      finalityFailure
-          .get()
-          .ifPresent(
-              why -> {
-                throw new IllegalStateException("cannot deliver finalized transactions: " + why);
-              });
+      Optional<String> failure = finalityFailure.get();
+      if (failure.isPresent()) {
+        throw new IllegalStateException("cannot deliver finalized transactions: " + failure.get());
+      }
     }
     return delivered;
   }

@@ -10,8 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.internal.ProbeRequest;
-import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.PeerTrust;
@@ -37,10 +35,6 @@ public record ProxyAccess(
     Optional<Path> clientCert,
     Optional<Path> clientKey,
     List<String> http) {
-  /// The target of health checks: the discard port of an unassigned address (RFC 5737). A proxy
-  /// that grants this tunnel, or denies only the destination, has accepted the client.
-  public static final UdpTarget UNASSIGNED_TARGET = ProbeRequest.NO_TARGET;
-
   private static final String SCHEME = "https://";
 
   /// A URL with credentials, as curl accepts it: `https://NAME:PASSWORD@HOST:PORT`.

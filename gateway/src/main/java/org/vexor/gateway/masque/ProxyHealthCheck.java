@@ -15,6 +15,7 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelListener;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
+import org.vexor.masque.internal.ProbeRequest;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Continuously checks a node's proxy: the connection, a [ProxyProbe], and the responses of an echo
@@ -55,7 +56,7 @@ final class ProxyHealthCheck implements TunnelListener {
     this.client = client;
     this.executor = executor;
     this.onChange = onChange;
-    probe = ProxyProbe.ofTargets(client, List.of(echo.orElse(ProxyAccess.UNASSIGNED_TARGET)));
+    probe = ProxyProbe.ofTargets(client, List.of(echo.orElse(ProbeRequest.NO_TARGET)));
     echoTunnel = echo.map(target -> client.open(target, this));
     probe.onResult(this::checkIfUnknown);
     client.onStatus(_ -> checkIfUnknown());

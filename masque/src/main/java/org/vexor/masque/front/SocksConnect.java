@@ -99,7 +99,6 @@ final class SocksConnect implements ResponseHandler {
       runOn(channel.eventLoop(), () -> onRefused.accept(replyCode(head)));
       return Unheard.STREAM;
     }
-
     return onGranted.apply(stream);
   }
 

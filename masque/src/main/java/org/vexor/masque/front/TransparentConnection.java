@@ -123,7 +123,6 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     public StreamListener response(RequestStream stream, ResponseHead head) {
       listener.tcpResponse(target.toString(), head);
       if (head.isSuccess() && connection.isActive()) {
-
         var relay =
             new TcpRelay(
                 stream,

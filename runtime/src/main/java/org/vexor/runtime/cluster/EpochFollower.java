@@ -49,9 +49,6 @@ public final class EpochFollower implements AutoCloseable {
   /// How far an RPC node may fall back without causing an evicted epoch to be fetched again.
   private static final long MAX_LAG_SLOTS = 64;
 
-  /// The distance at which Agave's `getHealth` reports a node as behind.
-  private static final long UNHEALTHY_LAG_SLOTS = 128;
-
   /// A node whose slot stands still this close to turbine's has stalled with the cluster.
   private static final long STALL_TOLERANCE_SLOTS = 16;
 
@@ -172,10 +169,8 @@ public final class EpochFollower implements AutoCloseable {
     try {
       slot = rpc.pollSlot(Math.max(known.slot() + 1, head - HEAD_TOLERANCE_SLOTS));
     } finally {
-      isCurrent =
-          slot
-              >= Math.max(
-                  0, head - (slot == known.slot() ? STALL_TOLERANCE_SLOTS : UNHEALTHY_LAG_SLOTS));
+      long maxLag = slot == known.slot() ? STALL_TOLERANCE_SLOTS : JobHealth.MAX_LAG_SLOTS;
+      isCurrent = slot >= Math.max(0, head - maxLag);
     }
     return slot;
   }

@@ -108,9 +108,7 @@ public final class FinalityRow implements ComponentSource {
             ? "no block finalized for " + stall.toSeconds() + " s"
             : "finality lags by " + lagSlots() + " slots";
     Problem cause = cause();
-    return Optional.of(
-        new Problem(
-            cause.reason().isEmpty() ? what : what + ": " + cause.reason(), cause.action()));
+    return Optional.of(new Problem(what + ": " + cause.reason(), cause.action()));
   }
 
   private boolean isUnverified() {

@@ -15,6 +15,9 @@ public final class JobHealth {
   /// a health check still fails within 30 s of a fault.
   public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+  /// The distance at which Agave's `getHealth` reports a node as behind.
+  public static final long MAX_LAG_SLOTS = 128;
+
   /// A job is idle this long after its last attempt.
   private static final Duration IDLE_DELAY = Duration.ofSeconds(10);
 

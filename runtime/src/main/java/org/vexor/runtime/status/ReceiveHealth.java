@@ -71,9 +71,6 @@ public final class ReceiveHealth {
   /// The time for which the cluster's slot must stand still to explain the lack of shreds.
   private static final long MIN_STANDSTILL_SECONDS = 4;
 
-  /// The distance at which Agave's `getHealth` reports a node as behind.
-  private static final long MAX_LAG_SLOTS = 128;
-
   private static final Problem INCOMPLETE =
       new Problem(
           "shreds arrive, but too few of each block, or only those of old slots",
@@ -139,7 +136,7 @@ public final class ReceiveHealth {
   private Optional<Problem> lag() {
     long newestSlot = receiver.newestSlot();
     long lagSlots = rpcSlot.getAsLong() - newestSlot;
-    return newestSlot < 0 || lagSlots <= MAX_LAG_SLOTS
+    return newestSlot < 0 || lagSlots <= JobHealth.MAX_LAG_SLOTS
         ? Optional.empty()
         : Optional.of(
             new Problem(

@@ -32,7 +32,7 @@ import org.vexor.serve.dashboard.MonitoringSources;
 /// seconds in both cases.
 public final class Uplink implements ComponentSource, AutoCloseable {
   /// The component name under which `vexor status` lists this connection.
-  public static final String COMPONENT = "aggregator";
+  private static final String COMPONENT = "aggregator";
 
   /// The path of the aggregator's WebSocket for reports.
   static final String PATH = "/nodes";

@@ -86,7 +86,6 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     connection = Optional.of(newConnection);
     sender = Optional.of(newConnection.messages(queue.options().maxInFlight(), this));
     openedNs = System.nanoTime();
-
     lastReceivedNs = openedNs;
     newConnection.onTurn(this::onPackets);
     updatePacer();

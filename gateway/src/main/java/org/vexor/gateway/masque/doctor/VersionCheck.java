@@ -9,10 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.internal.ProbeRequest;
 import org.vexor.masque.link.DialException;
 import org.vexor.masque.link.Dialer;
 import org.vexor.masque.link.ProxyLink;
@@ -226,7 +226,7 @@ final class VersionCheck {
 
   private boolean checkTunnel(ProxyLink link, Optional<Integer> pathBytes)
       throws InterruptedException {
-    UdpTarget target = echo.orElse(ProxyAccess.UNASSIGNED_TARGET);
+    UdpTarget target = echo.orElse(ProbeRequest.NO_TARGET);
     RequestHead head =
         RequestHead.connectUdp(
             options.template().authority(),
