@@ -95,11 +95,13 @@ LANES = [
         clients("proxy-certificate-expired", lambda lane: lane.certificate(restart=True, end_seconds=-60), "expired", AUTHENTICATION, proxy_down=True),
         clients("proxy-certificate-untrusted", lambda lane: lane.certificate(restart=True, ca="other-ca"), "certificat", "expired|" + AUTHENTICATION),
         clients("proxy-credentials-revoked", lambda lane: lane.credentials_revoked(), AUTHENTICATION, "certificate"),
+        Fault("destinations-unroutable", lambda lane: lane.destinations_unroutable(), Tunnels.TUNNELS, "no destination responds|unroutable", NOT_NETWORK),
     ]),
     (Tunnels, [
         clients("proxy-suspended", lambda lane: lane.suspended("proxy"), SILENT + "|" + NO_RESPONSE, NOT_NETWORK + "|Connection refused", proxy_down=True),
         clients("proxy-killed", lambda lane: lane.replaced("proxy"), REFUSED + "|" + NO_RESPONSE, NOT_NETWORK, proxy_down=True),
         clients("proxy-wrong-service", lambda lane: lane.web_server(), "404|" + NO_RESPONSE, NOT_NETWORK, proxy_down=True),
+        Fault("destinations-silent", lambda lane: lane.destinations_silent(), Tunnels.TUNNELS, "no destination responds", NOT_NETWORK),
     ]),
     (Proxy, [
         proxy("certificate-expires", lambda lane: lane.certificate(end_seconds=8), "expired", "limit", quick=True),

@@ -1,7 +1,7 @@
 """Lanes of `vexor proxy` and `vexor tunnel`. Each host is a network namespace:
 
     one host per client ── 10.0.N.0/24 ── server ── 203.0.113.0/24 ── far
-    10.0.N.2                              the proxy, 198.51.100.1     echo servers, 203.0.113.9
+    10.0.N.2                              the proxy, 198.51.100.1     echo servers, 203.0.113.9 to .12
 
 The server forwards nothing from the clients' links, so they reach the echo servers only through the proxy.
 """
@@ -21,6 +21,7 @@ from lane import Lane, SetupError, background, bound_socket, connection, new_soc
 from verdict import Check, Failure, Job
 
 PROXY, ECHO, METRICS, LOCAL = ("198.51.100.1", 443), ("203.0.113.9", 7), ("127.0.0.1", 9100), ("127.0.0.1", 1080)
+DESTINATIONS = [("203.0.113.%d" % host, ECHO[1]) for host in (10, 11, 12)]  # of the tunnels
 FROM_CLIENTS = 'iifname "client*"'
 CREDENTIALS = "basic direct secret\nbasic client secret\n"
 DAY = 86400
@@ -55,8 +56,8 @@ async def echo(reader, writer):
         raise Failure("the echo differs")
 
 
-async def tcp_echo(host):
-    async with connection(host, ECHO) as stream:
+async def tcp_echo(host, destination):
+    async with connection(host, destination) as stream:
         await echo(*stream)
 
 
@@ -72,16 +73,21 @@ async def udp_echo(host, address):
             raise Failure("the echo differs")
 
 
-async def socks_echo(host):
+async def socks_echo(host, destination):
     async with connection(host, LOCAL) as (reader, writer):
         writer.write(b"\5\1\0")
         await reader.readexactly(2)
-        writer.write(b"\5\1\0\1" + socket.inet_aton(ECHO[0]) + struct.pack(">H", ECHO[1]))
+        writer.write(b"\5\1\0\1" + socket.inet_aton(destination[0]) + struct.pack(">H", destination[1]))
         reply = await reader.readexactly(4)
         if reply[1]:
             raise Failure("SOCKS reply %d" % reply[1])
         await reader.readexactly(6 if reply[3] == 1 else 18)
         await echo(reader, writer)
+
+
+def in_turn(attempt):
+    destinations = itertools.cycle(DESTINATIONS)
+    return lambda host: attempt(host, next(destinations))
 
 
 class Proxy(Lane):
@@ -94,8 +100,9 @@ class Proxy(Lane):
         await sh("ip netns add {0} && ip -n {0} link set lo up && ip -n {0} address add {1} dev lo".format(self.server, PROXY[0]))
         await self.add_host("far", "far", "203.0.113.1", ECHO[0])
         await sh("echo 1 >/proc/sys/net/ipv4/ip_forward; nft 'table ip router { chain forward { type filter hook forward priority 0; %s drop; }; }'" % FROM_CLIENTS, self.server)
-        self.echo_server = await asyncio.start_server(serve_echo, sock=bound_socket(self.far, ECHO))
-        self.tasks.append(asyncio.create_task(serve_udp_echo(self.far, ECHO)))
+        await sh("; ".join("ip address add %s/24 dev eth0" % address for address, _ in DESTINATIONS), self.far)
+        self.echo_server = await asyncio.start_server(serve_echo, sock=bound_socket(self.far, ("0.0.0.0", ECHO[1])))
+        self.tasks.append(asyncio.create_task(serve_udp_echo(self.far, DESTINATIONS[0])))
 
         (self.directory / "openssl.cnf").write_text(OPENSSL_CONFIG)
         await sh("""touch index; echo 01 >serial; key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
@@ -107,8 +114,8 @@ class Proxy(Lane):
         (self.directory / "clients").write_text(CREDENTIALS)
         (self.directory / "proxy.toml").write_text("[proxy.limits]\ntunnels = %d\n" % self.tunnel_limit)
         await self.mount_disk("log", "1m")
-        await self.spawn("proxy", "vexor proxy --config proxy.toml --listen %s:%d --cert proxy.pem --key proxy.key --auth clients --allow %s --backend udp --cores 1"
-                         " --ip-pool 10.99.0.0/24 --ip-egress kernel --access-log log/access --metrics %d --log-format time" % (*PROXY, ECHO[0], METRICS[1]), "proxy on", self.server)
+        await self.spawn("proxy", "vexor proxy --config proxy.toml --listen %s:%d --cert proxy.pem --key proxy.key --auth clients --allow 203.0.113.8/29 --backend udp --cores 1"
+                         " --ip-pool 10.99.0.0/24 --ip-egress kernel --access-log log/access --metrics %d --log-format time" % (*PROXY, METRICS[1]), "proxy on", self.server)
         self.jobs["proxy"] = Job(functools.partial(self.connect_echo, self.far, PROXY))
         self.checks["proxy /readyz"] = Check(readyz(self.server, METRICS), ["proxy"])
 
@@ -173,17 +180,18 @@ class Tunnels(Proxy):
     """A proxy with each kind of tunnel, and with a second proxy that has it as its upstream."""
 
     tunnel_limit = 10000
-    CLIENTS = "udp", "socks", "transparent", "ip", "chained"
+    TUNNELS = "udp", "socks", "transparent", "ip"
+    CLIENTS = *TUNNELS, "chained"
 
     async def start(self):
         await super().start()
         (self.directory / "credentials").write_text("basic client secret\n")
         access, local = "--proxy %s:%d --ca ca.pem --auth credentials" % PROXY, "--listen %s:%d" % LOCAL
         clients = {
-            "udp": ("tunnel udp %s %s --target %s:%d" % (access, local, *ECHO), lambda host: udp_echo(host, LOCAL)),
-            "socks": ("tunnel socks %s %s" % (access, local), socks_echo),
-            "transparent": ("tunnel transparent --no-containers " + access, tcp_echo),
-            "ip": ("tunnel ip " + access, tcp_echo),
+            "udp": ("tunnel udp %s %s --target %s:%d" % (access, local, *DESTINATIONS[0]), lambda host: udp_echo(host, LOCAL)),
+            "socks": ("tunnel socks %s %s" % (access, local), in_turn(socks_echo)),
+            "transparent": ("tunnel transparent --no-containers " + access, in_turn(tcp_echo)),
+            "ip": ("tunnel ip " + access, in_turn(tcp_echo)),
             "chained": ("proxy %s --cert valid.pem --key proxy.key --allow %s --backend udp --cores 1 --upstream https://%s:%d --upstream-ca ca.pem --upstream-auth credentials"
                         % (local, ECHO[0], *PROXY), lambda host: self.connect_echo(host, LOCAL))}
 
@@ -198,6 +206,17 @@ class Tunnels(Proxy):
 
     def clients_filtered(self, *rules):
         return self.firewall(*("%s %s" % (FROM_CLIENTS, rule) for rule in rules), host=self.server)
+
+    @contextlib.asynccontextmanager
+    async def destinations_unroutable(self):
+        """The proxy's host has no route to the tunnels' destinations."""
+        routes = ["throw " + address for address, _ in DESTINATIONS]
+        await sh("; ".join("ip route add " + each for each in routes), self.server)
+        yield
+        await sh("; ".join("ip route del " + each for each in routes), self.server)
+
+    def destinations_silent(self):
+        return self.firewall("ip daddr { %s } drop" % ", ".join(address for address, _ in DESTINATIONS), host=self.far)
 
     @contextlib.asynccontextmanager
     async def credentials_revoked(self):

@@ -16,8 +16,11 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.runtime.internal.Problem;
 
-/// Remembers the refusals and losses of the users' tunnels. Thread-safe.
+/// Remembers the refusals, losses and unanswered requests of the users' tunnels. Thread-safe.
 public final class RefusalTracker {
+  /// A datagram to this port expects a response, whereas other UDP traffic may be one-way.
+  public static final int DNS_PORT = 53;
+
   /// How long a failure is current, if the application has to retry. It is below the timeout of the
   /// health check, so that a single failure is no alarm.
   private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(11);
@@ -26,8 +29,8 @@ public final class RefusalTracker {
   private static final long RETRY_NS =
       ClientTimeouts.DEFAULT.maxRefusalBackoff().plusSeconds(1).toNanos();
 
-  /// If so many hosts are unreachable at once, the fault is taken to be the proxy's.
-  private static final int MIN_UNREACHABLE_HOSTS = 3;
+  /// If so many hosts or UDP flows get no response while nothing else does, the tunnel has failed.
+  private static final int MIN_UNANSWERED = 3;
 
   private static final Set<String> UNREACHABLE_ERRORS =
       Set.of(
@@ -40,10 +43,12 @@ public final class RefusalTracker {
   private List<UdpTarget> fixedTargets = List.of();
   private final Map<UdpTarget, Refusal> failures = new HashMap<>();
 
-  /// When each of the last few unreachable hosts was refused, since the last granted TCP tunnel.
-  private final Map<String, Long> unreachableHosts = BoundedMaps.lru(MIN_UNREACHABLE_HOSTS);
+  /// The times of the last few unanswered requests since the last success, by host or flow.
+  private final Map<String, Long> unansweredNs = BoundedMaps.lru(MIN_UNANSWERED);
 
-  private String unreachableReason = "";
+  private String unansweredReason = "";
+  private boolean hasSucceeded;
+  private long flows;
 
   /// A refusal, or the loss of a tunnel.
   public record Refusal(
@@ -84,6 +89,9 @@ public final class RefusalTracker {
         last = last.filter(each -> !each.affectsAll() && !each.target().equals(target));
         // A loss stays, since a tunnel to a closed port opens before each loss.
         failures.computeIfPresent(target, (_, failure) -> failure.isLoss() ? failure : null);
+        if (target.port() == DNS_PORT || (hasSucceeded && fixedTargets.size() == 1)) {
+          unanswered("flow " + flows++, "no response from " + target);
+        }
       }
       case TunnelState.Opening _, TunnelState.Closed _ -> {
         // These states contain no response of the proxy.
@@ -93,14 +101,26 @@ public final class RefusalTracker {
 
   /// Records the proxy's response to the request of a TCP tunnel to `HOST:PORT`.
   public synchronized void tcpResponse(String target, ResponseHead response) {
-    if (response.isSuccess()) {
-      unreachableHosts.clear();
-    } else if (response.proxyStatus().stream().anyMatch(RefusalTracker::isUnreachable)) {
-      unreachableHosts.put(
-          target.substring(0, Math.max(0, target.lastIndexOf(':'))), clockNs.getAsLong());
-      unreachableReason =
-          new TunnelState.Refused(response.status(), response.proxyStatus()).reason();
+    if (!response.isSuccess()
+        && response.proxyStatus().stream().anyMatch(RefusalTracker::isUnreachable)) {
+      unanswered(
+          target.substring(0, Math.max(0, target.lastIndexOf(':'))),
+          new TunnelState.Refused(response.status(), response.proxyStatus()).reason());
     }
+  }
+
+  /// Records a request that has no response so far.
+  ///
+  /// @param key identifies the destination host or the flow
+  public synchronized void unanswered(String key, String reason) {
+    unansweredNs.put(key, clockNs.getAsLong());
+    unansweredReason = reason;
+  }
+
+  /// Records that a destination has responded.
+  public synchronized void trafficSucceeded() {
+    hasSucceeded = true;
+    unansweredNs.clear();
   }
 
   /// Whether the proxy got no response at all, from the destination or from a name server.
@@ -110,15 +130,15 @@ public final class RefusalTracker {
         || (error.equals(ProxyError.DNS_ERROR.token()) && status.rcode().isEmpty());
   }
 
-  /// A current failure of the proxy to reach any of several destinations.
+  /// A current failure of several requests, without a success in between.
   public synchronized Optional<Problem> egressFailure() {
     long nowNs = clockNs.getAsLong();
-    unreachableHosts.values().removeIf(timeNs -> nowNs - timeNs > RECENT_NS);
-    return unreachableHosts.size() >= MIN_UNREACHABLE_HOSTS
+    unansweredNs.values().removeIf(timeNs -> nowNs - timeNs > RECENT_NS);
+    return unansweredNs.size() >= MIN_UNANSWERED
         ? Optional.of(
             new Problem(
-                "the proxy reaches no destination: " + unreachableReason,
-                "check the routes, firewall and DNS of the proxy's host"))
+                "no destination responds: " + unansweredReason,
+                "check the destinations, and the routes, NAT, firewall and DNS of the proxy's host"))
         : Optional.empty();
   }
 

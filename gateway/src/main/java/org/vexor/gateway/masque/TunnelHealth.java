@@ -40,18 +40,22 @@ public final class TunnelHealth {
   ///
   /// @param successes a counter that grows only if the proxy serves the users' traffic
   /// @param failure why that traffic is failing now, if it is; a probe then proves nothing
-  public void poll(long successes, Optional<Problem> failure) {
+  /// @return whether the counter has grown
+  public boolean poll(long successes, Optional<Problem> failure) {
     long nowNs = clockNs.getAsLong();
     trafficFailure = failure;
     if (successes != lastSuccesses) {
       lastSuccesses = successes;
       idleFromNs = nowNs + IDLE_NS;
       job.succeeded();
-    } else if (failure.isPresent()) {
+      return true;
+    }
+    if (failure.isPresent()) {
       probe.reset();
     } else if (nowNs - idleFromNs >= 0 && probe.poll()) {
       job.succeeded();
     }
+    return false;
   }
 
   /// Why the client carries no tunnels; empty if it does. The problem always has an action.

@@ -21,6 +21,7 @@ import org.vexor.runtime.internal.Problem;
 public final class IpMode implements TunnelMode {
   private final IpInterface configuration;
   private final TunPort port;
+  private final ObservedPort observed;
   private final IpTunnel tunnel;
 
   /// @param name of the interface to create; the kernel replaces `%d` with a free number
@@ -54,7 +55,11 @@ public final class IpMode implements TunnelMode {
       throw new IllegalStateException(e.getMessage(), e);
     }
     port = new TunPort(device);
-    tunnel = IpTunnel.open(proxy, template, scope, port, configuration);
+    observed =
+        new ObservedPort(
+            port,
+            key -> events.refusals().unanswered(key, "no response to TCP, ICMP or DNS packets"));
+    tunnel = IpTunnel.open(proxy, template, scope, observed, configuration);
   }
 
   @Override
@@ -80,7 +85,7 @@ public final class IpMode implements TunnelMode {
 
   @Override
   public long received() {
-    return tunnel.packetsIn();
+    return observed.poll();
   }
 
   @Override

@@ -30,7 +30,7 @@ public final class TunnelEvents implements FrontListener {
   private final Consumer<Event> sink;
   private final Map<UdpTarget, String> lastReported = new HashMap<>();
   private final RefusalTracker refusals = new RefusalTracker(System::nanoTime);
-  private final LongAdder tcpGranted = new LongAdder();
+  private final LongAdder tcpSuccesses = new LongAdder();
   private final DatagramSizes sizes = new DatagramSizes();
 
   /// Something to report.
@@ -53,14 +53,19 @@ public final class TunnelEvents implements FrontListener {
   @Override
   public void tcpResponse(String target, ResponseHead response) {
     if (response.isSuccess()) {
-      tcpGranted.increment();
+      tcpSuccesses.increment();
     }
     refusals.tcpResponse(target, response);
   }
 
-  /// The number of TCP tunnels that the proxy has granted.
-  long tcpTunnels() {
-    return tcpGranted.sum();
+  @Override
+  public void tcpData() {
+    tcpSuccesses.increment();
+  }
+
+  /// A counter that grows when the proxy grants a TCP tunnel, or bytes arrive through one.
+  long tcpSuccesses() {
+    return tcpSuccesses.sum();
   }
 
   synchronized void emit(Level level, String name, Map<String, String> fields, String text) {

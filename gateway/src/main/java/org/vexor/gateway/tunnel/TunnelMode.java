@@ -36,7 +36,7 @@ public interface TunnelMode extends AutoCloseable {
     return ProxyProbe.ofAdmission(client);
   }
 
-  /// The number of datagrams or packets that have arrived through the proxy.
+  /// A counter that grows when datagrams or packets arrive through the proxy.
   default long received() {
     return counters().stream().mapToLong(FrontCounters::payloadsIn).sum();
   }

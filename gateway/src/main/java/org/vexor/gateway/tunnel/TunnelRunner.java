@@ -111,7 +111,9 @@ public final class TunnelRunner implements AutoCloseable {
   public void run(BooleanSupplier isDone) {
     for (long poll = 1; !isDone.getAsBoolean(); poll++) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / POLLS_PER_SECOND);
-      health.poll(mode.received() + events.tcpTunnels(), trafficFailure());
+      if (health.poll(mode.received() + events.tcpSuccesses(), trafficFailure())) {
+        events.refusals().trafficSucceeded();
+      }
       if (mode.reportsDatagramSize()) {
         events.sampleDatagramSize(proxy.client().maxPayloadBytes());
       }

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
-import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.proxy.request.Refusal;
@@ -102,7 +101,34 @@ final class RefusalTrackerTest {
     refused.tcpResponse("c.test:1", unroutable);
     assertTrue(refused.egressFailure().isPresent());
 
-    refused.tcpResponse("d.test:1", ResponseHead.tunnel(FieldLines.EMPTY));
+    refused.trafficSucceeded();
     assertTrue(refused.egressFailure().isEmpty());
+  }
+
+  @Test
+  void newFlowsFailOnlyIfTheirTargetIsKnownToRespond() {
+    refused.setFixedTargets(List.of(TARGET));
+    openThreeFlows(TARGET);
+    assertTrue(refused.egressFailure().isEmpty(), "the traffic may be one-way");
+    refused.trafficSucceeded();
+    openThreeFlows(TARGET);
+    assertEquals(
+        "no destination responds: no response from a.test:1",
+        refused.egressFailure().orElseThrow().reason());
+  }
+
+  @Test
+  void withoutFixedTargetsOnlyDnsQueriesExpectAResponse() {
+    refused.trafficSucceeded();
+    openThreeFlows(TARGET);
+    assertTrue(refused.egressFailure().isEmpty());
+    openThreeFlows(UdpTarget.of("resolver.test:53"));
+    assertTrue(refused.egressFailure().isPresent());
+  }
+
+  private void openThreeFlows(UdpTarget target) {
+    for (int i = 0; i < 3; i++) {
+      refused.state(target, OPEN);
+    }
   }
 }

@@ -22,6 +22,10 @@ public interface FrontListener {
   @API(status = API.Status.INTERNAL)
   default void tcpResponse(String target, ResponseHead response) {}
 
+  /// Called when bytes have arrived through a TCP tunnel.
+  @API(status = API.Status.INTERNAL)
+  default void tcpData() {}
+
   /// Called for each datagram from a local application that is dropped because it exceeds the
   /// tunnel's maximum payload size.
   ///

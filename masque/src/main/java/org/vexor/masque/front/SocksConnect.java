@@ -53,7 +53,12 @@ final class SocksConnect implements ResponseHandler {
   /// @param listener notified if authentication at the proxy fails, because SOCKS has no reply code
   ///   for that
   SocksConnect(Channel channel, String target, FrontListener listener, Outcome outcome) {
-    this(channel, target, listener, stream -> relay(stream, channel, outcome), outcome::refused);
+    this(
+        channel,
+        target,
+        listener,
+        stream -> relay(stream, channel, listener, outcome),
+        outcome::refused);
   }
 
   /// Creates a handler that passes the tunnel's stream to a callback.
@@ -102,13 +107,26 @@ final class SocksConnect implements ResponseHandler {
     return onGranted.apply(stream);
   }
 
-  private static TcpRelay relay(RequestStream stream, Channel channel, Outcome outcome) {
-    var relay =
-        new TcpRelay(
-            stream,
-            channel,
-            StreamError.CANCELLED,
-            (reason, connectionFailed, toConnectionBytes, toStreamBytes) -> {});
+  /// Creates the relay between a granted tunnel and a local application's connection.
+  static TcpRelay newRelay(RequestStream stream, Channel channel, FrontListener listener) {
+    return new TcpRelay(
+        stream,
+        channel,
+        StreamError.CANCELLED,
+        new TcpRelay.Outcome() {
+          @Override
+          public void over(String reason, boolean failed, long inBytes, long outBytes) {}
+
+          @Override
+          public void onStreamData() {
+            listener.tcpData();
+          }
+        });
+  }
+
+  private static TcpRelay relay(
+      RequestStream stream, Channel channel, FrontListener listener, Outcome outcome) {
+    TcpRelay relay = newRelay(stream, channel, listener);
     runOn(channel.eventLoop(), () -> outcome.granted(relay));
     return relay;
   }

@@ -123,12 +123,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     public StreamListener response(RequestStream stream, ResponseHead head) {
       listener.tcpResponse(target.toString(), head);
       if (head.isSuccess() && connection.isActive()) {
-        var relay =
-            new TcpRelay(
-                stream,
-                connection,
-                StreamError.CANCELLED,
-                (reason, connectionFailed, toConnectionBytes, toStreamBytes) -> {});
+        TcpRelay relay = SocksConnect.newRelay(stream, connection, listener);
         listener.state(target, new TunnelState.Open(stream.version(), false, head.proxyStatus()));
         runOnConnectionLoop(() -> startRelay(relay));
         return relay;

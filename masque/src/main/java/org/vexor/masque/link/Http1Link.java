@@ -96,7 +96,8 @@ final class Http1Link implements ProxyLink {
   }
 
   private static void send(Channel channel, RequestHead head, ResponseHandler handler) {
-    // Not for a TCP tunnel, whose receiver may stop reading for any time. The JDK lacks the option.
+    // Not for a TCP tunnel, whose receiver may stop reading for any time. The JDK lacks the option,
+    // so UDP tunnels also detect a loss of responses.
     if (head.protocol().isPresent()
         && channel.isActive()
         && channel.config() instanceof EpollSocketChannelConfig config) {

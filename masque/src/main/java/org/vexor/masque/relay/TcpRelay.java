@@ -35,13 +35,17 @@ public final class TcpRelay implements StreamListener {
   private long bytesToConnection;
   private long bytesToStream;
 
-  /// Notified once when the tunnel ends, on the stream's event loop.
+  /// Observes the tunnel, on the stream's event loop.
   public interface Outcome {
-    /// Called when the tunnel has ended and its connection is closing.
+    /// Called once, when the tunnel has ended and its connection is closing.
     ///
     /// @param reason a human-readable reason, which is `finished` if both directions closed cleanly
     /// @param connectionFailed whether the TCP connection failed
     void over(String reason, boolean connectionFailed, long toConnectionBytes, long toStreamBytes);
+
+    /// Called when bytes have arrived from the stream.
+    @API(status = API.Status.INTERNAL)
+    default void onStreamData() {}
   }
 
   /// Creates a relay. The caller must make it the stream's listener, and call [#begin].
@@ -79,6 +83,7 @@ public final class TcpRelay implements StreamListener {
   public void data(ByteBuf bytes) {
     if (!isClosed) {
       bytesToConnection += bytes.readableBytes();
+      outcome.onStreamData();
       // A write failure is not propagated: a peer that stopped reading may have sent a response
       // that must still be read.
       var _ = connection.write(bytes.retainedSlice());

@@ -18,10 +18,12 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
@@ -34,6 +36,11 @@ final class SocksFrontTest {
   private static final byte[] PASSWORD_GREETING = HexFormat.of().parseHex("05020002");
 
   private static SocksFront front(FrontLab lab, Optional<SocksLogin> login) {
+    return front(lab, login, FrontListener.NONE);
+  }
+
+  private static SocksFront front(
+      FrontLab lab, Optional<SocksLogin> login, FrontListener listener) {
     MasqueLab.await(
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.masqueLab.register(
@@ -44,7 +51,7 @@ final class SocksFrontTest {
             MasqueLab.anyPort(),
             FrontLimits.DEFAULT,
             login,
-            FrontListener.NONE),
+            listener),
         SocksFront::close);
   }
 
@@ -128,6 +135,32 @@ final class SocksFrontTest {
     send(socket, request.getBytes(StandardCharsets.ISO_8859_1));
     byte[] response = socket.getInputStream().readNBytes(expected.length());
     assertEquals(expected, new String(response, StandardCharsets.ISO_8859_1));
+  }
+
+  @Test
+  void reportsBytesThatArriveThroughAnOpenTunnel() throws Exception {
+    var reads = new AtomicInteger();
+    var listener =
+        new FrontListener() {
+          @Override
+          public void state(UdpTarget target, TunnelState state) {}
+
+          @Override
+          public void tcpData() {
+            reads.incrementAndGet();
+          }
+        };
+    try (var lab = new FrontLab()) {
+      Socket socket = connect(lab, front(lab, Optional.empty(), listener));
+      String target = "localhost:" + echo(lab).getLocalPort();
+      assertResponse(
+          "HTTP/1.1 200 granted\r\n\r\n",
+          socket,
+          "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n\r\n");
+      int before = reads.get();
+      assertResponse("a", socket, "a");
+      assertEquals(before + 1, reads.get());
+    }
   }
 
   @Test

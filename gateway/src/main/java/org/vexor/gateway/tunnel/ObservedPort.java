@@ -1,0 +1,88 @@
+package org.vexor.gateway.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.vexor.gateway.masque.RefusalTracker;
+import org.vexor.masque.ip.packet.IcmpError;
+import org.vexor.masque.ip.packet.IpHeader;
+import org.vexor.masque.ip.port.IpPort;
+import org.vexor.packet.EngineThread;
+
+/// Observes whether the packets of an IP tunnel get responses. A proxy that cannot forward them
+/// returns only ICMP errors, or nothing. While responses arrive, one packet per [#poll] is parsed.
+/// One thread calls [#poll]; the rest is thread-safe.
+final class ObservedPort implements IpPort {
+  private static final int TCP = 6;
+  private static final int UDP = 17;
+  private static final int UDP_PORTS_BYTES = 4;
+
+  private final IpPort port;
+  private final Consumer<String> onRequest;
+  private volatile boolean hasResponse;
+  private volatile boolean isSilent = true;
+  private long responses;
+
+  /// @param onRequest called, while no responses arrive, for each packet that expects one. The
+  ///   argument identifies its destination host or its DNS query.
+  ObservedPort(IpPort port, Consumer<String> onRequest) {
+    this.port = port;
+    this.onRequest = onRequest;
+  }
+
+  /// Returns a counter that grows if a packet other than an ICMP error has arrived.
+  long poll() {
+    isSilent = !hasResponse;
+    if (hasResponse) {
+      hasResponse = false;
+      responses++;
+    }
+    return responses;
+  }
+
+  @Override
+  public void start(Receiver receiver, Optional<EngineThread> engineThread) {
+    port.start(
+        packet -> {
+          if (isSilent && !hasResponse) {
+            observeRequest(packet);
+          }
+          receiver.packet(packet);
+        },
+        engineThread);
+  }
+
+  private void observeRequest(ByteBuf packet) {
+    var header = new IpHeader();
+    if (!isUnicastData(packet, header)) {
+      return;
+    }
+    int ports = packet.readerIndex() + header.payloadOffset();
+    if (header.protocol() == TCP || header.isIcmp()) {
+      onRequest.accept(header.targetHigh() + ":" + header.targetLow());
+    } else if (header.protocol() == UDP
+        && ports + UDP_PORTS_BYTES <= packet.writerIndex()
+        && packet.getUnsignedShort(ports + Short.BYTES) == RefusalTracker.DNS_PORT) {
+      onRequest.accept("query from port " + packet.getUnsignedShort(ports));
+    }
+  }
+
+  @Override
+  public void send(ByteBuf packet) {
+    if (!hasResponse && isUnicastData(packet, new IpHeader())) {
+      hasResponse = true;
+    }
+    port.send(packet);
+  }
+
+  private static boolean isUnicastData(ByteBuf packet, IpHeader header) {
+    return header.read(packet)
+        && !header.hasLinkLocalDestination()
+        && IcmpError.isAllowed(packet, header);
+  }
+
+  @Override
+  public void close() {
+    port.close();
+  }
+}
