@@ -67,7 +67,7 @@ final class FinalityService extends ReportingService {
             entry -> onClaimedEntry(node, entry));
     node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
     isEnabled = node.config.verifiesFinality();
-    node.finality().metrics().compareWith(node.receiver()::newestSlot);
+    node.finality().metrics().compareWith(node.watch().receiveHealth()::clusterSlot);
     var status =
         new FinalityRow(
             node.finality().metrics(),

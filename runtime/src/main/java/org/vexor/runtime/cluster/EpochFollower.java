@@ -49,6 +49,9 @@ public final class EpochFollower implements AutoCloseable {
   /// How far an RPC node may fall back without causing an evicted epoch to be fetched again.
   private static final long MAX_LAG_SLOTS = 64;
 
+  /// The distance at which Agave's `getHealth` reports a node as behind.
+  private static final long HEALTH_CHECK_SLOT_DISTANCE = 128;
+
   /// A node whose slot stands still this close to turbine's has stalled with the cluster.
   private static final long STALL_TOLERANCE_SLOTS = 16;
 
@@ -169,7 +172,7 @@ public final class EpochFollower implements AutoCloseable {
     try {
       slot = rpc.pollSlot(Math.max(known.slot() + 1, head - HEAD_TOLERANCE_SLOTS));
     } finally {
-      long maxLag = slot == known.slot() ? STALL_TOLERANCE_SLOTS : JobHealth.MAX_LAG_SLOTS;
+      long maxLag = slot == known.slot() ? STALL_TOLERANCE_SLOTS : HEALTH_CHECK_SLOT_DISTANCE;
       isCurrent = slot >= Math.max(0, head - maxLag);
     }
     return slot;

@@ -21,9 +21,6 @@ public final class FinalityFigures implements ChainListener {
   private static final int MAX_UNCERTIFIED_BLOCKS = 64;
   private static final int LATENCY_SAMPLES = 64;
 
-  /// A node that lags further is catching up, or waiting for missing blocks.
-  static final long MAX_LAG_SLOTS = 32;
-
   private final Map<Evidence, LongAdder> blocks = new EnumMap<>(Evidence.class);
   private final LongAdder refused = new LongAdder();
   private final long[] latenciesNs = new long[LATENCY_SAMPLES];
@@ -90,7 +87,7 @@ public final class FinalityFigures implements ChainListener {
     return hasUnreadableBlock;
   }
 
-  /// Sets the source of the cluster's current slot according to turbine; it must be thread-safe.
+  /// Sets a thread-safe source of the cluster's slot, by which a finalized block counts as current.
   public void compareWith(LongSupplier clusterSlot) {
     head = clusterSlot;
   }
@@ -129,7 +126,7 @@ public final class FinalityFigures implements ChainListener {
       hasUnreadableBlock = false;
     }
     progress = current;
-    if (hasDelivered && lagSlots(head.getAsLong()) <= MAX_LAG_SLOTS) {
+    if (hasDelivered && lagSlots(head.getAsLong()) <= JobHealth.MAX_LAG_SLOTS) {
       health.succeeded();
     }
     hasDelivered = false;

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
+import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -100,7 +101,7 @@ public final class FinalityRow implements ComponentSource {
     }
     Duration stall = statistics.sinceAdvance();
     boolean isStalled = stall.compareTo(MAX_STALL) > 0;
-    if (!isStalled && lagSlots() <= FinalityFigures.MAX_LAG_SLOTS) {
+    if (!isStalled && lagSlots() <= JobHealth.MAX_LAG_SLOTS) {
       return statistics.health.problem(this::cause).filter(_ -> statistics.last().isPresent());
     }
     String what =
@@ -136,7 +137,7 @@ public final class FinalityRow implements ComponentSource {
                                 MISSING_BLOCKS_REMEDY)))
         .orElseGet(
             () ->
-                lagSlots() > FinalityFigures.MAX_LAG_SLOTS
+                lagSlots() > JobHealth.MAX_LAG_SLOTS
                         && statistics.sinceAdvance().compareTo(MAX_STALL) <= 0
                     ? new Problem(
                         "finalized blocks are %d slots behind the shreds".formatted(lagSlots()),

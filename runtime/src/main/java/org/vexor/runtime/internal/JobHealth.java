@@ -15,8 +15,8 @@ public final class JobHealth {
   /// a health check still fails within 30 s of a fault.
   public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  /// The distance at which Agave's `getHealth` reports a node as behind.
-  public static final long MAX_LAG_SLOTS = 128;
+  /// A result that is more slots behind its input is too late to be a success.
+  public static final long MAX_LAG_SLOTS = 32;
 
   /// A job is idle this long after its last attempt.
   private static final Duration IDLE_DELAY = Duration.ofSeconds(10);

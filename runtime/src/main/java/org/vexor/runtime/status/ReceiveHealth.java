@@ -133,10 +133,16 @@ public final class ReceiveHealth {
     observedBlocks = blocks;
   }
 
-  private Optional<Problem> lag() {
+  /// The slot of the newest shred, or the RPC node's slot if the shreds are outdated.
+  public long clusterSlot() {
     long newestSlot = receiver.newestSlot();
-    long lagSlots = rpcSlot.getAsLong() - newestSlot;
-    return newestSlot < 0 || lagSlots <= JobHealth.MAX_LAG_SLOTS
+    long slot = rpcSlot.getAsLong();
+    return newestSlot >= 0 && slot - newestSlot > JobHealth.MAX_LAG_SLOTS ? slot : newestSlot;
+  }
+
+  private Optional<Problem> lag() {
+    long lagSlots = clusterSlot() - receiver.newestSlot();
+    return lagSlots <= JobHealth.MAX_LAG_SLOTS
         ? Optional.empty()
         : Optional.of(
             new Problem(

@@ -33,9 +33,6 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   /// published: one minute.
   private static final int DEGRADED_TICKS = 60_000 / Feed.TICK_MS;
 
-  /// A feed that lags further is not publishing the current blocks.
-  private static final int MAX_LAG_SLOTS = 32;
-
   /// How often the feed reconnects while it may not read the stream, to notice new permissions.
   private static final int READ_RETRY_TICKS = 60_000 / Feed.TICK_MS;
 
@@ -165,7 +162,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private void onFlushed() {
     failure = Optional.empty();
     hasWarned = false;
-    if (lagSlots <= MAX_LAG_SLOTS && !publisher.blocks.isLosingSlots) {
+    if (lagSlots <= JobHealth.MAX_LAG_SLOTS && !publisher.blocks.isLosingSlots) {
       health.succeeded();
     }
   }
@@ -257,7 +254,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
                 Optional.of(
                         new Problem(
                             "publishing is " + lagSlots + " slots behind", SLOW_PATH_ADVICE))
-                    .filter(_ -> lagSlots > MAX_LAG_SLOTS && !health.isWorking()))
+                    .filter(_ -> lagSlots > JobHealth.MAX_LAG_SLOTS && !health.isWorking()))
         .or(
             () ->
                 Optional.of(new Problem("slots were lost", seeLog))
