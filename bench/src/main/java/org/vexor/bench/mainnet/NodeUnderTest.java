@@ -27,6 +27,7 @@ final class NodeUnderTest implements AutoCloseable {
   static final Endpoint PUBLIC_TVU = Endpoint.parse("203.0.113.1:9004");
 
   private static final Endpoint GRPC = Endpoint.loopback(10_000);
+  private static final Endpoint HTTP = Endpoint.loopback(10_001);
   private static final int STOP_TIMEOUT_SECONDS = 30;
 
   private final ProcessBuilder command;
@@ -38,6 +39,7 @@ final class NodeUnderTest implements AutoCloseable {
   private final StreamCheck stream;
   private final Subscriber subscriber;
   private final ResourceMeter meter;
+  private final ReadinessCheck readiness;
   private Process process;
   private boolean killed;
   private boolean restarted;
@@ -52,6 +54,7 @@ final class NodeUnderTest implements AutoCloseable {
     stream = new StreamCheck(chain, timeline, verdict);
     subscriber = new Subscriber(GRPC.toSocketAddress(), stream, verdict);
     meter = new ResourceMeter(timeline);
+    readiness = new ReadinessCheck(HTTP, timeline, verdict);
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -65,6 +68,7 @@ final class NodeUnderTest implements AutoCloseable {
                 "--public-tvu-address=" + PUBLIC_TVU,
                 "--gossip-bind=127.0.0.1:9001",
                 "--grpc=" + GRPC,
+                "--metrics=" + HTTP,
                 "--ledger=" + ledger,
                 "--events=" + options.eventsFile(),
                 "--status-socket=" + options.work.resolve("status")));
@@ -110,6 +114,7 @@ final class NodeUnderTest implements AutoCloseable {
       return false;
     }
     meter.poll(new MeasuredProcess(process.pid()));
+    readiness.poll();
     if (!killed && timeline.nowMs() >= timeline.nodeDown.fromMs()) {
       subscriber.nodeKilled();
       process.destroyForcibly();
@@ -128,6 +133,7 @@ final class NodeUnderTest implements AutoCloseable {
 
   void stopAndReport(EventCheck events) throws IOException, InterruptedException {
     subscriber.close();
+    readiness.report();
     process.destroy();
     if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       verdict.fail("node did not exit on SIGTERM", STOP_TIMEOUT_SECONDS + " s");
@@ -171,6 +177,7 @@ final class NodeUnderTest implements AutoCloseable {
   @Override
   public void close() {
     subscriber.close();
+    readiness.close();
     process.destroyForcibly();
   }
 }
