@@ -10,8 +10,6 @@ import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowEnd;
-import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.internal.Listeners;
 import org.vexor.masque.uri.UdpTarget;
@@ -55,9 +53,6 @@ final class ManagedTunnel implements UdpTunnel {
 
   /// The number of payloads that had been received when the tunnel last opened.
   private volatile long receivedAtOpen;
-
-  /// Watches the active flow, on its event loop.
-  private SilenceDetector silence = new SilenceDetector();
 
   /// Creates a tunnel in the state [TunnelState.Opening].
   ///
@@ -153,11 +148,6 @@ final class ManagedTunnel implements UdpTunnel {
       payload = --remainingSends > 0 ? queue.poll() : null;
     }
     flow.flush();
-    if (remainingSends < DRAIN_LIMIT
-        && flow.stream().version() == HttpVersion.HTTP_1_1
-        && silence.onSent(flowCounters.received() - receivedAtOpen, System.nanoTime())) {
-      flow.stream().abort(StreamError.CANCELLED);
-    }
     if (remainingSends == 0) {
       scheduleDrain(flow.stream().eventLoop());
     }
@@ -177,7 +167,6 @@ final class ManagedTunnel implements UdpTunnel {
     openCount.incrementAndGet();
     capsulesSentAtOpen = flowCounters.capsulesSent();
     receivedAtOpen = flowCounters.received();
-    silence = new SilenceDetector();
     maxPayloadBytes = flow.maxPayloadBytes();
     activeFlow = flow;
     state(open);

@@ -96,8 +96,7 @@ final class Http1Link implements ProxyLink {
   }
 
   private static void send(Channel channel, RequestHead head, ResponseHandler handler) {
-    // Not for a TCP tunnel, whose receiver may stop reading for any time. The JDK lacks the option,
-    // so UDP tunnels also detect a loss of responses.
+    // Not for a TCP tunnel, whose receiver may stop reading for any time. The JDK lacks the option.
     if (head.protocol().isPresent()
         && channel.isActive()
         && channel.config() instanceof EpollSocketChannelConfig config) {

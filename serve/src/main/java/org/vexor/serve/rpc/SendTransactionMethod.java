@@ -129,11 +129,18 @@ public final class SendTransactionMethod {
         JSON.arrayNode()
             .add(Base64.getEncoder().encodeToString(view.bytes()))
             .add(config.put("encoding", "base64"));
-    if (!(bank.call("simulateTransaction", params).path("value") instanceof ObjectNode result)
-        || !result.has("err")) {
-      throw new IOException("not sent: the preflight simulation returned no result");
-    }
+    ObjectNode result = simulationValue(bank.call("simulateTransaction", params));
     return view.verify() ? result : unexecuted("SignatureFailure");
+  }
+
+  /// Returns the `value` of a result of `simulateTransaction`.
+  ///
+  /// @throws IOException if it is missing or malformed
+  public static ObjectNode simulationValue(JsonNode result) throws IOException {
+    if (result.path("value") instanceof ObjectNode value && value.has("err")) {
+      return value;
+    }
+    throw new IOException("not sent: the preflight simulation returned no result");
   }
 
   /// Returns the simulation result of a transaction that failed before its execution.

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
@@ -42,6 +43,7 @@ final class ProxyMethods implements RpcMethods {
   /// An idle proxy counts as working, since the upstream node has no cheap probe for a simulation.
   private final JobHealth preflightHealth;
 
+  private final AtomicInteger pendingChecks = new AtomicInteger();
   private volatile String preflightFailure = "";
 
   /// What the local node adds to the upstream node. Thread-safe.
@@ -64,7 +66,7 @@ final class ProxyMethods implements RpcMethods {
   ProxyMethods(LocalNode node, RpcClient upstream, LongSupplier clockNs) {
     this.node = node;
     this.clockNs = clockNs;
-    preflightHealth = new JobHealth("no transaction accepted", clockNs);
+    preflightHealth = new JobHealth("no preflight check completed", clockNs);
     forwarding = upstream.forProxy(FORWARD_TIMEOUT);
     checking = upstream.forProxy(CHECK_TIMEOUT);
     sendTransaction = new SendTransactionMethod(this::preflight, node);
@@ -126,28 +128,12 @@ final class ProxyMethods implements RpcMethods {
         throw new RpcParams.Unrecognized(
             "Invalid params: this proxy does not support the option " + unknownOption.get());
       }
-      return sendAndRecord(params);
+      return sendTransaction.send(params);
     } catch (RpcParams.Unrecognized e) {
       if (node.restrictsLeaders()) {
         throw e;
       }
       return forwardIfSupported("sendTransaction", params).orElseThrow(() -> e);
-    }
-  }
-
-  private RpcOutcome sendAndRecord(RpcParams params) throws RpcParams.Invalid, IOException {
-    preflightHealth.probeSucceededAt(clockNs.getAsLong());
-    try {
-      RpcOutcome outcome = sendTransaction.send(params);
-      preflightHealth.succeeded();
-      return outcome;
-    } catch (IOException e) {
-      // The upstream node's verdict on a request is no fault of this proxy.
-      if (!(e instanceof RpcException error && isVerdict(error))) {
-        preflightFailure = String.valueOf(e.getMessage());
-        preflightHealth.attempted();
-      }
-      throw e;
     }
   }
 
@@ -158,7 +144,7 @@ final class ProxyMethods implements RpcMethods {
 
   /// Why transactions fail in the preflight check, whatever their contents; empty if they do not.
   Optional<Problem> preflightProblem() {
-    preflightHealth.probeSucceededAt(clockNs.getAsLong());
+    countIdleAsSuccess();
     return preflightHealth.problem(
         () ->
             new Problem(
@@ -166,7 +152,39 @@ final class ProxyMethods implements RpcMethods {
                 "check that the RPC node (--rpc) serves simulateTransaction, and its rate limit"));
   }
 
+  /// A pending check is no idle time if the previous one has failed.
+  private void countIdleAsSuccess() {
+    if (pendingChecks.get() == 0 || preflightFailure.isEmpty()) {
+      preflightHealth.probeSucceededAt(clockNs.getAsLong());
+    }
+  }
+
+  /// Makes a call for a preflight check, and records the result of a simulation.
   private JsonNode preflight(String method, ArrayNode params) throws IOException {
+    if (!method.equals("simulateTransaction")) {
+      return callUpstream(method, params);
+    }
+    countIdleAsSuccess();
+    pendingChecks.incrementAndGet();
+    try {
+      JsonNode result = callUpstream(method, params);
+      var _ = SendTransactionMethod.simulationValue(result);
+      preflightHealth.succeeded();
+      preflightFailure = "";
+      return result;
+    } catch (IOException e) {
+      // The upstream node's verdict on a request is no fault of this proxy.
+      if (!(e instanceof RpcException error && isVerdict(error))) {
+        preflightFailure = String.valueOf(e.getMessage());
+        preflightHealth.attempted();
+      }
+      throw e;
+    } finally {
+      pendingChecks.decrementAndGet();
+    }
+  }
+
+  private JsonNode callUpstream(String method, ArrayNode params) throws IOException {
     try {
       return checking.call(method, params.valueStream().toArray());
     } catch (RpcException e) {

@@ -53,7 +53,7 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
           URI.create("http://127.0.0.1:" + upstream.address().getPort() + "/?key=SECRET123"),
           Duration.ofMinutes(1));
 
-  long nowNs;
+  volatile long nowNs;
 
   ProxyFixture() throws IOException {
     methods = new ProxyMethods(this, client, () -> nowNs);
@@ -75,6 +75,16 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
 
   void httpStatus(String method, int status) {
     script.put(method, _ -> ServerResponse.of("text/plain", "busy").withStatus(status));
+  }
+
+  /// Makes the upstream node run `delay`, and then fail with status 500.
+  void failAfter(String method, Runnable delay) {
+    script.put(
+        method,
+        _ -> {
+          delay.run();
+          return ServerResponse.of("text/plain", "busy").withStatus(500);
+        });
   }
 
   /// Forgets the script and all calls.

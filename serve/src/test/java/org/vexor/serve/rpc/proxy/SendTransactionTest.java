@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,15 +168,32 @@ final class SendTransactionTest {
     proxy.httpStatus(SIMULATE, 500);
     for (int i = 0; i < 4; i++) {
       assertEquals(Optional.empty(), proxy.methods.preflightProblem());
-      proxy.nowNs += 6_000_000_000L;
+      proxy.nowNs = (i + 1) * 6_000_000_000L;
       var _ = refusal(send(BASE64, ""));
+      assertTrue(send(BASE64, ",'skipPreflight':true").has("result"));
+      proxy.submitted.clear();
     }
     String message = proxy.calls.call("getHealth", "[]").at("/error/message").asText();
     assertTrue(
-        message.startsWith("Node is unhealthy: no transaction accepted for 18 s: "), message);
+        message.startsWith("Node is unhealthy: no preflight check completed for 18 s: "), message);
 
-    proxy.nowNs += 11_000_000_000L;
+    proxy.nowNs = 35_000_000_000L;
     assertEquals("ok", proxy.calls.call("getHealth", "[]").path("result").asText());
+  }
+
+  @Test
+  void repeatedTimeoutsOfThePreflightCheckAreNoIdleTime() {
+    List<Boolean> isHealthy = new CopyOnWriteArrayList<>();
+    proxy.failAfter(
+        SIMULATE,
+        () -> {
+          proxy.nowNs = (isHealthy.size() + 1) * 12_000_000_000L;
+          isHealthy.add(proxy.methods.preflightProblem().isEmpty());
+        });
+    for (int i = 0; i < 4; i++) {
+      var _ = refusal(send(BASE64, ""));
+    }
+    assertEquals(List.of(true, true, false, false), isHealthy);
   }
 
   @ParameterizedTest
