@@ -3,7 +3,7 @@ import dataclasses
 from collections.abc import Callable
 
 from nodes import SHRED_VERSION_OFFSET, Follower, Sender, stuck_at_first_slot
-from proxies import DAY, Proxy, Tunnels
+from proxies import DAY, Http1Flow, Proxy, Tunnels
 from verdict import NO_RESPONSE
 
 
@@ -102,6 +102,9 @@ LANES = [
         clients("proxy-killed", lambda lane: lane.replaced("proxy"), REFUSED + "|" + NO_RESPONSE, NOT_NETWORK, proxy_down=True),
         clients("proxy-wrong-service", lambda lane: lane.web_server(), "404|" + NO_RESPONSE, NOT_NETWORK, proxy_down=True),
         Fault("destinations-silent", lambda lane: lane.destinations_silent(), Tunnels.TUNNELS, "no destination responds", NOT_NETWORK),
+    ]),
+    (Http1Flow, [
+        Fault("nat-mappings-lost", lambda lane: lane.mappings_lost(), may_break=("udp",)),
     ]),
     (Proxy, [
         proxy("certificate-expires", lambda lane: lane.certificate(end_seconds=8), "expired", "limit", quick=True),

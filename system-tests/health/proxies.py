@@ -262,3 +262,32 @@ class Tunnels(Proxy):
         await move(2, 3)
         yield
         await move(3, 2)
+
+
+class Http1Flow(Proxy):
+    """A proxy with a UDP tunnel over HTTP/1.1, whose application keeps one port."""
+
+    async def start(self):
+        await super().start()
+        (self.directory / "credentials").write_text("basic client secret\n")
+        await self.add_host("udp", "client0", "10.0.0.1", "10.0.0.2")
+        await self.spawn("udp", "vexor tunnel udp --proxy %s:%d --ca ca.pem --auth credentials --http-versions 1.1 --listen %s:%d --target %s:%d --metrics %d --log-format time"
+                         % (*PROXY, *LOCAL, *DESTINATIONS[0], METRICS[1]), " over HTTP/", self.host("udp"))
+        self.client = new_socket(self.host("udp"), socket.SOCK_DGRAM)
+        self.jobs["udp"] = Job(self.echo)
+        self.checks["udp /readyz"] = Check(readyz(self.host("udp"), METRICS), ["udp"])
+
+    async def echo(self):
+        self.client.sendto(MESSAGE, LOCAL)
+        await asyncio.sleep(0.5)
+        self.client.recv(1024)
+        with contextlib.suppress(BlockingIOError):
+            while self.client.recv(1024):  # late echoes
+                pass
+
+    @contextlib.asynccontextmanager
+    async def mappings_lost(self):
+        """As after the restart of a NAT, the open connections are silent, and new ones work."""
+        ports = re.findall(r"10\.0\.0\.2\]?:(\d+)", await sh("ss --tcp --numeric state established", self.server))
+        async with self.firewall("%s tcp sport { %s } drop" % (FROM_CLIENTS, ", ".join(ports)), host=self.server):
+            yield

@@ -3,15 +3,20 @@ package org.vexor.masque;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.UdpTunnel;
+import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.link.MarkedSockets;
 import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.link.TcpTransport;
@@ -53,6 +58,8 @@ public final class ProxyClient implements AutoCloseable {
   private final RateSampler rateSampler = new RateSampler(engine.counters(), System::nanoTime);
   private final PortLoops packetLoops;
   private final EventLoopGroup tcpLoops;
+  private final Optional<EventLoopGroup> ownConnectionLoops;
+  private final TcpTransport tcpTransport;
   private final MasqueClient client;
 
   private ProxyClient(
@@ -60,18 +67,30 @@ public final class ProxyClient implements AutoCloseable {
     packetLoops = PortLoops.start("masque-packets", 1, () -> engine);
     tcpLoops =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("masque-tcp", true), NioIoHandler.newFactory());
+            1, new DefaultThreadFactory("masque-local", true), NioIoHandler.newFactory());
     DatagramTransport udpTransport =
         markedSockets
             .map(
                 sockets -> proxyTransport().withOption(PacketChannelConfig.SO_MARK, sockets.mark()))
             .orElseGet(this::proxyTransport);
-    TcpTransport tcpTransport =
+    tcpTransport =
         markedSockets
             .map(sockets -> new TcpTransport(sockets.loop(), sockets::newTcpChannel))
-            .orElse(TcpTransport.nio(tcpLoops));
+            .orElseGet(ProxyClient::startTcpTransport);
+    ownConnectionLoops = Optional.of(tcpTransport.loops()).filter(_ -> markedSockets.isEmpty());
     client =
         MasqueClient.start(options, Optional.of(udpTransport), Optional.of(tcpTransport), resolver);
+  }
+
+  /// Prefers epoll, which can set `TCP_USER_TIMEOUT`. Without it, a tunnel over HTTP/1.1 notices a
+  /// lost NAT mapping only after 15 minutes.
+  private static TcpTransport startTcpTransport() {
+    var threads = new DefaultThreadFactory("masque-tcp", true);
+    return Epoll.isAvailable()
+        ? new TcpTransport(
+            new MultiThreadIoEventLoopGroup(1, threads, LastingEpoll.newFactory()),
+            EpollSocketChannel::new)
+        : TcpTransport.nio(new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()));
   }
 
   /// Returns the UDP transport for connections to the proxy. It disables IP fragmentation, as path
@@ -142,7 +161,14 @@ public final class ProxyClient implements AutoCloseable {
     return new EngineThread(engine, packetLoops.executor());
   }
 
-  /// Returns the event loop group of the `masque-tcp` thread, for TCP connections.
+  /// Returns the event loop group of the TCP connections to the proxy.
+  @API(status = API.Status.INTERNAL)
+  public EventLoopGroup connectionLoops() {
+    return tcpTransport.loops();
+  }
+
+  /// Returns a NIO event loop group for the caller's TCP connections. Its thread, `masque-local`,
+  /// starts at the first use.
   public EventLoopGroup tcpLoops() {
     return tcpLoops;
   }
@@ -161,10 +187,10 @@ public final class ProxyClient implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-    var _ =
-        tcpLoops
-            .shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-            .awaitUninterruptibly();
+    Stream.concat(ownConnectionLoops.stream(), Stream.of(tcpLoops))
+        .map(loops -> loops.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+        .toList()
+        .forEach(Future::awaitUninterruptibly);
     packetLoops.close();
   }
 }

@@ -57,7 +57,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
         new ProxyHealthCheck(
             client.client(),
             echo,
-            client.tcpLoops(),
+            client.connectionLoops(),
             verdict -> healthListener.accept(verdict, logLine(verdict)));
   }
 

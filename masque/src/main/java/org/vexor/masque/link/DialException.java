@@ -3,6 +3,7 @@ package org.vexor.masque.link;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 import org.vexor.base.host.Ipv6Support;
 
@@ -10,6 +11,9 @@ import org.vexor.base.host.Ipv6Support;
 @API(status = API.Status.INTERNAL)
 public final class DialException extends RuntimeException {
   private static final long serialVersionUID = 1L;
+
+  /// The prefix that Netty's epoll transport adds to the system's message.
+  private static final Pattern NATIVE_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
 
   private final Stage stage;
 
@@ -60,6 +64,10 @@ public final class DialException extends RuntimeException {
     return cause instanceof DialException && message != null
         ? message
         : Ipv6Support.explain(cause)
-            .orElse(cause.getClass().getSimpleName() + (message == null ? "" : ": " + message));
+            .orElse(
+                cause.getClass().getSimpleName()
+                    + (message == null
+                        ? ""
+                        : ": " + NATIVE_CALL.matcher(message).replaceFirst("")));
   }
 }

@@ -123,6 +123,8 @@ final class TunnelSession {
                     "masque-packets",
                     proxyClient.transport().loops(),
                     "masque-tcp",
+                    proxyClient.connectionLoops(),
+                    "masque-local",
                     proxyClient.tcpLoops()))) {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(durationSeconds);
       tunnel.run(
