@@ -125,6 +125,9 @@ final class ProxyConnections {
               @Override
               public void lost(String reason) {
                 isDialing = false;
+                if (!activeLinks.isEmpty()) {
+                  return; // an earlier dial has succeeded meanwhile
+                }
                 consecutiveFailures++;
                 status.unreachable(reason);
                 var _ =
@@ -152,7 +155,7 @@ final class ProxyConnections {
     activeLinks.add(linkState);
     activeLinks.sort(Comparator.comparing(each -> each.link.version()));
     retireLessPreferred();
-    status.connected(linkState.link.version());
+    status.connected(activeLinks.getFirst().link.version());
     tunnels.onConnected();
     requests.retryQueued();
   }

@@ -77,6 +77,29 @@ final class ReconnectTest {
     assertPhaseAfter(1_000, Phase.READY);
   }
 
+  @Test
+  void aLostRaceDoesNotHideAConnectionThatAnEarlierDialOpened() {
+    var fallback = new FakeLink(HttpVersion.HTTP_2);
+    dialer.result = () -> CompletableFuture.completedStage(fallback);
+    firstLink.close("lost");
+    assertPhaseAfter(0, Phase.DEGRADED);
+    var dials = new ArrayList<CompletableFuture<ProxyLink>>();
+    dialer.result =
+        () -> {
+          dials.add(new CompletableFuture<>());
+          return dials.getLast();
+        };
+    while (dials.isEmpty()) {
+      assertPhaseAfter(100, Phase.DEGRADED);
+    }
+    fallback.close("lost");
+    assertPhaseAfter(0, Phase.UNREACHABLE);
+    dials.get(0).complete(new FakeLink());
+    assertPhaseAfter(0, Phase.READY);
+    dials.get(1).completeExceptionally(new ConnectException("timeout"));
+    assertPhaseAfter(10, Phase.READY);
+  }
+
   private void assertPhaseAfter(int durationMs, Phase expected) {
     loop.runPendingTasks();
     for (int i = 0; i < durationMs; i++) {
@@ -104,13 +127,23 @@ final class ReconnectTest {
   private static final class FakeLink implements ProxyLink {
     private final CompletableFuture<String> closed = new CompletableFuture<>();
 
+    private final HttpVersion version;
+
+    FakeLink() {
+      this(HttpVersion.HTTP_3);
+    }
+
+    FakeLink(HttpVersion version) {
+      this.version = version;
+    }
+
     static CompletionStage<ProxyLink> connected() {
       return CompletableFuture.completedStage(new FakeLink());
     }
 
     @Override
     public HttpVersion version() {
-      return HttpVersion.HTTP_3;
+      return version;
     }
 
     @Override
