@@ -175,6 +175,9 @@ final class HttpConnection extends SerialHandler {
         WebSocketServerProtocolConfig.newBuilder()
             .websocketPath(request.uri())
             .maxFramePayloadLength(connection.maxMessageBytes())
+            // As Agave. After Netty's default, the status 1000, SDKs neither reconnect nor report
+            // an error.
+            .sendCloseFrame(null)
             .build();
     long pingIntervalMs = limits.idleTimeout().toMillis() / SocketConnection.PINGS_PER_TIMEOUT;
     var _ =

@@ -204,6 +204,18 @@ final class WebSocketFailoverTest {
   }
 
   /// Subscribes to roots on a new connection, whose messages and close go to `received`.
+  @Test
+  void aStopIsNoNormalClosure() throws IOException {
+    UpstreamSocket socket = closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}));
+    work = socket::doWork;
+    try (var server = RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT)) {
+      subscribe(server);
+      await(() -> received.size() == 1);
+    }
+    await(() -> received.size() == 2);
+    assertEquals("1006 ", received.getLast());
+  }
+
   private void subscribe(RpcServer server) {
     HttpClient http = HttpClient.newHttpClient();
     resources.add(http::shutdownNow);
