@@ -54,7 +54,7 @@ unpack_native() (
   work=$(mktemp -d "$3.XXXXXX") || exit 1
   trap 'rm -rf "$work"' EXIT
   machine=$(uname -m | sed s/x86_64/amd64/)
-  for each in "$2"/*-linux-*.jar "$2"/jblst-*.jar; do
+  for each in "$2"/*-linux[-_]*.jar "$2"/jblst-*.jar; do
     "$1/bin/jar" -J-XX:TieredStopAtLevel=1 -xf "$each" -C "$work/jars" || exit 1
   done
   mkdir -m 755 "$work/native" &&

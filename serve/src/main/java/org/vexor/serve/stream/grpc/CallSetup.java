@@ -71,6 +71,7 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
       return Optional.of("gzip");
     }
     return Optional.of(ZstdCodec.NAME)
+        .filter(_ -> ZstdCodec.IS_AVAILABLE)
         .filter(String.valueOf(headers.get(ACCEPT_ENCODING))::contains);
   }
 

@@ -93,8 +93,7 @@ public final class GrpcServer implements AutoCloseable {
             .flowControlWindow(
                 Math.clamp(MemoryBudget.GRPC_WINDOWS.bytes() / maxConnections, 64 << 10, 1 << 20))
             .compressorRegistry(compressors())
-            .decompressorRegistry(
-                DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))
+            .decompressorRegistry(decompressors())
             // Above this size, grpc-java resets the stream without an error message. The size is
             // twice the request limit, so that most oversized requests reach
             // `DeferredErrorMarshaller`, which
@@ -133,6 +132,11 @@ public final class GrpcServer implements AutoCloseable {
   @SuppressWarnings("deprecation")
   private static BindableService reflectionV1alpha() {
     return io.grpc.protobuf.services.ProtoReflectionService.newInstance();
+  }
+
+  private static DecompressorRegistry decompressors() {
+    var registry = DecompressorRegistry.getDefaultInstance();
+    return ZstdCodec.IS_AVAILABLE ? registry.with(new ZstdCodec(), true) : registry;
   }
 
   static CompressorRegistry compressors() {
