@@ -24,6 +24,7 @@ import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.send.TransactionSender;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -45,10 +46,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 20_000_000;
-
-  /// The size limit of transactions in the version 1 format, which is the largest (Agave,
-  /// tpu_config.rs).
-  private static final int MAX_TRANSACTION_BYTES = 4_096;
 
   private static final int MAX_CORES = 256;
 
@@ -196,7 +193,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
     }
     ServerLimits limits =
         ServerLimits.DEFAULT
-            .withTransactionBytes(MAX_TRANSACTION_BYTES)
+            .withTransactionBytes(TransactionSender.MAX_TRANSACTION_BYTES)
             .withNewConnections(connectionsPerMinute, ServerLimits.DEFAULT.newPerSecond());
     // 0 keeps the defaults. Any other value limits both staked identities and unstaked IP
     // addresses.
