@@ -2,6 +2,7 @@ package org.vexor.solana.rpc;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -15,11 +16,12 @@ final class RateLimiter {
   private static final int MAX_CALLS_PER_METHOD = 40;
   private static final long BYTE_WINDOW_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long MAX_BYTES = 100_000_000;
+  private static final int PROXY_PERCENT = 60;
 
   /// A class of callers, and the share of each public limit up to which it gets permits.
   enum Caller {
-    /// The clients of a proxy, who must not starve the node's own calls.
-    PROXY(60),
+    /// The clients of a proxy, who together get at most [#PROXY_PERCENT].
+    PROXY(90),
     ORDINARY(80),
     /// The remaining 5 % are a margin for jitter.
     PRIORITY(95);
@@ -31,7 +33,7 @@ final class RateLimiter {
     }
   }
 
-  private record Call(long atNs, String method) {}
+  private record Call(long atNs, String method, Caller caller) {}
 
   private record Response(long atNs, long bytes) {}
 
@@ -66,19 +68,28 @@ final class RateLimiter {
     long nowNs = clockNs.getAsLong();
     calls.removeIf(call -> nowNs - call.atNs() >= CALL_WINDOW_NS);
     responses.removeIf(response -> nowNs - response.atNs() >= BYTE_WINDOW_NS);
-    int percent = caller.percent;
+    int percent = caller == Caller.PROXY ? PROXY_PERCENT : caller.percent;
     List<Call> ofMethod = calls.stream().filter(call -> call.method().equals(method)).toList();
-    if (ofMethod.size() >= MAX_CALLS_PER_METHOD * percent / 100) {
+    if (isExhausted(ofMethod, MAX_CALLS_PER_METHOD, caller)) {
       return Duration.ofNanos(ofMethod.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
     }
-    if (calls.size() >= MAX_CALLS * percent / 100) {
+    if (isExhausted(calls, MAX_CALLS, caller)) {
       return Duration.ofNanos(calls.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
     }
     if (responses.stream().mapToLong(Response::bytes).sum() >= MAX_BYTES * percent / 100) {
       return Duration.ofNanos(responses.getFirst().atNs() + BYTE_WINDOW_NS - nowNs);
     }
-    calls.add(new Call(nowNs, method));
+    calls.add(new Call(nowNs, method, caller));
     return Duration.ZERO;
+  }
+
+  /// The node's ordinary calls leave room for its clients to double their rate, up to their share.
+  private static boolean isExhausted(Collection<Call> recent, int limit, Caller caller) {
+    long byProxy = recent.stream().filter(call -> call.caller() == Caller.PROXY).count();
+    long unusedShare = limit * PROXY_PERCENT / 100 - byProxy;
+    long reserved = caller == Caller.ORDINARY ? Math.min(byProxy, unusedShare) : 0;
+    return (caller == Caller.PROXY && unusedShare <= 0)
+        || recent.size() + reserved >= limit * caller.percent / 100;
   }
 
   synchronized void received(long bytes) {

@@ -35,6 +35,16 @@ final class RateLimiterTest {
   }
 
   @Test
+  void theNodesOwnPollsLeaveItsClientsTheirShare() {
+    for (int second = 0; second < 60; second++) {
+      assertTrue(limiter.tryAcquire("a", Caller.PROXY).isZero(), "second " + second);
+      assertTrue(second < 20 || limiter.tryAcquire("a", Caller.PROXY).isZero(), "second " + second);
+      long _ = second < 10 ? 0 : permits("a", Caller.ORDINARY);
+      nowNs += 1_000_000_000L;
+    }
+  }
+
+  @Test
   void limitsBytes() {
     limiter.received(90_000_000);
     assertEquals(Duration.ofSeconds(30), limiter.tryAcquire("a", Caller.ORDINARY));
