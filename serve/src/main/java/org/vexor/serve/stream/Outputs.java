@@ -120,7 +120,7 @@ final class Outputs implements ComponentSource {
             stored.isPresent() ? stored.get()::usedBytes : () -> 0);
     // Outputs receive each event in the order of their creation, so the most latency-sensitive one
     // is created first.
-    shredstream = config.grpc().map(_ -> new ShredstreamFeed(history));
+    shredstream = config.grpc().map(grpc -> new ShredstreamFeed(history, grpc.entriesIgnoreGaps()));
     geyser =
         config
             .grpc()

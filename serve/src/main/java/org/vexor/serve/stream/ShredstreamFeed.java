@@ -21,12 +21,14 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// Serves `SubscribeEntries` of Jito's ShredStream gRPC protocol. Each batch of entries is sent as
 /// soon as it is complete, even before earlier batches of its block. The protocol has no message
 /// for a retracted batch or the end of a slot, so these are not reported. It has none for a gap
-/// either, so a gap ends the calls that it affects.
+/// either, so by default a gap ends the calls that it affects.
 final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   private final Feed<Call> feed;
+  private final boolean ignoresGaps;
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
 
-  ShredstreamFeed(History history) {
+  ShredstreamFeed(History history, boolean ignoresGaps) {
+    this.ignoresGaps = ignoresGaps;
     feed = history.feed(this);
   }
 
@@ -90,7 +92,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
                   .setEntries(UnsafeByteOperations.unsafeWrap(batch.bytes()))
                   .build());
       recipients.forEach(call -> call.outbox.send(message));
-    } else if (event instanceof StreamEvent.Gap(var gap, boolean _)) {
+    } else if (!ignoresGaps && event instanceof StreamEvent.Gap(var gap, boolean _)) {
       for (Call call : recipients) {
         if (feed.isAffected(call, gap)) {
           call.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
@@ -101,8 +103,10 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
 
   @Override
   public boolean onLagged(Call call) {
-    call.outbox.abortLagged();
-    return true;
+    if (!ignoresGaps) {
+      call.outbox.abortLagged();
+    }
+    return !ignoresGaps;
   }
 
   @Override

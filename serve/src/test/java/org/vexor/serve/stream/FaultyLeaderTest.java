@@ -1,6 +1,7 @@
 package org.vexor.serve.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.vexor.proto.SlotStatus.SLOT_COMPLETED;
 import static org.vexor.proto.SlotStatus.SLOT_DEAD;
 import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
 import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
@@ -121,7 +122,7 @@ final class FaultyLeaderTest {
     for (long slot = 5_000; slot < 5_004; slot++) {
       rig.receive(TestBlock.of(slot, slot - 1).shreds());
     }
-    call.until(status(5_003, SLOT_PROCESSED));
+    call.until(status(5_003, SLOT_COMPLETED));
   }
 
   private static long processedSlot(StreamRig rig) {

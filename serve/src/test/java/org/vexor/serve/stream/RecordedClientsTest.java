@@ -3,6 +3,7 @@ package org.vexor.serve.stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.proto.SlotStatus.SLOT_COMPLETED;
 import static org.vexor.proto.SlotStatus.SLOT_CREATED_BANK;
 import static org.vexor.proto.SlotStatus.SLOT_DEAD;
 import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,7 +112,8 @@ final class RecordedClientsTest {
   @Test
   void legacyStatusCodesAreNeverReplaced() throws Exception {
     rig.close();
-    var grpc = new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, false, true, true);
+    var grpc =
+        new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, false, true, true, false);
     rig =
         new StreamRig(
             directory, grpc, Optional.empty(), new LookupTableResolver(), Optional.empty());
@@ -150,7 +153,7 @@ final class RecordedClientsTest {
     var pastAHole = replayOne(TYPESCRIPT + ",meta");
     finalizeBlocks(10, 14);
     rig.receive(TestBlock.of(20, 19).shreds());
-    rust.until(status(20, SLOT_PROCESSED));
+    rust.until(each -> each.getTransaction().getSlot() == 20);
     var withoutFinality = replayOne("rust,reconnect,processed,transactions");
     for (long slot = 21; slot <= 25; slot++) {
       rig.receive(TestBlock.of(slot, slot - 1).shreds());
@@ -167,7 +170,7 @@ final class RecordedClientsTest {
     typescript.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     afterOneBlock.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     plainRust.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
-    pastAHole.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
+    pastAHole.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     withoutFinality.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
     withoutPosition.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
   }
@@ -184,6 +187,29 @@ final class RecordedClientsTest {
             .filter(SubscribeUpdate::hasBlockMeta)
             .map(each -> each.getBlockMeta().getSlot())
             .toList());
+  }
+
+  @Test
+  void everyClientGetsTheEndOfABlockAfterThatOfItsParentOrItsGap() throws Exception {
+    var call = rig.subscribe(all().clearTransactions());
+    for (long slot : List.of(10L, 12L, 11L, 15L)) {
+      rig.receive(TestBlock.of(slot, slot - 1).shreds());
+    }
+    List<SubscribeUpdate> updates = call.until(status(15, SLOT_COMPLETED));
+    rig.finalized(new ChainEntry.Gap(13, 14, ChainEntry.Reason.UNAVAILABLE));
+    updates.addAll(call.until(status(15, SLOT_PROCESSED)));
+    assertEquals(
+        "M10 P10 M11 P11 M12 P12 D14 M15 P15",
+        updates.stream()
+            .map(
+                each ->
+                    each.hasBlockMeta()
+                        ? "M" + each.getBlockMeta().getSlot()
+                        : each.getSlot().getStatus().name().charAt(5)
+                            + ""
+                            + each.getSlot().getSlot())
+            .filter(each -> !each.startsWith("C"))
+            .collect(Collectors.joining(" ")));
   }
 
   @Test

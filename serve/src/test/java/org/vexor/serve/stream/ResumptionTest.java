@@ -28,6 +28,8 @@ import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
@@ -39,6 +41,13 @@ import org.vexor.turbine.store.ChainEntry;
 /// slot as `D` and its number. The commitment values 0, 1 and 2 are `PROCESSED`, `CONFIRMED` and
 /// `FINALIZED`.
 final class ResumptionTest {
+  /// A ping as a client library with reconnection sends it.
+  private static final SubscribeRequest PING =
+      SubscribeRequest.newBuilder()
+          .setPing(SubscribeRequestPing.getDefaultInstance())
+          .putSlots("__autoreconnect", SubscribeRequestFilterSlots.getDefaultInstance())
+          .build();
+
   private static final ChainEntry.Gap GAP =
       new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);
 
@@ -279,8 +288,8 @@ final class ResumptionTest {
             all()
                 .putTransactions("t", filter.build())
                 .setCommitment(CommitmentLevel.CONFIRMED)
-                .setPing(SubscribeRequestPing.getDefaultInstance())
                 .build());
+        call.write(PING);
         while (!call.read().hasPong()) {}
         rig.receiveAndFinalize(TestBlock.of(slot, slot - 1));
         do {
@@ -298,18 +307,24 @@ final class ResumptionTest {
   void aChangeOfCommitmentSkipsNoBlock(boolean isToFinalized) throws Exception {
     try (var rig = new StreamRig(directory)) {
       var call = GeyserGrpc.newBlockingV2Stub(rig.client.channel()).subscribe();
-      var request = all().setPing(SubscribeRequestPing.getDefaultInstance());
+      var request = all();
       call.write(request.setCommitmentValue(isToFinalized ? 0 : 2).build());
+      call.write(PING);
       while (!call.read().hasPong()) {}
       rig.receiveAndFinalize(TestBlock.of(10, 9));
       while (!status(10, SLOT_FINALIZED).test(call.read())) {}
       var live = rig.subscribe(all());
       rig.receive(TestBlock.of(11, 10).shreds());
       live.until(status(11, SLOT_PROCESSED));
-      call.write(request.setCommitmentValue(isToFinalized ? 2 : 0).build());
+      call.write(PING);
       while (!call.read().hasPong()) {}
-      rig.finalized(TestBlock.of(11, 10).chainEntry());
+      call.write(request.setCommitmentValue(isToFinalized ? 2 : 0).build());
+      call.write(PING);
       List<SubscribeUpdate> updates = new ArrayList<>();
+      do {
+        updates.add(call.read());
+      } while (!updates.getLast().hasPong());
+      rig.finalized(TestBlock.of(11, 10).chainEntry());
       do {
         updates.add(call.read());
       } while (!status(11, SLOT_FINALIZED).test(updates.getLast()));

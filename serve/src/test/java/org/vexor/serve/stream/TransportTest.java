@@ -154,7 +154,8 @@ final class TransportTest {
     try (var rig =
         new StreamRig(
             directory,
-            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
+            new GrpcConfig(
+                StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false, false),
             Optional.empty(),
             new LookupTableResolver(),
             Optional.empty())) {
@@ -175,7 +176,8 @@ final class TransportTest {
     var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try (var server =
         new GrpcServer(
-            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
+            new GrpcConfig(
+                StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false, false),
             loops,
             new AccessControl(Optional.empty(), StreamLimits.DEFAULT),
             1,

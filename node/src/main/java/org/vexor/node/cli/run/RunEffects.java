@@ -121,6 +121,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         "without --grpc",
         "--no-grpc-compression",
         "--grpc-legacy-status-codes",
+        "--grpc-entries-ignore-gaps",
         "--grpc-max-request",
         "--stream-max-filters",
         "--stream-max-accounts");

@@ -77,6 +77,12 @@ final class StreamOptions implements Validated {
   private boolean grpcLegacyStatusCodes;
 
   @Option(
+      names = "--grpc-entries-ignore-gaps",
+      description =
+          "Keep ShredStream calls open after a gap, for clients that never reconnect. The node counts and logs the gap, but the client is not told")
+  private boolean grpcEntriesIgnoreGaps;
+
+  @Option(
       names = "--grpc-max-request",
       paramLabel = "MIB",
       description =
@@ -256,7 +262,8 @@ final class StreamOptions implements Validated {
                                 requestBytes,
                                 grpcPlaceholderMeta,
                                 !noGrpcCompression,
-                                grpcLegacyStatusCodes)),
+                                grpcLegacyStatusCodes,
+                                grpcEntriesIgnoreGaps)),
                 parseListenAddress("--sse", sseAddress)
                     .map(listenAddress -> new SseConfig(listenAddress, sseOrigins)),
                 natsUrls == null ? Optional.empty() : Optional.of(natsConfig(natsUrls)),

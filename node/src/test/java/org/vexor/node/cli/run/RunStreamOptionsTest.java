@@ -38,6 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.Endpoint;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.PingRequest;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
 import org.vexor.proto.SubscribeRequestFilterEntry;
@@ -164,6 +166,27 @@ final class RunStreamOptionsTest {
       assertEquals(
           isSet ? Status.Code.UNAVAILABLE : Status.Code.FAILED_PRECONDITION,
           end.get(30, TimeUnit.SECONDS).getCode());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @EffectOf("run --grpc-entries-ignore-gaps")
+  void aShredStreamCallEndsAtAGapUnlessGapsAreIgnored(boolean isSet) throws Exception {
+    List<Long> slots = new CopyOnWriteArrayList<>();
+    try (var node = RunningNode.start("--grpc=0", "--grpc-entries-ignore-gaps=" + isSet);
+        var client = new GrpcClient(grpcAddress(node))) {
+      CompletableFuture<Status> end =
+          client.subscribe(
+              ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+              ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance(),
+              entry -> slots.add(entry.getSlot()));
+      node.await(() -> node.metric("streams", "subscribers") == 1);
+      node.receive(TowerBlocks.unreadable(100));
+      node.await(() -> node.metric("streams", "gaps") == 1);
+      node.receive(TowerBlocks.valid(101));
+      node.await(() -> end.isDone() || slots.contains(101L));
+      assertEquals(isSet, slots.contains(101L));
     }
   }
 

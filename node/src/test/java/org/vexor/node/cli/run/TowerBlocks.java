@@ -38,6 +38,11 @@ final class TowerBlocks {
     return shred(LEADER, slot, List.of(first, new EntryChain(Hash.ZERO).tick(1)));
   }
 
+  /// A block of [#LEADER] whose batch claims an entry, but ends after the count.
+  static List<byte[]> unreadable(long slot) {
+    return shred(LEADER, slot, new byte[] {1, 0, 0, 0, 0, 0, 0, 0});
+  }
+
   static Transaction transfer() {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     return Transaction.sign(
@@ -48,7 +53,10 @@ final class TowerBlocks {
   }
 
   private static List<byte[]> shred(Keypair leader, long slot, List<Entry> entries) {
-    byte[] batch = EntryBatches.serialize(entries);
+    return shred(leader, slot, EntryBatches.serialize(entries));
+  }
+
+  private static List<byte[]> shred(Keypair leader, long slot, byte[] batch) {
     List<byte[]> shreds = new ArrayList<>();
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, RunningNode.SHRED_VERSION);
     shredder.startSlot(slot, slot - 1, new byte[32]);

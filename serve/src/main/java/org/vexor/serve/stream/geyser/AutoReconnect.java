@@ -69,7 +69,6 @@ final class AutoReconnect {
   /// Whether a library has opened this call to resume an earlier one.
   private volatile boolean isResumed;
 
-  private BlockMetaOrder blockMetaOrder = new BlockMetaOrder();
   private long blockMetaCount;
   private long lastBlockMetaSlot;
   private boolean hasFinalizedSlot;
@@ -110,38 +109,18 @@ final class AutoReconnect {
     }
   }
 
-  /// Forgets the call's position, because it restarts at another slot.
-  void reset() {
-    blockMetaOrder = new BlockMetaOrder();
+  void onBlockMeta(long slot) {
+    blockMetaCount++;
+    lastBlockMetaSlot = slot;
   }
 
-  /// Sends a block meta update by running `send`. If the application did not ask for it, it waits
-  /// for that of the block's parent.
-  void sendBlockMeta(long slot, long parent, Runnable send) {
-    Runnable sendAndCount =
-        () -> {
-          blockMetaCount++;
-          lastBlockMetaSlot = slot;
-          send.run();
-        };
-    if (mode == Mode.TYPESCRIPT) {
-      blockMetaOrder.add(slot, parent, sendAndCount);
-      return;
-    }
-    sendAndCount.run();
-    if (mode == Mode.UNKNOWN) {
-      blockMetaOrder.add(slot, parent, () -> {});
-    }
-  }
-
-  void onFinalized(long slot) {
+  void onFinalized() {
     hasFinalizedSlot = true;
-    blockMetaOrder.onFinalized(slot);
   }
 
   /// Records that the slot's block was retracted.
   void onDead(long slot) {
-    blockMetaOrder.onDead(slot);
+
     if (mode != Mode.OFF) {
       BoundedMaps.addEvictingLowest(deadSlots, slot, MAX_DEAD_SLOTS);
     }
@@ -178,9 +157,7 @@ final class AutoReconnect {
   }
 
   private boolean isRetrySafe(Disconnect reason, Status.Code code) {
-    if (code == Status.Code.OUT_OF_RANGE
-        || isPositionInvalid
-        || (mode == Mode.UNKNOWN && blockMetaOrder.isWaiting())) {
+    if (code == Status.Code.OUT_OF_RANGE || isPositionInvalid) {
       return false;
     }
     // A client that may have no reconnection keeps its code at a gap. If it has, it resumes before

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.geyser;
 
+import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -122,29 +123,36 @@ final class BlockUpdates {
                         Updates.footer(slot, bankId, footer, topic != Filters.Topic.FOOTER)));
       }
     }
-    sendBlockMeta(subscribersOf(subscribers, Filters.Topic.BLOCK_META), block);
     sendAfterTransactions(
         subscribers, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
-    if (block.isValid()) {
-      sendAfterTransactions(
-          subscribers, slotUpdate(slot, bankId, block.parent(), SlotStatus.SLOT_PROCESSED));
-    }
+    sendProcessed(subscribers, block);
   }
 
-  private void sendBlockMeta(List<Subscriber> recipients, StreamEvent.Completed block) {
-    if (recipients.isEmpty()) {
-      return;
-    }
-    Encoded.Body body = Updates.body(update().setBlockMeta(meta(block)));
-    for (Subscriber recipient : recipients) {
-      recipient.afterTransactions(
-          block.slot(),
-          /* isRetractable= */ true,
-          () ->
-              recipient.autoReconnect.sendBlockMeta(
-                  block.slot(),
-                  block.parent(),
-                  () -> recipient.send(Filters.Topic.BLOCK_META, body)));
+  /// Sends the block's meta and `SLOT_PROCESSED` in the order of the chain. That order is also kept
+  /// for the subscribers without such filters, which may add one later.
+  private void sendProcessed(List<Subscriber> subscribers, StreamEvent.Completed block) {
+    long slot = block.slot();
+    var status = SlotStatus.SLOT_PROCESSED;
+    Supplier<Encoded.Body> meta =
+        Suppliers.memoize(() -> Updates.body(update().setBlockMeta(meta(block))));
+    Supplier<Encoded.Body> processed =
+        Suppliers.memoize(
+            () ->
+                Updates.body(
+                    update().setSlot(slotUpdate(slot, block.bankId(), block.parent(), status))));
+    for (Subscriber subscriber : subscribers) {
+      Runnable send =
+          () -> {
+            if (subscriber.filters.names(Filters.Topic.BLOCK_META) != null) {
+              subscriber.autoReconnect.onBlockMeta(slot);
+              subscriber.send(Filters.Topic.BLOCK_META, meta.get());
+            }
+            if (block.isValid() && subscriber.filters.names(status) != null) {
+              subscriber.send(status, processed.get());
+            }
+          };
+      subscriber.afterTransactions(
+          slot, /* isRetractable= */ true, () -> subscriber.blockOrder.add(block, send));
     }
   }
 
@@ -158,7 +166,10 @@ final class BlockUpdates {
   /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
   /// commitment levels in one step.
   private static void sendFinalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
-    subscribers.forEach(subscriber -> subscriber.autoReconnect.onFinalized(block.slot()));
+    for (Subscriber subscriber : subscribers) {
+      subscriber.autoReconnect.onFinalized();
+      subscriber.blockOrder.onFinalized(block.slot());
+    }
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(
           subscribers, slotUpdate(block.slot(), block.bankId(), block.parent(), status));
@@ -170,6 +181,7 @@ final class BlockUpdates {
     router.retract(subscribers, slot, Integer.MAX_VALUE);
     for (Subscriber subscriber : subscribers) {
       subscriber.autoReconnect.onDead(slot);
+      subscriber.blockOrder.onDead(slot);
       subscriber.openBlocks.remove(slot, slot);
     }
   }

@@ -72,6 +72,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
             subscriber.isPaused = false;
             if (subscriber.isGapless || !sendGap(subscriber, gap, body)) {
               endIfGapIsFatal(subscriber, event);
+            } else {
+              subscriber.blockOrder.onGap(gap.firstSlot(), gap.lastSlot());
             }
           });
     }

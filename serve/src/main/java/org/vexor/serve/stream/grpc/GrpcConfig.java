@@ -15,13 +15,16 @@ import org.vexor.base.MemoryBudget;
 ///   requests with gzip
 /// @param legacyStatusCodes whether `Subscribe` keeps a retryable status code even if a client's
 ///   automatic reconnection may then skip data
+/// @param entriesIgnoreGaps whether `SubscribeEntries` continues after a gap, which its protocol
+///   cannot report
 public record GrpcConfig(
     InetSocketAddress address,
     Optional<Tls> tls,
     int maxRequestBytes,
     boolean meta,
     boolean compression,
-    boolean legacyStatusCodes) {
+    boolean legacyStatusCodes,
+    boolean entriesIgnoreGaps) {
 
   /// The PEM files with the server's certificate chain and private key.
   public record Tls(Path certificate, Path key) {}
@@ -30,6 +33,12 @@ public record GrpcConfig(
   /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
     return new GrpcConfig(
-        address, Optional.empty(), (int) MemoryBudget.GRPC_REQUEST.bytes(), false, true, false);
+        address,
+        Optional.empty(),
+        (int) MemoryBudget.GRPC_REQUEST.bytes(),
+        false,
+        true,
+        false,
+        false);
   }
 }
