@@ -253,6 +253,7 @@ final class ExecutingChain {
               withContext(
                   confirmed, confirmed.isBlockhashValid(Hash.fromBase58(params.path(0).asText())));
           case "getAccountInfo" -> withContext(confirmed, Map.of("data", List.of(nonceAccount())));
+          case "getHealth" -> "ok";
           case "getBalance" -> withContext(confirmed, 1);
           case "getSignatureStatuses" -> {
             ArrayNode statuses = JSON.createArrayNode();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Chooses among the URLs of a client, and demotes those that fail or lag. Thread-safe.
@@ -16,6 +17,9 @@ final class Failover {
 
   /// A node further behind another one is demoted.
   private static final long MAX_LAG_SLOTS = 32;
+
+  /// How often all nodes are compared, since one that lags may still advance.
+  private static final long COMPARISON_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
   /// Errors that depend on the node, not on the request: the method is missing, or the node is
   /// behind or keeps no history (Agave's rpc-client-api/src/custom_error.rs).
@@ -50,6 +54,7 @@ final class Failover {
   }
 
   private final List<RpcEndpoint> endpoints;
+  private volatile long comparisonDueNs = System.nanoTime();
 
   /// @param endpoints in order of preference
   Failover(List<RpcEndpoint> endpoints) {
@@ -95,9 +100,13 @@ final class Failover {
   }
 
   /// Queries the nodes in the configured order, lagging ones included, until one has reached
-  /// `expected`. Marks those that are far behind the highest, and returns the slot of the first
-  /// that is not.
+  /// `expected`; at first and periodically, it queries all. Marks those that are far behind the
+  /// highest, and returns the slot of the first that is not.
   long pollSlot(long expected, Request<Long> request) throws RpcException {
+    boolean comparesAll = System.nanoTime() - comparisonDueNs >= 0;
+    if (comparesAll) {
+      comparisonDueNs = System.nanoTime() + COMPARISON_INTERVAL_NS;
+    }
     Map<RpcEndpoint, Long> slots = new LinkedHashMap<>();
     Map<RpcEndpoint, RpcException> failures = new LinkedHashMap<>();
     for (RpcEndpoint endpoint : sorted(Comparator.comparing(RpcEndpoint::isDown))) {
@@ -108,7 +117,7 @@ final class Failover {
         long slot = send(endpoint, request);
         if (slots.isEmpty() || isSameCluster(slots.keySet().iterator().next(), endpoint)) {
           slots.put(endpoint, slot);
-          if (slot >= expected) {
+          if (slot >= expected && !comparesAll) {
             break;
           }
         }

@@ -105,9 +105,7 @@ final class FailoverTest {
   @Test
   void aLaggingNodeIsDemotedForAllClientsUntilItCatchesUp() throws RpcException {
     second.slot = 4_000;
-    assertEquals(1_000, rpc.pollSlot(1_000));
-    assertEquals(List.of(), second.requests);
-    assertEquals(4_000, rpc.pollSlot(1_001));
+    assertEquals(4_000, rpc.pollSlot(0), "the first poll compares all nodes");
     try (RpcClient other = clients.open()) {
       assertEquals(4_000, new ClusterRpc(other).slot());
       assertTrue(other.problems().getFirst().contains("3,000 slots behind"));
@@ -115,6 +113,9 @@ final class FailoverTest {
       assertEquals(3_990, rpc.pollSlot(4_001));
       assertEquals(3_990, new ClusterRpc(other).slot());
       assertEquals(List.of(), other.problems());
+      second.requests.clear();
+      assertEquals(3_990, rpc.pollSlot(3_990));
+      assertEquals(List.of(), second.requests);
     }
   }
 

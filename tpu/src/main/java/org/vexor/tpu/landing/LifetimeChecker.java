@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.Set;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
@@ -57,9 +57,7 @@ final class LifetimeChecker {
   /// that are not in `horizons`.
   ///
   /// @param horizons the horizon slot of each lifetime in use
-  /// @param onExpired receives an expired lifetime and the confirmed slot at which it was invalid
-  void poll(Map<Lifetime, Long> horizons, long nowNs, BiConsumer<Lifetime, Long> onExpired)
-      throws RpcException {
+  void poll(Map<Lifetime, Long> horizons, long nowNs, TransactionPool pool) throws RpcException {
     checks.keySet().retainAll(horizons.keySet());
     List<Map.Entry<Lifetime, CheckState>> dueChecks = new ArrayList<>();
     horizons.forEach(
@@ -81,10 +79,11 @@ final class LifetimeChecker {
       check.isFailing = false;
       if (validity.isValid()) {
         check.horizonSlot = Math.min(check.horizonSlot, validity.slot() + FORK_MARGIN_SLOTS);
+        pool.proveHorizons(Set.of(entry.getKey()), check.horizonSlot);
         check.backoffNs = ExponentialBackoff.next(check.backoffNs, MAX_BACKOFF_NS);
         check.dueNs = nowNs + check.backoffNs;
       } else if (validity.slot() >= check.horizonSlot) {
-        onExpired.accept(entry.getKey(), validity.slot());
+        pool.onExpiredLifetime(entry.getKey(), validity.slot());
       }
     }
   }

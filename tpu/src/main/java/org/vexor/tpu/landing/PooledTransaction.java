@@ -35,7 +35,7 @@ final class PooledTransaction {
 
   /// The same for an RPC node. One that lags further reports itself as unhealthy (Agave's
   /// `DELINQUENT_VALIDATOR_SLOT_DISTANCE`).
-  private static final int MAX_RPC_LAG_SLOTS = 128;
+  static final int MAX_RPC_LAG_SLOTS = 128;
 
   final Signature signature;
   final byte[] bytes;
@@ -50,8 +50,12 @@ final class PooledTransaction {
   /// Whether the transaction is resent for at most 150 blocks.
   private final boolean isLimited;
 
-  /// A slot by which the transaction's blockhash or nonce certainly existed.
-  final long horizonSlot;
+  /// A slot by which the transaction's blockhash or nonce existed, unless the source of the slot
+  /// lags.
+  long horizonSlot;
+
+  /// Whether such a lag is ruled out. Until then, the transaction does not expire.
+  boolean isHorizonProved;
 
   /// The slot after which the 150 blocks are counted: that of the blockhash if it is known, or else
   /// its horizon; for a durable nonce, that of the latest submission.
@@ -121,6 +125,7 @@ final class PooledTransaction {
             + (estimate.basis() == SlotEstimate.Basis.SHREDS
                 ? MAX_SHRED_LAG_SLOTS
                 : MAX_RPC_LAG_SLOTS);
+    isHorizonProved = estimate.basis() == SlotEstimate.Basis.SHREDS;
     startSlot =
         lifetime instanceof Lifetime.OfBlockhash(Hash blockhash)
             ? blocks.slotOf(blockhash).orElse(horizonSlot)
@@ -169,9 +174,23 @@ final class PooledTransaction {
     if (isLimited && slot >= (lifetime instanceof Lifetime.OfNonce ? startSlot : horizonSlot)) {
       lastBlockHeight = Math.min(lastBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
     }
-    if (lifetime instanceof Lifetime.OfBlockhash && blockHeight > lastBlockHeight) {
+    if (isHorizonProved
+        && lifetime instanceof Lifetime.OfBlockhash
+        && blockHeight > lastBlockHeight) {
       markExpired(slot);
     }
+  }
+
+  /// Records a slot by which the blockhash or nonce certainly existed.
+  void proveHorizon(long slot) {
+    if (!isHorizonProved && slot > horizonSlot) {
+      if (lifetime instanceof Lifetime.OfBlockhash) {
+        startSlot = startSlot == horizonSlot ? slot : startSlot;
+        lastBlockHeight = UNKNOWN;
+      }
+      horizonSlot = slot;
+    }
+    isHorizonProved = true;
   }
 
   void markExpired(long slot) {

@@ -3,7 +3,9 @@ package org.vexor.tpu.landing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -29,6 +31,7 @@ final class StatusPoller {
   private final TransactionPool pool;
   private final LifetimeChecker lifetimeChecker;
   private long heightDueNs;
+  private boolean isUnhealthy;
 
   /// The number of signatures in one search of the history. Agave queries its long-term storage for
   /// each in turn, so a search that has failed is repeated with fewer, and once per poll.
@@ -50,8 +53,8 @@ final class StatusPoller {
     heightDueNs = nowNs;
   }
 
-  /// Polls the signature statuses, and then runs three steps: it polls the block height, checks
-  /// blockhashes and nonces, and reports expired transactions. If one of the three fails, for
+  /// Polls the signature statuses, and then runs three steps: it checks blockhashes and nonces,
+  /// polls the block height, and reports expired transactions. If one of the three fails, for
   /// example because the provider does not offer its RPC method, the others still run.
   ///
   /// @throws RpcException the first failure
@@ -66,8 +69,8 @@ final class StatusPoller {
     List<RpcException> failures = new ArrayList<>();
     for (PollStep step :
         List.<PollStep>of(
+            atNs -> lifetimeChecker.poll(horizons, atNs, pool),
             this::pollBlockHeight,
-            atNs -> lifetimeChecker.poll(horizons, atNs, pool::onExpiredLifetime),
             this::reportExpired)) {
       try {
         step.run(nowNs);
@@ -78,7 +81,7 @@ final class StatusPoller {
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    if (!lifetimeChecker.isFailing()) {
+    if (!lifetimeChecker.isFailing() && !isUnhealthy) {
       pool.onResponse(nowNs);
     }
   }
@@ -100,6 +103,14 @@ final class StatusPoller {
       return;
     }
     heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
+    Set<Lifetime> unproved =
+        pool.horizons().entrySet().stream()
+            .filter(horizon -> horizon.getValue() == PooledTransaction.UNKNOWN)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    // Before the slot, so that a node that fails the check has been demoted by then.
+    Optional<RpcException> healthFailure = unproved.isEmpty() ? Optional.empty() : healthFailure();
+    isUnhealthy = healthFailure.isPresent();
     Height height =
         rpc.client()
             .query(
@@ -109,7 +120,22 @@ final class StatusPoller {
                         Long.parseLong(info.path("absoluteSlot").asText()),
                         Long.parseLong(info.path("blockHeight").asText())),
                 Map.of("commitment", "confirmed"));
+    pool.proveHorizons(
+        isUnhealthy ? Set.of() : unproved, height.slot() + PooledTransaction.MAX_RPC_LAG_SLOTS);
     pool.onBlockHeight(height.slot(), height.blockHeight());
+    if (isUnhealthy) {
+      throw healthFailure.orElseThrow();
+    }
+  }
+
+  /// Only a node that is current can tell an expired blockhash from one that it has not reached.
+  private Optional<RpcException> healthFailure() {
+    try {
+      var _ = rpc.client().call("getHealth");
+      return Optional.empty();
+    } catch (RpcException e) {
+      return Optional.of(e);
+    }
   }
 
   /// Searches the RPC node's transaction history for the transactions that can no longer land, and

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -343,15 +344,27 @@ final class TransactionPool {
   }
 
   /// Maps each blockhash or nonce to its horizon, a slot by which it certainly existed. That is the
-  /// lowest `horizonSlot` of its transactions that are neither included nor expired.
+  /// lowest proved `horizonSlot` of its transactions that are neither included nor expired.
   synchronized Map<Lifetime, Long> horizons() {
     Map<Lifetime, Long> horizons = new LinkedHashMap<>();
     for (PooledTransaction entry : entries.values()) {
       if (entry.inclusion.isEmpty() && entry.expiredAtSlot == PooledTransaction.UNKNOWN) {
-        horizons.merge(entry.lifetime, entry.horizonSlot, Math::min);
+        horizons.merge(
+            entry.lifetime,
+            entry.isHorizonProved ? entry.horizonSlot : PooledTransaction.UNKNOWN,
+            Math::min);
       }
     }
     return horizons;
+  }
+
+  /// Records that these blockhashes and nonces certainly existed by `slot`.
+  synchronized void proveHorizons(Set<Lifetime> lifetimes, long slot) {
+    for (PooledTransaction entry : entries.values()) {
+      if (lifetimes.contains(entry.lifetime)) {
+        entry.proveHorizon(slot);
+      }
+    }
   }
 
   /// Applies the height of the confirmed block at `slot`, and marks all transactions whose

@@ -45,7 +45,7 @@ public final class RpcFollower implements LeaderContacts {
   private boolean started;
   private long lastSlot = -1;
   private long lastAdvanceNs;
-  private long lastComparisonNs;
+
   private volatile long lastSlotNotificationNs;
   private volatile boolean hasSlotNotification;
   private boolean isSlotDurationRequested;
@@ -98,7 +98,6 @@ public final class RpcFollower implements LeaderContacts {
       started = true;
       nextSlotPollNs = nowNs;
       nextContactsPollNs = nowNs;
-      lastComparisonNs = nowNs;
     }
     if (nowNs - nextSlotPollNs < 0) {
       return 0;
@@ -151,20 +150,12 @@ public final class RpcFollower implements LeaderContacts {
   }
 
   /// Fetches the slot. While it stands still, the other RPC nodes are asked too, because only the
-  /// preferred one may be stuck. That is repeated until a demoted node has recovered.
+  /// preferred one may be stuck.
   private long pollSlot(long nowNs) throws RpcException {
     boolean isStuck = lastSlot >= 0 && nowNs - lastAdvanceNs > STUCK_NS;
-    boolean isRecheckDue =
-        nowNs - lastComparisonNs > STUCK_NS && !rpc.client().problems().isEmpty();
-    long slot;
-    if (isStuck || isRecheckDue) {
-      lastComparisonNs = nowNs;
-      // Slot notifications suspend the polls, so `lastSlot` may be old.
-      long recentSlot = Math.max(lastSlot, clock.lastReportedSlot()) - RECOVERED_LAG_SLOTS;
-      slot = rpc.pollSlot(Math.max(recentSlot, isStuck ? lastSlot + 1 : 0));
-    } else {
-      slot = rpc.slot();
-    }
+    // Slot notifications suspend the polls, so `lastSlot` may be old.
+    long recentSlot = Math.max(lastSlot, clock.lastReportedSlot()) - RECOVERED_LAG_SLOTS;
+    long slot = rpc.pollSlot(Math.max(recentSlot, isStuck ? lastSlot + 1 : 0));
     if (slot != lastSlot) {
       lastSlot = slot;
       lastAdvanceNs = nowNs;

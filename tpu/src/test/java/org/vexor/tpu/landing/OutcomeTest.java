@@ -1,5 +1,6 @@
 package org.vexor.tpu.landing;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
@@ -22,6 +25,7 @@ import org.vexor.tpu.history.TransactionOutcome.Rejected;
 import org.vexor.tpu.history.TransactionOutcome.Succeeded;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
 import org.vexor.tpu.landing.internal.EndReason;
+import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
@@ -155,6 +159,19 @@ final class OutcomeTest extends SendTransactionFixture {
     Signature signature = submit(newRequest());
     advanceSlots(160);
     assertNull(outcome(signature));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyAHealthyRpcNodeCanExpireABlockhashThatItNeverKnew(boolean isHealthy) {
+    slotSource = SlotSource.RPC;
+    advanceSlots(100);
+    failingMethod = isHealthy ? "" : "getHealth";
+    isBlockhashValid = _ -> false;
+    Signature signature = submit(newRequest());
+    advanceSlots(400);
+    assertEquals(
+        isHealthy ? Expired.class : Unknown.class, requireNonNull(outcome(signature)).getClass());
   }
 
   @Test

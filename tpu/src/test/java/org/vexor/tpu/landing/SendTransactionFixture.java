@@ -92,6 +92,7 @@ abstract class SendTransactionFixture {
 
   long payerBalance = 1;
   long rpcLagSlots;
+  SlotSource slotSource = SlotSource.SHREDS;
 
   /// The difference between the RPC node's slot and its block height.
   long skippedSlots;
@@ -253,7 +254,7 @@ abstract class SendTransactionFixture {
   void advanceSlots(int slots) {
     for (int i = 0; i < slots; i++) {
       slot++;
-      boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs + SLOT_NS);
+      boolean _ = clock.observe(slotSource, slot, nowNs + SLOT_NS);
       run(SLOT_NS);
     }
   }
