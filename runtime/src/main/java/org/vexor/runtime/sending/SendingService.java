@@ -1,5 +1,6 @@
 package org.vexor.runtime.sending;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,7 +107,18 @@ public final class SendingService implements Service {
 
   /// Like [#overQuic(Routes)], but sends only to the leaders that `filter` allows.
   public static SendingService overQuic(Routes routes, LeaderFilter filter) {
-    return new SendingService(new QuicTransport(routes), HistoryListener.NONE, filter);
+    return overQuic(routes, filter, Optional.empty());
+  }
+
+  /// Like [#overQuic(Routes, LeaderFilter)], with an identity that is used only for the connections
+  /// to the leaders.
+  ///
+  /// @param identityFile a keypair file, which is reloaded when it changes; empty for the node's
+  ///   identity
+  public static SendingService overQuic(
+      Routes routes, LeaderFilter filter, Optional<Path> identityFile) {
+    return new SendingService(
+        new QuicTransport(routes, identityFile), HistoryListener.NONE, filter);
   }
 
   @Override

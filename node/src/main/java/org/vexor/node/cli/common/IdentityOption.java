@@ -15,7 +15,8 @@ public final class IdentityOption implements Validated {
       names = "--identity",
       paramLabel = "KEYPAIR",
       converter = InputFile.class,
-      description = "Identity keypair file (default: a new identity at every start)")
+      description =
+          "Identity keypair file. Joining gossip with a running validator's key stops it; see run --tpu-identity (default: a new identity at every start)")
   private @Nullable Path keypairFile;
 
   boolean isSet() {

@@ -2,12 +2,16 @@ package org.vexor.node.cli.run;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.send.TransactionFiles;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
@@ -26,6 +30,14 @@ final class RpcProxyOptions {
               + " leaders; its WebSocket API is on PORT + 1. Requires --entrypoint and --rpc"
               + " (default ADDR: 127.0.0.1)")
   private @Nullable String bindAddress;
+
+  @Option(
+      names = "--tpu-identity",
+      paramLabel = "KEYPAIR",
+      converter = InputFile.class,
+      description =
+          "Keypair file of a staked identity, used only for the RPC proxy's connections to leaders and reloaded when it changes (default: --identity)")
+  private @Nullable Path tpuIdentityFile;
 
   @Mixin private final LeaderListOptions leaderListOptions = new LeaderListOptions();
 
@@ -50,7 +62,11 @@ final class RpcProxyOptions {
     try {
       return Optional.of(
           new RpcProxyService(
-              MetricsOption.address(bindAddress), BuildVersion.version(), routes, leaderList));
+              MetricsOption.address(bindAddress),
+              BuildVersion.version(),
+              routes,
+              leaderList,
+              Optional.ofNullable(tpuIdentityFile)));
     } catch (IOException | IllegalArgumentException e) {
       throw new UserException("--rpc-bind: " + e.getMessage(), e);
     }
@@ -60,11 +76,17 @@ final class RpcProxyOptions {
   /// and an RPC node.
   void validate(ClusterOptions cluster) throws UserException {
     if (bindAddress == null) {
-      if (leaderListOptions.isSet()) {
+      if (leaderListOptions.isSet() || tpuIdentityFile != null) {
         throw new UserException(
-            "--leader-allowlist and --leader-denylist need --rpc-bind PORT, without which the node sends no transactions");
+            (tpuIdentityFile == null
+                    ? "--leader-allowlist and --leader-denylist need"
+                    : "--tpu-identity needs")
+                + " --rpc-bind PORT, without which the node sends no transactions");
       }
       return;
+    }
+    if (tpuIdentityFile != null && Files.isRegularFile(tpuIdentityFile)) {
+      var _ = TransactionFiles.keypair("--tpu-identity", tpuIdentityFile);
     }
     if (!cluster.hasEntrypoints()) {
       throw new UserException(

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,6 +30,9 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.node.cli.gossip.GossipEntrypoint;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.quic.PortLoops;
 import org.vexor.runtime.NodeConfigProbe;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.finality.ChainLimits;
@@ -38,6 +44,9 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.rpc.StubRpc;
+import org.vexor.tpu.server.ServerLimits;
+import org.vexor.tpu.server.Stakes;
+import org.vexor.tpu.server.TpuServer;
 import org.vexor.turbine.shred.ShredLayout;
 
 /// Tests the effect of the options that control how a node joins a cluster and serves its peers.
@@ -267,6 +276,55 @@ final class RunClusterOptionsTest {
       node.await(() -> !gossip(node).node().contacts().isEmpty());
       node.await(() -> sendTransaction(proxy).contains("the leader list allows none"));
     }
+  }
+
+  @Test
+  @EffectOf("run --tpu-identity")
+  void leadersSeeTheCurrentTpuIdentityButGossipDoesNot() throws Exception {
+    Path file = directory.resolve("staked.json");
+    Set<Pubkey> senders = ConcurrentHashMap.newKeySet();
+    Pubkey first = replaceKeypair(file);
+    try (var loops =
+            PortLoops.start("leader", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+        var tpu =
+            TpuServer.start(
+                loops,
+                Endpoint.loopback(0).toSocketAddress(),
+                1,
+                TowerBlocks.LEADER,
+                ServerLimits.DEFAULT,
+                Stakes.NONE,
+                (_, origin) -> origin.identity().ifPresent(senders::add));
+        var leader =
+            new GossipEntrypoint(
+                TowerBlocks.LEADER,
+                Map.of(SocketKey.TPU_QUIC, Endpoint.of(tpu.localAddress())),
+                GossipListener.NONE);
+        var rpc = new StubRpc(LEADER.toString());
+        var node =
+            RunningNode.start(
+                "--entrypoint=" + leader.address(),
+                "--rpc=" + rpc.url(),
+                "--rpc-bind=0",
+                "--tpu-identity=" + file);
+        var proxy =
+            new RpcClient(
+                URI.create(node.awaitLog("JSON-RPC +(http://[0-9.:]+)")), Duration.ofSeconds(30))) {
+      node.await(() -> !sendTransaction(proxy).isEmpty() && senders.contains(first));
+      assertNotEquals(first.toString(), proxy.call("getIdentity").path("identity").asText());
+
+      Files.writeString(file, "[1");
+      var _ = node.awaitLog("(cannot change the TPU identity)");
+      Pubkey second = replaceKeypair(file);
+      node.await(() -> !sendTransaction(proxy).isEmpty() && senders.contains(second));
+      assertEquals(Set.of(first, second), senders);
+    }
+  }
+
+  private static Pubkey replaceKeypair(Path file) throws IOException {
+    Keypair keypair = Keypair.generate();
+    KeypairFile.write(file, keypair, true);
+    return keypair.publicKey();
   }
 
   /// Returns the signature or the error message.

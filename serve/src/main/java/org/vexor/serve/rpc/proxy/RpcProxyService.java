@@ -2,6 +2,7 @@ package org.vexor.serve.rpc.proxy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -37,15 +38,19 @@ public final class RpcProxyService implements Service {
   /// @param routes supplies the network routes to the leaders
   /// @param filter restricts the leaders; if present, no transaction is forwarded to the upstream
   ///   node for sending
+  /// @param tpuIdentity the keypair file for the connections to the leaders; empty for the node's
+  ///   identity
   public RpcProxyService(
       InetSocketAddress address,
       String version,
       SendingService.Routes routes,
-      Optional<? extends LeaderFilter> filter) {
+      Optional<? extends LeaderFilter> filter,
+      Optional<Path> tpuIdentity) {
     this.address = address;
     this.version = version;
     this.sending =
-        SendingService.overQuic(routes, filter.isPresent() ? filter.get() : LeaderFilter.ALL);
+        SendingService.overQuic(
+            routes, filter.isPresent() ? filter.get() : LeaderFilter.ALL, tpuIdentity);
     this.restrictsLeaders = filter.isPresent();
   }
 

@@ -80,7 +80,8 @@ final class RpcProxyServiceTest {
   private final HttpPort upstream =
       HttpPort.start(new HttpSite().on("POST", "/", this::respondAsUpstream), ANY_PORT);
   private final RpcProxyService proxy =
-      new RpcProxyService(ANY_PORT, "1.2.3", () -> Egress.DIRECT, Optional.empty());
+      new RpcProxyService(
+          ANY_PORT, "1.2.3", () -> Egress.DIRECT, Optional.empty(), Optional.empty());
   private final VexorNode node =
       VexorNode.start(
           NodeConfig.builder()
