@@ -14,12 +14,12 @@ import org.vexor.localnet.chain.ChainView;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.ErrorJson;
 import org.vexor.serve.rpc.RpcParams;
-import org.vexor.serve.rpc.SendTransactionMethod;
 import org.vexor.serve.rpc.TransactionDecoder;
 import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.internal.Preflight;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionView;
@@ -103,14 +103,14 @@ record TransactionMethods(Localnet localnet) {
     Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
     ObjectNode value;
     if (verifies && !view.verify()) {
-      value = SendTransactionMethod.unexecuted("SignatureFailure");
+      value = Preflight.unexecuted("SignatureFailure");
     } else if (replacesBlockhash) {
       value = execute(view, context).set("replacementBlockhash", context.latestBlockhash());
     } else if (!SystemProgram.advancesNonce(view)
         && !context.isBlockhashValid(Hash.of(view.bytes(), view.blockhashOffset()))) {
-      value = SendTransactionMethod.unexecuted("BlockhashNotFound");
+      value = Preflight.unexecuted("BlockhashNotFound");
     } else if (status(signature).filter(status -> status.slot() <= context.slot()).isPresent()) {
-      value = SendTransactionMethod.unexecuted("AlreadyProcessed");
+      value = Preflight.unexecuted("AlreadyProcessed");
     } else {
       value = execute(view, context);
     }
@@ -133,7 +133,7 @@ record TransactionMethods(Localnet localnet) {
   }
 
   private ObjectNode execute(TransactionView view, RpcContext context) {
-    ObjectNode value = SendTransactionMethod.unexecuted("");
+    ObjectNode value = Preflight.unexecuted("");
     ArrayNode logs = value.putArray("logs");
     Outcome outcome =
         localnet

@@ -5,13 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.Base64;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.internal.Preflight;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Implements `sendTransaction` as Agave does (rpc/src/rpc.rs), for the proxy and the localnet. A
@@ -20,18 +19,6 @@ import org.vexor.solana.transaction.TransactionView;
 public final class SendTransactionMethod {
   private static final Set<String> OPTIONS =
       Set.of("encoding", "skipPreflight", "preflightCommitment", "maxRetries", "minContextSlot");
-
-  /// The members of a simulation result that are null in a preflight error.
-  private static final List<String> UNREPORTED_MEMBERS =
-      List.of(
-          "accounts",
-          "innerInstructions",
-          "replacementBlockhash",
-          "preBalances",
-          "postBalances",
-          "preTokenBalances",
-          "postTokenBalances",
-          "loadedAddresses");
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -79,13 +66,14 @@ public final class SendTransactionMethod {
     TransactionView view = TransactionDecoder.decode(params);
 
     if (!skipsPreflight) {
-      ObjectNode result = simulate(view, context(commitment, minContextSlot));
-      if (result.hasNonNull("err")) {
-        UNREPORTED_MEMBERS.forEach(result::putNull);
+      ArrayNode simulation = Preflight.params(view.bytes(), context(commitment, minContextSlot));
+      Optional<ObjectNode> failure =
+          Preflight.failure(view, simulationValue(bank.call("simulateTransaction", simulation)));
+      if (failure.isPresent()) {
         return new RpcOutcome.Failure(
             RpcOutcome.PREFLIGHT_FAILURE,
-            "Transaction simulation failed: " + TransactionErrorText.of(result.path("err")),
-            Optional.of(result));
+            "Transaction simulation failed: " + TransactionErrorText.of(failure.get().path("err")),
+            Optional.of(failure.get()));
       }
     } else if (minContextSlot.isPresent()) {
       var _ =
@@ -121,37 +109,10 @@ public final class SendTransactionMethod {
     return config;
   }
 
-  /// Returns the `value` of the simulation's result. As in Agave, an invalid signature takes
-  /// precedence over that value, but not over an error of the call.
-  private ObjectNode simulate(TransactionView view, ObjectNode config)
-      throws RpcParams.Invalid, IOException {
-    ArrayNode params =
-        JSON.arrayNode()
-            .add(Base64.getEncoder().encodeToString(view.bytes()))
-            .add(config.put("encoding", "base64"));
-    ObjectNode result = simulationValue(bank.call("simulateTransaction", params));
-    return view.verify() ? result : unexecuted("SignatureFailure");
-  }
-
   /// Returns the `value` of a result of `simulateTransaction`.
-  ///
-  /// @throws IOException if it is missing or malformed
   public static ObjectNode simulationValue(JsonNode result) throws IOException {
-    if (result.path("value") instanceof ObjectNode value && value.has("err")) {
-      return value;
-    }
-    throw new IOException("not sent: the preflight simulation returned no result");
-  }
-
-  /// Returns the simulation result of a transaction that failed before its execution.
-  ///
-  /// @param error the name of the transaction error, such as `BlockhashNotFound`
-  public static ObjectNode unexecuted(String error) {
-    ObjectNode result = JSON.objectNode().put("err", error);
-    result.putArray("logs");
-    result.put("unitsConsumed", 0).put("loadedAccountsDataSize", 0);
-    result.putNull("returnData").putNull("fee");
-    UNREPORTED_MEMBERS.forEach(result::putNull);
-    return result;
+    return Preflight.value(result)
+        .orElseThrow(
+            () -> new IOException("not sent: the preflight simulation returned no result"));
   }
 }

@@ -1,6 +1,8 @@
 package org.vexor.solana.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -18,7 +20,10 @@ import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.solana.cluster.LeaderScheduleJson;
 import org.vexor.solana.cluster.SlotGates;
 import org.vexor.solana.cluster.StakesJson;
+import org.vexor.solana.rpc.internal.Preflight;
 import org.vexor.solana.transaction.AddressTable;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Typed wrappers for the JSON-RPC methods that Vexor uses (solana.com/docs/rpc/http). Thread-safe.
@@ -266,6 +271,28 @@ public final class ClusterRpc {
         result -> Optional.of(result.path("value")).filter(value -> value.hasNonNull("err")),
         Base64.getEncoder().encodeToString(transaction),
         Map.of("encoding", "base64", "commitment", "processed"));
+  }
+
+  /// Runs Agave's preflight check on a transaction: a simulation at the processed commitment level,
+  /// and the verification of its signatures. Concurrent calls overlap.
+  ///
+  /// @return the simulation result, with `err` and `logs`, if the transaction must not be sent
+  /// @throws IllegalArgumentException if the transaction is malformed
+  public Optional<JsonNode> preflight(byte[] transaction) throws RpcException {
+    var view = new TransactionView();
+    TransactionRefusal refusal = view.parseExact(transaction, 0, transaction.length);
+    if (refusal != TransactionRefusal.NONE) {
+      throw new IllegalArgumentException("malformed transaction: " + refusal);
+    }
+    ObjectNode config = JsonNodeFactory.instance.objectNode().put("commitment", "processed");
+    ObjectNode value =
+        client.query(
+            "simulateTransaction",
+            result ->
+                Preflight.value(result)
+                    .orElseThrow(() -> new IllegalArgumentException("no simulation result")),
+            Preflight.params(transaction, config).valueStream().toArray());
+    return Preflight.failure(view, value).map(JsonNode.class::cast);
   }
 
   /// Submits a signed transaction, skipping preflight checks.

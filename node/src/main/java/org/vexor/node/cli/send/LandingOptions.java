@@ -116,10 +116,10 @@ public final class LandingOptions {
     }
   }
 
-  /// Simulates a transaction on the RPC node, unless `--skip-preflight` is set.
-  void preflight(ClusterRpc clusterRpc, byte[] transaction) throws UserException {
+  /// Runs the preflight check on transactions, unless `--skip-preflight` is set.
+  void preflight(ClusterRpc clusterRpc, List<byte[]> transactions) throws UserException {
     if (!skipsPreflight) {
-      Preflight.check(clusterRpc, transaction);
+      PreflightErrors.check(clusterRpc, transactions);
     }
   }
 
@@ -180,7 +180,7 @@ public final class LandingOptions {
   ///   address is invalid, or the query to the entrypoints fails
   public Optional<ClusterLink> createLink(Keypair identity, PrintWriter messages)
       throws UserException {
-    return linkOptions.createLink(identity, localAddress(), messages);
+    return linkOptions.createLink(identity, messages);
   }
 
   /// Opens a sender that finds its targets through gossip alone, without an RPC node.

@@ -72,6 +72,19 @@ final class LandingReport {
         .allMatch(signature -> history.find(signature).filter(this::isSuccess).isPresent());
   }
 
+  /// The transactions that may have landed, or may still land.
+  List<Signature> unknown() {
+    return signatures.stream()
+        .filter(
+            signature ->
+                history
+                    .find(signature)
+                    .map(this::outcome)
+                    .filter(TransactionOutcome.Unknown.class::isInstance)
+                    .isPresent())
+        .toList();
+  }
+
   private boolean isSuccess(TransactionStory story) {
     return commitment.isPresent()
         ? outcome(story) instanceof TransactionOutcome.Succeeded

@@ -74,16 +74,14 @@ final class LinkOptions {
     if (tvuBindAddress == null) {
       tvuBindAddress = defaultBindAddress().toString();
     }
-    return createLink(identity, defaultBindAddress(), messages).orElseThrow();
+    return createLink(identity, messages).orElseThrow();
   }
 
   /// Creates a cluster link that is not yet started, after querying the entrypoints for the shred
   /// version and this host's public address. Returns empty if `--entrypoint` is not set.
   ///
   /// @param identity the gossip identity
-  /// @param defaultGossipAddress the gossip address to bind if `--gossip-bind` is not set
-  Optional<ClusterLink> createLink(
-      Keypair identity, Endpoint defaultGossipAddress, PrintWriter messages) throws UserException {
+  Optional<ClusterLink> createLink(Keypair identity, PrintWriter messages) throws UserException {
     if (entrypoints.isEmpty()) {
       if (hasBindAddress()) {
         throw new UserException("--gossip-bind and --tvu-bind need --entrypoint");
@@ -92,7 +90,7 @@ final class LinkOptions {
     }
     Endpoint gossipAddress =
         gossipBindAddress == null
-            ? defaultGossipAddress
+            ? defaultBindAddress()
             : GossipNodeOptions.endpoint("--gossip-bind", gossipBindAddress);
     Optional<Endpoint> tvuAddress = Optional.empty();
     if (tvuBindAddress != null) {

@@ -95,16 +95,15 @@ final class RpcOptions {
     return new RpcClients(urls, RPC_TIMEOUT, config.genesis(), InstantSource.system()).open();
   }
 
-  /// Returns the local address to send from: loopback if the first RPC node is on loopback,
-  /// otherwise the wildcard address.
+  /// Returns the wildcard address to send from. A remote RPC node suggests the cluster's IP
+  /// version.
   Endpoint localAddress() throws UserException {
     try {
       InetAddress rpcAddress = Connector.SYSTEM.router().resolve(Target.of(primaryUrl().uri()));
-      return rpcAddress.isLoopbackAddress()
-          ? Endpoint.loopback(0)
-          : Endpoint.of(rpcAddress, 0).anyLocal();
+      return (rpcAddress.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(rpcAddress, 0))
+          .anyLocal();
     } catch (UnknownHostException _) {
-      // The name may be resolvable only by a proxy, so use the wildcard address. If it cannot be
+      // The name may be resolvable only by a proxy, so assume IPv4. If it cannot be
       // resolved at all, the first RPC request reports the failure.
       return Endpoint.loopback(0).anyLocal();
     }

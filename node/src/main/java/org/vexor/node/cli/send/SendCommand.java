@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.vexor.node.cli.common.IdentityOption;
 import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.LeaderOptions;
@@ -188,11 +189,12 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
     SendOptions sendOptions = landingOptions.sendOptions();
     // Simulate all transactions first, so that none has been sent if one of them is refused.
-    for (int i = 0; i < parsedTransactions.size(); i++) {
-      if (!landedStatuses.containsKey(signatures.get(i))) {
-        landingOptions.preflight(rpc, parsedTransactions.get(i).bytes());
-      }
-    }
+    landingOptions.preflight(
+        rpc,
+        IntStream.range(0, signatures.size())
+            .filter(i -> !landedStatuses.containsKey(signatures.get(i)))
+            .mapToObj(i -> parsedTransactions.get(i).bytes())
+            .toList());
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
     // as the latest blockhash.
     long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();

@@ -3,9 +3,11 @@ package org.vexor.node.cli.send;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -17,16 +19,20 @@ import org.vexor.node.cli.common.Validated;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.Instruction;
 import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.Landing;
 import picocli.CommandLine.Command;
@@ -50,6 +56,13 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   private static final long NS_PER_SECOND = 1_000_000_000L;
   private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final int MAX_COUNT = 50_000;
+
+  /// The cost of a transfer and of two Compute Budget instructions. The priority fee is charged for
+  /// the requested units.
+  private static final int COMPUTE_UNITS = 3 * 150;
+
+  private static final int SET_COMPUTE_UNIT_LIMIT = 2;
+  private static final int SET_COMPUTE_UNIT_PRICE = 3;
 
   /// The largest `--count` for which the JDK's Ed25519 signer is used instead of the native one.
   /// The JDK creates this many signatures in less time than the native library takes to load.
@@ -92,6 +105,16 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   private int transfersPerSecond;
 
   @Option(
+      names = "--with-compute-unit-price",
+      paramLabel = "MICROLAMPORTS",
+      defaultValue = "0",
+      description =
+          "Priority fee per compute unit, in millionths of a lamport; a transfer requests "
+              + COMPUTE_UNITS
+              + " units (default ${DEFAULT-VALUE})")
+  private long computeUnitPrice;
+
+  @Option(
       names = "--json",
       description = "Print one JSON line per transaction, with its delivery history")
   private boolean json;
@@ -102,9 +125,15 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    if (transferCount < 1 || transferCount > MAX_COUNT || transfersPerSecond < 1 || lamports < 0) {
+    if (transferCount < 1
+        || transferCount > MAX_COUNT
+        || transfersPerSecond < 1
+        || lamports < 0
+        || computeUnitPrice < 0) {
       throw new UserException(
-          "--count must be 1 to " + MAX_COUNT + ", --rate at least 1, and --lamports at least 0");
+          "--count must be 1 to "
+              + MAX_COUNT
+              + ", --rate at least 1, and --lamports and --with-compute-unit-price at least 0");
     }
     SolanaConfig config = SolanaConfig.ofCurrentUser(spec);
     PrintWriter messages = spec.commandLine().getErr();
@@ -137,8 +166,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               payer,
               stepListener,
               messages::println)) {
-        List<Signature> signatures = send(landing, rpc, payer, recipient);
-        return awaitAndReport(landing, signatures, out);
+        return awaitAndReport(landing, send(landing, rpc, payer, recipient), out);
       }
     }
   }
@@ -158,9 +186,9 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     return TransactionFiles.keypair("Solana CLI keypair", file);
   }
 
-  /// Signs and submits the transfers at the requested rate, and returns their signatures.
-  private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey recipient)
-      throws UserException {
+  /// Signs and submits the transfers at the requested rate, and returns them by signature.
+  private Map<Signature, byte[]> send(
+      Landing landing, ClusterRpc rpc, Keypair payer, Pubkey recipient) throws UserException {
     TransactionSigner signer =
         TransactionSigner.of(
             transferCount <= MAX_JDK_SIGNATURES
@@ -168,7 +196,9 @@ public final class TransferCommand implements Callable<Integer>, Validated {
                 : new Ed25519Signer(payer));
     BlockhashCache blockhashes = new BlockhashCache(rpc);
     SecureRandom random = new SecureRandom();
-    List<Signature> signatures = new ArrayList<>();
+    Map<Signature, byte[]> transfers = new LinkedHashMap<>();
+    PrintWriter signatures =
+        transferCount == 1 && !json ? spec.commandLine().getOut() : spec.commandLine().getErr();
     long startNs = System.nanoTime();
     for (int i = 0; i < transferCount; i++) {
       long dueNs = startNs + i * NS_PER_SECOND / transfersPerSecond;
@@ -180,13 +210,17 @@ public final class TransferCommand implements Callable<Integer>, Validated {
           signTransfer(signer, recipient, randomReference(random), current.blockhash());
       if (i == 0) {
         // Simulate only the first transfer; the others are equivalent.
-        landingOptions.preflight(rpc, transfer.toByteArray());
+        landingOptions.preflight(rpc, List.of(transfer.toByteArray()));
       }
       Signature signature = transfer.signatures().getFirst();
-      signatures.add(signature);
-      landing.submit(signature, transfer.toByteArray(), current.lastValidSlot());
+      byte[] bytes = transfer.toByteArray();
+      transfers.put(signature, bytes);
+      // Before sending, since the transfer may land even if this command is stopped.
+      signatures.println("signature  " + signature);
+      signatures.flush();
+      landing.submit(signature, bytes, current.lastValidSlot());
     }
-    return signatures;
+    return transfers;
   }
 
   /// Returns a random key to add to a transfer, so that otherwise equal transfers get different
@@ -199,27 +233,46 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   private Transaction signTransfer(
       TransactionSigner from, Pubkey recipient, Pubkey reference, Hash blockhash) {
-    return Transaction.sign(
+    var message =
         new MessageBuilder(from.pubkey())
-            .add(SystemProgram.transfer(from.pubkey(), recipient, lamports, reference))
-            .buildLegacy(blockhash),
-        List.of(from));
+            .add(SystemProgram.transfer(from.pubkey(), recipient, lamports, reference));
+    if (computeUnitPrice > 0) {
+      message
+          .add(
+              computeBudget(
+                  new WireWriter(new byte[5]).u8(SET_COMPUTE_UNIT_LIMIT).u32(COMPUTE_UNITS)))
+          .add(
+              computeBudget(
+                  new WireWriter(new byte[9]).u8(SET_COMPUTE_UNIT_PRICE).u64(computeUnitPrice)));
+    }
+    return Transaction.sign(message.buildLegacy(blockhash), List.of(from));
+  }
+
+  private static Instruction computeBudget(WireWriter data) {
+    return new Instruction(
+        WellKnownPrograms.COMPUTE_BUDGET, List.of(), Octets.of(data.toByteArray()));
   }
 
   /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
-  private int awaitAndReport(Landing landing, List<Signature> signatures, PrintWriter out)
+  private int awaitAndReport(Landing landing, Map<Signature, byte[]> transfers, PrintWriter out)
       throws UserException {
     while (landing.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    LandingReport report = new LandingReport(landing, signatures, landingOptions.sendOptions());
+    LandingReport report =
+        new LandingReport(landing, List.copyOf(transfers.keySet()), landingOptions.sendOptions());
     if (json) {
       report.printJson(out);
     } else {
-      if (transferCount == 1) {
-        out.println("signature  " + signatures.getFirst());
-      }
+
       report.printText(out);
+    }
+    for (Signature signature : report.unknown()) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "the outcome of %s is unknown; to retry without paying twice, pass this to vexor send: %s%n",
+              signature, Base64.getEncoder().encodeToString(transfers.get(signature)));
     }
     return report.isSuccess() ? 0 : 1;
   }

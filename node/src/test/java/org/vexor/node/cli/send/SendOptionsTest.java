@@ -47,6 +47,8 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.solana.transaction.WellKnownPrograms;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.EffectOf;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -133,6 +135,43 @@ final class SendOptionsTest {
     assertEquals(
         "020000004d00000000000000",
         HexFormat.of().formatHex(message.instructions().getFirst().data().bytes()));
+  }
+
+  @Test
+  @EffectOf("transfer --with-compute-unit-price")
+  void addsAPriorityFeeForTheUnitsThatATransferNeeds() throws IOException {
+    var _ = attemptedLeaders("transfer", "--with-compute-unit-price=258");
+    Message message = cluster.arrivals().getFirst().transaction().message();
+    assertTrue(message.accounts().contains(WellKnownPrograms.COMPUTE_BUDGET));
+    assertEquals(
+        List.of("02c2010000", "030201000000000000"),
+        message.instructions().stream()
+            .skip(1)
+            .map(each -> HexFormat.of().formatHex(each.data().bytes()))
+            .toList());
+  }
+
+  @Test
+  void aTransfersSignatureIsPrintedBeforeItLands() throws Exception {
+    cluster.landOnlyIf(() -> false);
+    try (var transfer = RunningCommand.start(arguments("transfer"))) {
+      Await.until(() -> !cluster.arrivals().isEmpty());
+      transfer.awaitErr(
+          "signature  " + cluster.arrivals().getFirst().transaction().signatures().getFirst());
+      cluster.landOnlyIf(() -> true);
+    }
+  }
+
+  @Test
+  void aTransactionWithAnInvalidSignatureFailsThePreflightCheck() {
+    byte[] bytes = Base64.getDecoder().decode(signedTransfer(Hash.ZERO));
+    bytes[1] ^= 1;
+    CliRun run =
+        CliRun.of(
+            RunningCommand.flatten(
+                "send", cluster.rpcOptions(), Base64.getEncoder().encodeToString(bytes)));
+    assertTrue(run.err().contains("did not pass signature verification"), run.err());
+    assertEquals(List.of(), cluster.arrivals());
   }
 
   @Test

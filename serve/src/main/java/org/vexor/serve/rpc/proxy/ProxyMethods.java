@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.serve.rpc.NodeJson;
@@ -33,6 +34,10 @@ final class ProxyMethods implements RpcMethods {
 
   /// The timeout of the calls for a preflight check or a health check, which are cheap.
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Matches the methods with which providers send transactions, such as `sendBundle` and
+  /// `qn_sendSmartTransaction`. Agave has none besides `sendTransaction`.
+  private static final Pattern SENDING_METHOD = Pattern.compile("(?i)send|submit|broadcast");
 
   private final LocalNode node;
   private final RpcClient forwarding;
@@ -84,6 +89,9 @@ final class ProxyMethods implements RpcMethods {
           new RpcOutcome.Result(NodeJson.of(node.clusterNodes()));
       case RankMapRpc.METHOD -> forwardRenamed(method, RankMapRpc.LEGACY_METHOD, params);
       case RankMapRpc.LEGACY_METHOD -> forwardRenamed(method, RankMapRpc.METHOD, params);
+      case String name when node.restrictsLeaders() && SENDING_METHOD.matcher(name).find() ->
+          throw new RpcParams.Invalid(
+              "Invalid params: this proxy has a leader list, which the upstream node would ignore; use sendTransaction");
       default -> forward(method, params);
     };
   }

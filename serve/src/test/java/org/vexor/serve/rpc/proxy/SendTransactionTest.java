@@ -260,4 +260,13 @@ final class SendTransactionTest {
     assertEquals(-32602, refusal(proxy.calls.call("sendTransaction", params)).path("code").asInt());
     assertEquals(List.of("sendTransaction"), proxy.upstreamMethods());
   }
+
+  @Test
+  void aLeaderListAlsoStopsAProvidersOtherSendingMethods() {
+    proxy.result("sendBundle", "'id'");
+    assertEquals("id", proxy.calls.call("sendBundle", "[]").path("result").asText());
+    proxy.restrictsLeaders = true;
+    assertEquals(-32602, refusal(proxy.calls.call("sendBundle", "[]")).path("code").asInt());
+    assertEquals(List.of("sendBundle"), proxy.upstreamMethods());
+  }
 }

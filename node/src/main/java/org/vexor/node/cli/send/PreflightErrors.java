@@ -1,0 +1,74 @@
+package org.vexor.node.cli.send;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.serve.rpc.TransactionErrorText;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+
+/// Runs the preflight check for a command, and turns its failures into errors for the user.
+final class PreflightErrors {
+  private static final int MAX_CONCURRENT_CHECKS = 32;
+
+  /// Simulation errors that do not prevent sending. `BlockhashNotFound` can come from a lagging RPC
+  /// node that does not know a new blockhash yet. `AlreadyProcessed` means that the transaction is
+  /// already in a block.
+  private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
+
+  private PreflightErrors() {}
+
+  /// Checks the transactions concurrently. Does nothing if the RPC node does not offer simulations.
+  ///
+  /// @throws UserException for the first one whose request fails, or whose error is not in
+  ///   [#IGNORED_ERRORS]
+  static void check(ClusterRpc rpc, List<byte[]> transactions) throws UserException {
+    Optional<UserException> error =
+        transactions.stream()
+            .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_CHECKS, each -> errorOf(rpc, each)))
+            .flatMap(Optional::stream)
+            .findFirst();
+    if (error.isPresent()) {
+      throw error.get();
+    }
+  }
+
+  private static Optional<UserException> errorOf(ClusterRpc rpc, byte[] transaction) {
+    Optional<JsonNode> failedSimulation;
+    try {
+      failedSimulation = rpc.preflight(transaction);
+    } catch (RpcException e) {
+      return e.code() == RpcException.METHOD_NOT_FOUND
+          ? Optional.empty()
+          : Optional.of(
+              new UserException(
+                  "not sent, because the preflight simulation could not be run: "
+                      + e.getMessage()
+                      + "; try again, or use --skip-preflight",
+                  e));
+    }
+    if (failedSimulation.isPresent()
+        && !IGNORED_ERRORS.contains(failedSimulation.get().path("err").asText())) {
+      // Keep the programs' own log messages, and drop the invocation trace.
+      String logs =
+          failedSimulation
+              .get()
+              .path("logs")
+              .valueStream()
+              .map(JsonNode::asText)
+              .filter(line -> !line.startsWith("Program ") || line.startsWith("Program log"))
+              .collect(Collectors.joining("; "));
+      return Optional.of(
+          new UserException(
+              "not sent, because the preflight simulation failed: "
+                  + TransactionErrorText.of(failedSimulation.get().path("err"))
+                  + (logs.isEmpty() ? "" : " (" + logs + ")")
+                  + "; use --skip-preflight to send it anyway"));
+    }
+    return Optional.empty();
+  }
+}
