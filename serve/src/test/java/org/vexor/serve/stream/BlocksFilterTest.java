@@ -32,6 +32,7 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeRequestFilterEntry;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
@@ -146,7 +147,7 @@ final class BlocksFilterTest {
   void onlyCallsThatNeedALookupTableWaitForIt() throws Exception {
     var table = new AddressTable(key(1), List.of(key(2)));
     var response = new CompletableFuture<List<AddressTable>>();
-    var tables = new LookupTableResolver((_, _) -> new ClusterRpc.Tables(11, response.join()));
+    var tables = new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(11, response.join()));
     try (var rig = rigWithTables(tables)) {
       var filtered = rig.subscribe(blocks(filter().addAccountInclude(key(2).toString())));
       var unfiltered = rig.subscribe(blocks(filter()));
@@ -234,7 +235,7 @@ final class BlocksFilterTest {
     var resume = new CompletableFuture<Void>();
     var tables =
         new LookupTableResolver(
-            (keys, _) -> {
+            (keys, _, _) -> {
               requested.complete(null);
               resume.join();
               return new ClusterRpc.Tables(
@@ -300,12 +301,39 @@ final class BlocksFilterTest {
   }
 
   @Test
+  void aFinalizedTransactionThatAFilterCannotDecideIsDelivered() throws Exception {
+    try (var rig =
+        rigWithTables(new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(20, List.of())))) {
+      var finalized = CommitmentLevel.FINALIZED;
+      var blocks =
+          rig.subscribe(
+              blocks(filter().addAccountInclude(key(0).toString())).setCommitment(finalized));
+      var byAccount =
+          SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(key(0).toString());
+      var transactions =
+          rig.subscribe(all().putTransactions("t", byAccount.build()).setCommitment(finalized));
+      rig.receiveAndFinalize(
+          TestBlock.of(
+              10,
+              9,
+              List.of(),
+              List.of(List.of(TestBlock.transferVia(new AddressTable(key(1), List.of(key(0))))))));
+      assertEquals(List.of(0L), indexes(nextBlock(blocks)));
+      assertEquals(
+          1,
+          transactions.until(SubscribeUpdate::hasBlockMeta).stream()
+              .filter(SubscribeUpdate::hasTransaction)
+              .count());
+    }
+  }
+
+  @Test
   void anUnresolvedTransactionCountsOnce() throws Exception {
     var resume = new CompletableFuture<Void>();
     var lateTable = new AddressTable(key(2), List.of(key(0)));
     var tables =
         new LookupTableResolver(
-            (keys, _) -> {
+            (keys, _, _) -> {
               if (!keys.contains(lateTable.key())) {
                 return new ClusterRpc.Tables(20, List.of());
               }

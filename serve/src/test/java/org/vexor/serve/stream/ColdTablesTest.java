@@ -29,7 +29,7 @@ final class ColdTablesTest {
   void aTableThatArrivesDuringABatchLosesNoTransaction(@TempDir Path directory) throws Exception {
     var tables =
         new LookupTableResolver(
-            (keys, _) ->
+            (keys, _, _) ->
                 new ClusterRpc.Tables(
                     Long.MAX_VALUE,
                     keys.stream().map(each -> new AddressTable(each, List.of(key(0)))).toList()));

@@ -282,7 +282,7 @@ final class StreamsTest {
             directory,
             GrpcConfig.of(StreamRig.ANY_PORT),
             Optional.empty(),
-            new LookupTableResolver((_, _) -> new ClusterRpc.Tables(10, rpcResponse.join())),
+            new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(10, rpcResponse.join())),
             Optional.empty())) {
       var unfiltered = rig.subscribe(all());
       var excluding =
@@ -320,7 +320,7 @@ final class StreamsTest {
     List<Long> requestedMinSlots = new CopyOnWriteArrayList<>();
     var tables =
         new LookupTableResolver(
-            (_, minSlot) -> {
+            (_, minSlot, _) -> {
               requestedMinSlots.add(minSlot);
               return new ClusterRpc.Tables(Math.max(9, minSlot), List.of());
             });
@@ -343,7 +343,7 @@ final class StreamsTest {
                           new AddressTable(TestBlock.key(1), List.of(TestBlock.key(2))))))));
       assertEquals("10/0 F10", trace(call.until(status(10, SLOT_FINALIZED))));
       assertEquals(1, rig.metric("unresolved_transactions"));
-      assertEquals(List.of(0L, 10L), requestedMinSlots.subList(0, 2));
+      assertEquals(10L, requestedMinSlots.getLast());
     }
   }
 }

@@ -391,7 +391,14 @@ public final class ClusterRpc {
   /// @param minContextSlot 0 to accept a response of any age
   /// @throws RpcException with [RpcException#MIN_CONTEXT_SLOT_NOT_REACHED] if every node is behind
   public Tables addressTablesAt(List<Pubkey> keys, long minContextSlot) throws RpcException {
-    Map<String, Object> options = new TreeMap<>(PROCESSED);
+    return addressTablesAt(keys, minContextSlot, "processed");
+  }
+
+  /// Like [#addressTablesAt(List, long)], which reads at `processed`, and so possibly on a fork
+  /// that the cluster skips.
+  public Tables addressTablesAt(List<Pubkey> keys, long minContextSlot, String commitment)
+      throws RpcException {
+    Map<String, Object> options = new TreeMap<>(Map.of("commitment", commitment));
     options.put("encoding", "base64");
     if (minContextSlot > 0) {
       options.put("minContextSlot", minContextSlot);

@@ -55,12 +55,17 @@ public final class TransactionFilter {
   }
 
   public boolean matches(TransactionView transaction, TransactionAccounts accounts) {
+    return required.isSubsetOf(accounts)
+        && (include.size() == 0 || include.intersects(accounts))
+        && mayMatch(transaction, accounts);
+  }
+
+  /// Whether the transaction could match if it has further accounts than the known ones.
+  public boolean mayMatch(TransactionView transaction, TransactionAccounts accounts) {
     return (vote.isEmpty() || vote.get() == transaction.isSimpleVote())
         && (signature.isEmpty()
             || (transaction.signatureCount() > 0
                 && signature.get().matches(transaction.bytes(), transaction.signatureOffset(0))))
-        && required.isSubsetOf(accounts)
-        && (include.size() == 0 || include.intersects(accounts))
         && !exclude.intersects(accounts);
   }
 }

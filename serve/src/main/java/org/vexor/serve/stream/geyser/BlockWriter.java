@@ -111,11 +111,13 @@ final class BlockWriter {
           if (selection != null
               && Objects.requireNonNull(route.block).includesTransactions()
               && !selection.transactions().get(transactions.size())
-              && route.filter.matches(reader.transaction(), accounts)) {
+              && route.matches(reader.transaction(), accounts, !accounts.isComplete())) {
             selection.transactions().set(transactions.size());
             selected.set(transactions.size());
           }
         };
+    boolean isFinalized =
+        selections.keySet().stream().anyMatch(route -> route.subscriber.isFinalizedOnly);
     boolean isPending = false;
     for (StreamEvent.Batch batch : batches) {
       var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
@@ -124,10 +126,11 @@ final class BlockWriter {
           TransactionView view = reader.transaction();
           if (shouldResolve) {
             // The loop continues after a pending table, to request the other tables too.
-            Resolution resolution = tables.resolve(view, slot, accounts);
+            Resolution resolution = tables.resolve(view, slot, isFinalized, accounts);
             isPending |= resolution == Resolution.PENDING;
             if (resolution == Resolution.ABSENT) {
               unresolved.add(BatchPosition.of(batch), transactions.size());
+              selections.keySet().forEach(testRoute);
             }
             index.candidates(view, accounts, testRoute);
           }

@@ -18,6 +18,8 @@ import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.filter.TransactionFilter;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.transaction.TransactionView;
 
 /// The state of one Yellowstone `Subscribe` or `SubscribeDeshred` call. Its requests are parsed and
 /// indexed on a gRPC worker thread, and its updates are produced on the stream thread.
@@ -55,6 +57,15 @@ class Subscriber {
       this.filter = filter;
       this.name = Updates.names(List.of(name));
     }
+
+    /// @param isUndecidable whether some loaded accounts will stay unknown. A finalized transaction
+    ///   is then delivered rather than lost.
+    boolean matches(
+        TransactionView transaction, TransactionAccounts accounts, boolean isUndecidable) {
+      return (subscriber.isFinalizedOnly && isUndecidable)
+          ? filter.mayMatch(transaction, accounts)
+          : filter.matches(transaction, accounts);
+    }
   }
 
   /// An action that is held until no transaction of `slot` or an earlier slot is deferred.
@@ -82,6 +93,9 @@ class Subscriber {
   /// The current transaction filters that cannot be indexed, and so are tested against every
   /// transaction.
   List<Route> unindexed = List.of();
+
+  /// All current transaction filters.
+  List<Route> transactionRoutes = List.of();
 
   /// The current block filters.
   List<Route> blockRoutes = List.of();
@@ -159,6 +173,7 @@ class Subscriber {
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;
+      transactionRoutes = routes;
       blockRoutes = newBlockRoutes;
       if (blockRoutes.isEmpty()) {
         openBlocks.clear();

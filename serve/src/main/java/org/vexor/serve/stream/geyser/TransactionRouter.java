@@ -78,6 +78,10 @@ final class TransactionRouter {
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
   private final List<Subscriber.Route> unindexedRoutes = new ArrayList<>();
   private final List<Subscriber> matchedSubscribers = new ArrayList<>();
+
+  /// The recipients that take only finalized blocks.
+  private final List<Subscriber> finalizedRecipients = new ArrayList<>();
+
   private final Set<Subscriber> pendingFlush = new LinkedHashSet<>();
 
   /// The current transaction: the one that is being matched and sent.
@@ -85,6 +89,9 @@ final class TransactionRouter {
 
   /// The sequence number of the current transaction, which increases each time one is matched.
   private long sequence;
+
+  /// Whether some loaded accounts of the current transaction will stay unknown.
+  private boolean isUndecidable;
 
   private long ticks;
   private long lastTablesRevision;
@@ -137,7 +144,7 @@ final class TransactionRouter {
       while (reader.nextTransaction()) {
         Resolution resolution =
             select(reader.transaction(), position, transactionIndex, shouldResolve);
-        matchFilters();
+        matchFilters(resolution);
         if (resolution == Resolution.PENDING) {
           defer(recipients, position, transactionIndex);
         }
@@ -149,9 +156,13 @@ final class TransactionRouter {
 
   private void selectRecipients(List<Subscriber> recipients) {
     unindexedRoutes.clear();
+    finalizedRecipients.clear();
     for (Subscriber subscriber : recipients) {
       subscriber.isRecipient = true;
       unindexedRoutes.addAll(subscriber.unindexed);
+      if (subscriber.isFinalizedOnly) {
+        finalizedRecipients.add(subscriber);
+      }
     }
   }
 
@@ -169,7 +180,8 @@ final class TransactionRouter {
       accounts.reset(view);
       return Resolution.RESOLVED;
     }
-    Resolution resolution = tables.resolve(view, position.slot(), accounts);
+    Resolution resolution =
+        tables.resolve(view, position.slot(), !finalizedRecipients.isEmpty(), accounts);
     if (resolution == Resolution.ABSENT) {
       unresolved.add(position, transactionIndex);
     }
@@ -178,9 +190,13 @@ final class TransactionRouter {
 
   /// Records the filters that match the current transaction in each recipient's
   /// [Subscriber#matches].
-  private void matchFilters() {
+  private void matchFilters(Resolution resolution) {
+    isUndecidable = resolution == Resolution.ABSENT;
     unindexedRoutes.forEach(testRoute);
     index.candidates(view, accounts, testRoute);
+    if (isUndecidable) {
+      finalizedRecipients.forEach(each -> each.transactionRoutes.forEach(testRoute));
+    }
   }
 
   private void testRoute(Subscriber.Route route) {
@@ -190,7 +206,7 @@ final class TransactionRouter {
         && subscriber.filters == route.requestFilters
         && route.lastTestedSequence != sequence) {
       route.lastTestedSequence = sequence;
-      if (route.filter.matches(view, accounts)) {
+      if (route.matches(view, accounts, isUndecidable)) {
         if (subscriber.matches.isEmpty()) {
           matchedSubscribers.add(subscriber);
         }
@@ -284,7 +300,10 @@ final class TransactionRouter {
       return true;
     }
     var _ = deferredView.parse(pending.bytes(), 0, pending.bytes().length);
-    if (select(deferredView, pending.position(), pending.index(), true) == Resolution.PENDING) {
+    selectRecipients(pending.recipients());
+    Resolution resolution = select(deferredView, pending.position(), pending.index(), true);
+    if (resolution == Resolution.PENDING) {
+      pending.recipients().forEach(each -> each.isRecipient = false);
       boolean isExpired = ticks >= pending.deadlineTick();
       if (isExpired) {
         pending
@@ -298,8 +317,7 @@ final class TransactionRouter {
         .recipients()
         .forEach(
             subscriber -> subscriber.removeDeferred(pending.position().slot(), pending.sequence()));
-    selectRecipients(pending.recipients());
-    matchFilters();
+    matchFilters(resolution);
     sendToMatched(pending.position(), pending.index());
     for (Subscriber subscriber : pending.recipients()) {
       subscriber.isRecipient = false;

@@ -173,7 +173,7 @@ public final class Feed<S> {
     deliverToRecipients(event);
     // Without a prefetch, a consumer that is behind waits for one RPC round trip per block.
     if (shouldPrefetch && event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
-      boolean _ = history.requestTables(batch.slot(), batch.bytes());
+      boolean _ = history.requestTables(batch.slot(), batch.bytes(), false);
     }
     replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
   }

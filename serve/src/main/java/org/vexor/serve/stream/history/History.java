@@ -154,13 +154,13 @@ public final class History {
 
   /// Requests the unknown lookup tables of a serialized entry batch, and returns true if there is
   /// none to wait for. Thread-safe.
-  boolean requestTables(long slot, byte[] batch) {
+  boolean requestTables(long slot, byte[] batch, boolean isFinalized) {
     boolean areTablesReady = true;
     var reader = new EntryBatchReader();
     var _ = reader.wrap(batch, 0, batch.length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        areTablesReady &= !tables.isPending(reader.transaction(), slot);
+        areTablesReady &= !tables.isPending(reader.transaction(), slot, isFinalized);
       }
     }
     return areTablesReady;

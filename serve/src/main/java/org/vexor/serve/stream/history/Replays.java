@@ -92,7 +92,7 @@ final class Replays<S> {
 
   private void advanceCursors() {
     isScheduled.set(false);
-    Map<StreamBlock, Boolean> tablesReadyByBlock = new HashMap<>();
+    Map<Cursor.Step.Deliver, Boolean> tablesReadyByBlock = new HashMap<>();
     Map<Cursor.Step.Deliver, List<Cursor<S>>> cursorsByBlock = new LinkedHashMap<>();
     for (Cursor<S> cursor : List.copyOf(cursors.values())) {
       S consumer = cursor.position.consumer;
@@ -109,7 +109,8 @@ final class Replays<S> {
         switch (cursor.next()) {
           case Cursor.Step.Deliver step -> {
             if (!output.needsTables(consumer)
-                || tablesReadyByBlock.computeIfAbsent(step.block(), this::requestTables)) {
+                || tablesReadyByBlock.computeIfAbsent(
+                    step, _ -> requestTables(step.block(), step.finalizedId().isPresent()))) {
               cursorsByBlock.computeIfAbsent(step, _ -> new ArrayList<>()).add(cursor);
             } else {
               awaitTables(cursor, step.block().slot());
@@ -128,10 +129,10 @@ final class Replays<S> {
 
   /// Requests the address lookup tables that the block uses and that are not known yet. Returns
   /// true if there is no table to wait for. Thread-safe.
-  private boolean requestTables(StreamBlock block) {
+  private boolean requestTables(StreamBlock block, boolean isFinalized) {
     boolean areTablesReady = true;
     for (StreamBlock.Batch batch : block.batches()) {
-      areTablesReady &= history.requestTables(block.slot(), batch.bytes());
+      areTablesReady &= history.requestTables(block.slot(), batch.bytes(), isFinalized);
     }
     return areTablesReady;
   }
@@ -149,7 +150,9 @@ final class Replays<S> {
       // slower than the cluster and never catch up.
       long firstSlot = Math.max(slot, cursor.prefetchedSlot) + 1;
       cursor.prefetchedSlot = slot + PREFETCH_SLOTS;
-      cursor.prefetch = stored.scan(firstSlot, cursor.prefetchedSlot, this::requestTables);
+      boolean isFinalized = cursor.isFinalizedOnly;
+      cursor.prefetch =
+          stored.scan(firstSlot, cursor.prefetchedSlot, block -> requestTables(block, isFinalized));
       for (Cursor<S> other : cursors.values()) {
         if (other.nextSlot == cursor.nextSlot) {
           other.prefetchedSlot = cursor.prefetchedSlot;

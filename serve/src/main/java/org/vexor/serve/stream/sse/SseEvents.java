@@ -77,7 +77,7 @@ final class SseEvents {
           Base58.encode(transaction.bytes(), transaction.signatureOffset(0), Signature.LENGTH));
     }
     ArrayNode keys = json.put("vote", transaction.isSimpleVote()).putArray("accounts");
-    tables.resolve(transaction, slot, accounts);
+    tables.resolve(transaction, slot, false, accounts);
     for (int i = 0; i < accounts.count(); i++) {
       keys.add(Base58.encode(accounts.packed(), i * Pubkey.LENGTH, Pubkey.LENGTH));
     }

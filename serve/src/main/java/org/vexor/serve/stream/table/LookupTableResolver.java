@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
@@ -31,8 +32,12 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Resolves the accounts that transactions load from address lookup tables, using a cache of those
 /// tables. With an RPC node, a table is fetched after its first use. Without one, a table is known
-/// only if the node has received the block that created it. The [EntryListener] methods must be
-/// called by one thread; everything else is thread-safe.
+/// only if the node has received the block that created it.
+///
+/// A table is append-only within one fork, so only what a finalized response contains is kept.
+/// Newer addresses are read at `processed`; they are provisional, and never used for finalized
+/// blocks. The [EntryListener] methods must be called by one thread; everything else is
+/// thread-safe.
 public final class LookupTableResolver implements EntryListener, ComponentSource, AutoCloseable {
   /// How long callers let a transaction or a block wait for its tables, before they end the
   /// subscription that needs it.
@@ -49,11 +54,17 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// since the RPC node is often a few slots behind the shreds.
   private static final long DEGRADED_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
 
+  /// How often the provisional tables are discarded, which bounds the time for which a skipped
+  /// block affects live ones.
+  private static final long PROVISIONAL_NS = TimeUnit.SECONDS.toNanos(30);
+
   private static final byte[] EMPTY = {};
 
   private final Optional<Source> source;
   private final TableCache tables;
   private final TableRequests requests;
+  private final TableCache provisionalTables;
+  private final TableRequests provisionalRequests;
   private final LongSupplier clockNs;
 
   /// The tables that may have been extended in blocks that this node missed; used only without an
@@ -68,6 +79,8 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private long fetchFailures;
   private Optional<String> failure = Optional.empty();
   private long failingSinceNs;
+  private long provisionalSinceNs;
+  private boolean isProvisionalTurn;
 
   private final EntryBatchReader reader = new EntryBatchReader();
 
@@ -79,10 +92,11 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private final Thread fetcher =
       Thread.ofPlatform().name("address-tables").daemon().unstarted(this::fetchUntilClosed);
 
-  /// Fetches tables from an RPC node, as [ClusterRpc#addressTablesAt] does.
+  /// Fetches tables from an RPC node, as [ClusterRpc#addressTablesAt(List, long, String)] does.
   @FunctionalInterface
   public interface Source {
-    ClusterRpc.Tables tables(List<Pubkey> keys, long minContextSlot) throws IOException;
+    ClusterRpc.Tables tables(List<Pubkey> keys, long minContextSlot, String commitment)
+        throws IOException;
   }
 
   /// Creates a cache of the default size that learns tables from blocks alone.
@@ -103,8 +117,19 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   public LookupTableResolver(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
-    requests = new TableRequests(clockNs);
-    tables = new TableCache(maxBytes, requests::onEvicted);
+    requests = new TableRequests("finalized", clockNs);
+    provisionalRequests = new TableRequests("processed", clockNs);
+    tables = new TableCache(maxBytes, this::forgetResponses);
+    provisionalTables = new TableCache(maxBytes / 8, this::forgetResponses);
+  }
+
+  private void forgetResponses(Pubkey key) {
+    requests.onEvicted(key);
+    provisionalRequests.onEvicted(key);
+  }
+
+  private int queuedCount() {
+    return requests.queuedCount() + provisionalRequests.queuedCount();
   }
 
   /// The error message for a subscription whose tables did not arrive in time.
@@ -133,7 +158,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   }
 
   private synchronized void awaitRequest() throws InterruptedException {
-    while (requests.queuedCount() == 0) {
+    while (queuedCount() == 0) {
       wait();
     }
   }
@@ -148,7 +173,11 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
       return Duration.ZERO;
     }
     try {
-      onFetched(request, source.orElseThrow().tables(request.keys(), request.minContextSlot()));
+      onFetched(
+          request,
+          source
+              .orElseThrow()
+              .tables(request.keys(), request.minContextSlot(), request.queue().commitment));
       return request.keys().size() == TableRequests.MAX_KEYS ? Duration.ZERO : FETCH_PAUSE;
     } catch (IOException | RuntimeException e) {
       onFetchFailed(request, e);
@@ -157,20 +186,50 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   }
 
   private synchronized Optional<TableRequests.Request> nextRequest() {
-    return requests.next();
+    isProvisionalTurn =
+        requests.queuedCount() == 0
+            || (!isProvisionalTurn && provisionalRequests.queuedCount() > 0);
+    return (isProvisionalTurn ? provisionalRequests : requests).next();
   }
 
   private synchronized void onFetched(TableRequests.Request request, ClusterRpc.Tables response) {
     revision++;
     failure = Optional.empty();
-    requests.onResponse(request, response.slot());
+    request.queue().onResponse(request, response.slot());
+    TableCache cache = request.queue().equals(requests) ? tables : provisionalTables;
+    if (provisionalTables.size() == 0) {
+      provisionalSinceNs = clockNs.getAsLong();
+    }
     for (AddressTable table : response.tables()) {
       byte[] addresses = append(EMPTY, table.addresses());
-      byte[] cached = tables.get(table.key());
       // A response that is a prefix of the cached table comes from a lagging RPC node, and is
       // ignored.
-      if (cached == null || Arrays.mismatch(cached, addresses) != addresses.length) {
-        tables.put(table.key(), addresses);
+      if (!startsWith(cache.get(table.key()), addresses)) {
+        cache.put(table.key(), addresses);
+      }
+    }
+  }
+
+  private static boolean startsWith(byte @Nullable [] table, byte[] prefix) {
+    return table != null
+        && table.length >= prefix.length
+        && Arrays.equals(table, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  /// Returns the table's known addresses.
+  private byte[] addresses(Pubkey key, boolean isFinalized) {
+    byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
+    byte[] provisional =
+        isFinalized || provisionalTables.size() == 0 ? null : provisionalTables.get(key);
+    return provisional != null && startsWith(provisional, table) ? provisional : table;
+  }
+
+  private void expireProvisionalTables() {
+    if (provisionalTables.size() > 0
+        && clockNs.getAsLong() - provisionalSinceNs >= PROVISIONAL_NS) {
+      for (Pubkey key : provisionalTables.snapshot().keySet()) {
+        provisionalTables.remove(key);
+        forgetResponses(key);
       }
     }
   }
@@ -181,7 +240,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
       failingSinceNs = clockNs.getAsLong();
     }
     failure = Optional.of(String.valueOf(e.getMessage()));
-    requests.onFailure(request);
+    request.queue().onFailure(request);
   }
 
   private static byte[] append(byte[] table, List<Pubkey> added) {
@@ -204,9 +263,11 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     metrics.counter("resolved", "Transactions whose lookups were resolved", resolvedCount);
     metrics.counter(
         "unresolved", "Transactions whose lookups could not be resolved", unresolvedCount);
-    metrics.gauge(
-        "fetches_pending", "Tables waiting to be fetched over RPC", requests.queuedCount());
-    metrics.counter("fetches_dropped", "Fetches dropped at a full queue", requests.droppedCount());
+    metrics.gauge("fetches_pending", "Tables waiting to be fetched over RPC", queuedCount());
+    metrics.counter(
+        "fetches_dropped",
+        "Fetches dropped at a full queue",
+        requests.droppedCount() + provisionalRequests.droppedCount());
     metrics.counter("fetch_failures", "Failed fetches", fetchFailures);
     Optional<String> problem =
         failure.filter(_ -> clockNs.getAsLong() - failingSinceNs >= DEGRADED_AFTER_NS);
@@ -223,29 +284,42 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// Fills `accounts` with the known accounts of a transaction in `slot`, requests its unknown
   /// tables, and returns whether to wait for them. The accounts and the result come from the same
   /// state of the cache.
-  public Resolution resolve(TransactionView transaction, long slot, TransactionAccounts accounts) {
+  ///
+  /// @param isFinalized whether provisional addresses must not be used
+  public Resolution resolve(
+      TransactionView transaction, long slot, boolean isFinalized, TransactionAccounts accounts) {
     accounts.reset(transaction);
     if (transaction.lookupCount() == 0) {
       return Resolution.RESOLVED;
     }
     synchronized (this) {
-      resolveLookups(transaction, accounts);
+      expireProvisionalTables();
+      resolveLookups(transaction, isFinalized, accounts);
       if (accounts.isComplete) {
         return Resolution.RESOLVED;
       }
-      return isPending(transaction, slot) ? Resolution.PENDING : Resolution.ABSENT;
+      return isPending(transaction, slot, isFinalized) ? Resolution.PENDING : Resolution.ABSENT;
     }
   }
 
-  private void resolveLookups(TransactionView transaction, TransactionAccounts accounts) {
+  private void resolveLookups(
+      TransactionView transaction, boolean isFinalized, TransactionAccounts accounts) {
     for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
       addTableAddresses(
-          transaction.bytes(), cursor.writableOffset(), cursor.writableCount(), accounts);
+          transaction.bytes(),
+          cursor.writableOffset(),
+          cursor.writableCount(),
+          isFinalized,
+          accounts);
     }
     accounts.writableEnd = accounts.count();
     for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
       addTableAddresses(
-          transaction.bytes(), cursor.readonlyOffset(), cursor.readonlyCount(), accounts);
+          transaction.bytes(),
+          cursor.readonlyOffset(),
+          cursor.readonlyCount(),
+          isFinalized,
+          accounts);
     }
     if (accounts.isComplete) {
       resolvedCount++;
@@ -255,16 +329,15 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   }
 
   private void addTableAddresses(
-      byte[] bytes, int offset, int count, TransactionAccounts accounts) {
+      byte[] bytes, int offset, int count, boolean isFinalized, TransactionAccounts accounts) {
     Pubkey key = Pubkey.of(bytes, lookupCursor.tableOffset());
-    byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
+    byte[] table = addresses(key, isFinalized);
     for (int i = offset; i < offset + count; i++) {
       int addressOffset = (bytes[i] & 0xff) * Pubkey.LENGTH;
       if (addressOffset < table.length) {
         accounts.add(table, addressOffset, 1);
       } else {
         accounts.isComplete = false;
-        requestFetch(key, 0);
       }
     }
   }
@@ -273,11 +346,14 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// should wait for any of them. It does not wait for a table if the RPC node has already
   /// responded for that table at `slot` or later. This is only for prefetching: the cache can
   /// change before the transaction is resolved.
-  public boolean isPending(TransactionView transaction, long slot) {
-    return source.isPresent() && transaction.lookupCount() > 0 && requestMissing(transaction, slot);
+  public boolean isPending(TransactionView transaction, long slot, boolean isFinalized) {
+    return source.isPresent()
+        && transaction.lookupCount() > 0
+        && requestMissing(transaction, slot, isFinalized);
   }
 
-  private synchronized boolean requestMissing(TransactionView transaction, long slot) {
+  private synchronized boolean requestMissing(
+      TransactionView transaction, long slot, boolean isFinalized) {
     boolean isPending = false;
     byte[] bytes = transaction.bytes();
     for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
@@ -286,10 +362,14 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
           Math.max(
               highestIndex(bytes, cursor.writableOffset(), cursor.writableCount()),
               highestIndex(bytes, cursor.readonlyOffset(), cursor.readonlyCount()));
-      if (highestIndex * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length
-          && !requests.hasResponseAt(key, slot)) {
+      if (highestIndex * Pubkey.LENGTH >= addresses(key, isFinalized).length
+          && !requests.hasResponseAt(key, slot)
+          && (isFinalized || !provisionalRequests.hasResponseAt(key, slot))) {
         isPending = true;
-        requestFetch(key, slot);
+        // Most tables are old, so a live transaction also tries the finalized state first.
+        (isFinalized || !requests.hasResponseAt(key, 0) ? requests : provisionalRequests)
+            .requestFetch(key, slot);
+        notifyAll();
       }
     }
     return isPending;
@@ -320,13 +400,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     }
   }
 
-  private synchronized void requestFetch(Pubkey key, long slot) {
-    if (source.isPresent()) {
-      requests.requestFetch(key, slot);
-      notifyAll();
-    }
-  }
-
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
     List<TableChange> batchChanges = new ArrayList<>();
@@ -342,16 +415,13 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   }
 
   /// Applies a table instruction from a complete block. The instruction may have failed on chain,
-  /// so with an RPC node it only allows a new fetch, and requests one if a cached table was
-  /// extended. The cached addresses stay valid meanwhile, since tables are append-only.
+  /// so with an RPC node it only allows a new fetch.
   private synchronized void applyChange(TableChange change) {
     byte[] cached = tables.get(change.table());
     revision++;
     if (source.isPresent()) {
       requests.invalidate(change.table());
-      if (cached != null && change.kind() == TableChange.Kind.EXTENDED) {
-        requestFetch(change.table(), 0);
-      }
+      provisionalRequests.invalidate(change.table());
     } else if (change.kind() == TableChange.Kind.CLOSED) {
       tables.remove(change.table());
     } else if (change.kind() == TableChange.Kind.CREATED) {

@@ -18,8 +18,9 @@ import org.vexor.solana.Pubkey;
 final class TableRequests {
   /// The parameters of one `getMultipleAccounts` request.
   ///
+  /// @param queue the queue that the request is from
   /// @param minContextSlot the slot that the RPC node must have reached; 0 for any slot
-  record Request(List<Pubkey> keys, long minContextSlot) {}
+  record Request(TableRequests queue, List<Pubkey> keys, long minContextSlot) {}
 
   private record Response(long contextSlot, long timeNs) {}
 
@@ -29,6 +30,9 @@ final class TableRequests {
   private static final int MAX_QUEUED = 16_384;
   private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long RESPONSE_EXPIRY_NS = TimeUnit.MINUTES.toNanos(2);
+
+  /// The commitment level of the requests.
+  final String commitment;
 
   private final LongSupplier clockNs;
 
@@ -49,7 +53,8 @@ final class TableRequests {
   private boolean isRetryTurn;
   private long droppedCount;
 
-  TableRequests(LongSupplier clockNs) {
+  TableRequests(String commitment, LongSupplier clockNs) {
+    this.commitment = commitment;
     this.clockNs = clockNs;
   }
 
@@ -61,8 +66,8 @@ final class TableRequests {
 
   /// Queues a table for fetching, unless it was requested within the last [#RETRY_INTERVAL_NS].
   ///
-  /// @param slot the slot of the transaction that waits for the table, or 0 if none is waiting. It
-  ///   becomes the `minContextSlot` if the RPC node has responded for this table before.
+  /// @param slot the slot of the transaction that waits for the table. It becomes the
+  ///   `minContextSlot` if the RPC node has responded for this table before.
   void requestFetch(Pubkey key, long slot) {
     Long lastRequestedNs = requestTimesNs.get(key);
     if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_INTERVAL_NS) {
@@ -101,7 +106,7 @@ final class TableRequests {
       minContextSlot = Math.min(minContextSlot, entry.getValue());
       requestTimesNs.putLast(entry.getKey(), nowNs);
     }
-    return keys.isEmpty() ? Optional.empty() : Optional.of(new Request(keys, minContextSlot));
+    return keys.isEmpty() ? Optional.empty() : Optional.of(new Request(this, keys, minContextSlot));
   }
 
   private static <V> void expire(SequencedMap<Pubkey, V> map, Predicate<V> isExpired) {

@@ -52,7 +52,8 @@ final class TransactionWriterTest {
 
   @Test
   void everyFieldOfTheSchemaIsWritten() throws Exception {
-    try (var tables = new LookupTableResolver((_, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
+    try (var tables =
+        new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
       var legacyMessage =
           writeAndParse(tables, TransactionView.LEGACY, List.of(), TransactionConfig.NONE)
               .getTransaction()
@@ -116,7 +117,7 @@ final class TransactionWriterTest {
     var view = new TransactionView();
     assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
     var accounts = new TransactionAccounts();
-    while (tables.resolve(view, 0, accounts) == Resolution.PENDING) {
+    while (tables.resolve(view, 0, false, accounts) == Resolution.PENDING) {
       tables.fetch();
     }
     var update =
@@ -155,7 +156,7 @@ final class TransactionWriterTest {
     var view = new TransactionView();
     if (bytes != null && view.parse(bytes, 0, bytes.length) == TransactionRefusal.NONE) {
       var accounts = new TransactionAccounts();
-      new LookupTableResolver().resolve(view, 0, accounts);
+      new LookupTableResolver().resolve(view, 0, false, accounts);
       recordFields(
           SubscribeUpdate.parseFrom(
               new TransactionWriter().update(POSITION, 0, view, accounts, true)));

@@ -15,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.status.ComponentStatus;
@@ -135,7 +137,7 @@ final class LookupTableResolverTest {
   void fetchesTablesAtTheirFirstUse() throws Exception {
     try (var tables =
         new LookupTableResolver(
-            (keys, _) ->
+            (keys, _, _) ->
                 new ClusterRpc.Tables(
                     0, keys.equals(List.of(TABLE)) ? List.of(TABLE_CONTENT) : List.of()))) {
       assertFalse(resolvesRecipient(tables));
@@ -159,7 +161,7 @@ final class LookupTableResolverTest {
     var tables =
         new LookupTableResolver(
             Optional.of(
-                (_, minSlot) -> {
+                (_, minSlot, _) -> {
                   if (rpcSlot.get() < minSlot) {
                     throw new IOException("behind");
                   }
@@ -168,19 +170,50 @@ final class LookupTableResolverTest {
             1 << 20,
             clock::get);
     for (int second = 0; second < 20; second++) {
-      assertTrue(tables.isPending(transfer(), 100));
+      assertTrue(tables.isPending(transfer(), 100, false));
       tables.fetch();
       clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
     }
     assertEquals(ComponentStatus.State.DEGRADED, tables.status().getFirst().state());
-    assertFalse(tables.isPending(transfer(), 90));
+    assertFalse(tables.isPending(transfer(), 90, false));
     rpcSlot.set(100);
     tables.fetch();
-    assertFalse(tables.isPending(transfer(), 100));
-    assertTrue(tables.isPending(transfer(), 101));
+    assertFalse(tables.isPending(transfer(), 100, false));
+    assertTrue(tables.isPending(transfer(), 101, false));
     var accounts = new TransactionAccounts();
-    assertEquals(Resolution.ABSENT, tables.resolve(transfer(), 100, accounts));
-    assertEquals(Resolution.PENDING, tables.resolve(transfer(), 101, accounts));
+    assertEquals(Resolution.ABSENT, tables.resolve(transfer(), 100, false, accounts));
+    assertEquals(Resolution.PENDING, tables.resolve(transfer(), 101, false, accounts));
+  }
+
+  @Test
+  void addressesFromASkippedBlockAreNeitherKeptNorUsedForFinalizedBlocks() {
+    var clock = new AtomicLong();
+    var finalized = new AtomicReference<>(new ClusterRpc.Tables(90, List.of()));
+    var skipped =
+        new ClusterRpc.Tables(100, List.of(new AddressTable(TABLE, List.of(RECIPIENT, key(2)))));
+    var tables =
+        new LookupTableResolver(
+            Optional.of(
+                (_, _, commitment) ->
+                    commitment.equals("finalized")
+                        ? Objects.requireNonNull(finalized.get())
+                        : skipped),
+            1 << 20,
+            clock::get);
+    var accounts = new TransactionAccounts();
+    while (tables.resolve(transfer(), 100, false, accounts) == Resolution.PENDING) {
+      tables.fetch();
+    }
+    assertFalse(accounts.contains(RECIPIENT.bytes(), 0));
+    assertEquals(Resolution.PENDING, tables.resolve(transfer(), 100, true, accounts));
+    assertEquals(Map.of(), tables.snapshot());
+
+    finalized.set(new ClusterRpc.Tables(110, List.of(TABLE_CONTENT)));
+    clock.set(TimeUnit.SECONDS.toNanos(30));
+    assertFalse(resolvesRecipient(tables));
+    tables.fetch();
+    assertTrue(resolvesRecipient(tables));
+    assertEquals(Resolution.RESOLVED, tables.resolve(transfer(), 100, true, accounts));
   }
 
   @Test
@@ -221,7 +254,7 @@ final class LookupTableResolverTest {
 
   private static boolean resolvesRecipient(LookupTableResolver tables) {
     var accounts = new TransactionAccounts();
-    tables.resolve(transfer(), 0, accounts);
+    tables.resolve(transfer(), 0, false, accounts);
     return accounts.contains(RECIPIENT.bytes(), 0);
   }
 
