@@ -2,17 +2,13 @@ package org.vexor.serve.stream.table;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +18,6 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.LookupCursor;
@@ -82,12 +77,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private long provisionalSinceNs;
   private boolean isProvisionalTurn;
 
-  private final EntryBatchReader reader = new EntryBatchReader();
-
-  /// The table changes in incomplete blocks, by slot and then by the first shred index of the
-  /// batch.
-  private final Map<Long, NavigableMap<Integer, List<TableChange>>> pendingChanges =
-      new HashMap<>();
+  private final PendingChanges pendingChanges = new PendingChanges();
 
   private final Thread fetcher =
       Thread.ofPlatform().name("address-tables").daemon().unstarted(this::fetchUntilClosed);
@@ -402,16 +392,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
 
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    List<TableChange> batchChanges = new ArrayList<>();
-    var _ = reader.wrap(bytes, 0, length);
-    while (reader.nextEntry()) {
-      while (reader.nextTransaction()) {
-        batchChanges.addAll(TableChange.of(reader.transaction()));
-      }
-    }
-    if (!batchChanges.isEmpty()) {
-      pendingChanges.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, batchChanges);
-    }
+    pendingChanges.addBatch(slot, firstIndex, bytes, length);
   }
 
   /// Applies a table instruction from a complete block. The instruction may have failed on chain,
@@ -433,20 +414,17 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
 
   @Override
   public void voided(long slot, int beforeIndex) {
-    pendingChanges.getOrDefault(slot, new TreeMap<>()).headMap(beforeIndex).clear();
+    pendingChanges.discardBefore(slot, beforeIndex);
   }
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
-    NavigableMap<Integer, List<TableChange>> blockChanges = pendingChanges.remove(slot);
-    if (blockChanges != null) {
-      blockChanges.values().forEach(batch -> batch.forEach(this::applyChange));
-    }
+    pendingChanges.remove(slot).forEach(this::applyChange);
   }
 
   @Override
   public void abandoned(long slot) {
-    pendingChanges.remove(slot);
+    var _ = pendingChanges.remove(slot);
   }
 
   @Override
