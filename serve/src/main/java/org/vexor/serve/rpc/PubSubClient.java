@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.serve.http.HttpLimits;
@@ -28,7 +27,7 @@ final class PubSubClient {
   static final int TOPIC_CHARS = 512;
 
   /// The longest time that the close of an interrupted client waits for its signature
-  /// subscriptions, if their statuses are known. A blockhash is valid for about a minute.
+  /// subscriptions. A blockhash is valid for about a minute.
   static final Duration MAX_CLOSE_DELAY = Duration.ofSeconds(90);
 
   static final String INTERRUPTED =
@@ -38,14 +37,13 @@ final class PubSubClient {
   static final class Shared {
     final Scheduler scheduler;
     final Refusals refusals;
-    final BooleanSupplier mayOweConfirmation;
+
     final Counts counts = new Counts();
     final Counts weights = new Counts();
     long lastSubscriptionId;
     long interruptedClients;
 
-    Shared(Scheduler scheduler, Refusals refusals, BooleanSupplier mayOweConfirmation) {
-      this.mayOweConfirmation = mayOweConfirmation;
+    Shared(Scheduler scheduler, Refusals refusals) {
       this.scheduler = scheduler;
       this.refusals = refusals;
     }
@@ -150,22 +148,10 @@ final class PubSubClient {
   /// So the close waits until the signature subscriptions, which miss nothing, have been notified.
   private void interrupt() {
     if (cancelCloseTimer.isEmpty()) {
-      scheduleClose(MAX_CLOSE_DELAY);
+      cancelCloseTimer =
+          Optional.of(shared.scheduler.schedule(MAX_CLOSE_DELAY, this::closeAsInterrupted));
       closeIfInterrupted();
     }
-  }
-
-  /// The close is postponed while the [ExpiryGuard] is active, because it would lift that guard.
-  private void scheduleClose(Duration delay) {
-    Runnable onDue =
-        () -> {
-          if (!isClosed && counts.signatures > 0 && shared.mayOweConfirmation.getAsBoolean()) {
-            scheduleClose(Duration.ofSeconds(1));
-          } else {
-            closeAsInterrupted();
-          }
-        };
-    cancelCloseTimer = Optional.of(shared.scheduler.schedule(delay, onDue));
   }
 
   private void closeIfInterrupted() {

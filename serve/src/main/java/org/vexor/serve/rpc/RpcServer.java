@@ -38,7 +38,7 @@ public final class RpcServer implements AutoCloseable {
     refusals = site.refusals();
     dispatcher = new RpcDispatcher(refusals);
     var subscribers = new Subscribers(subscriptions, Scheduler.SYSTEM, refusals);
-    this.methods = new ExpiryGuard(methods, subscribers);
+    this.methods = methods;
     var pubSub = new PubSub(subscribers, this::executeToString);
     site.on("POST", "/", this::handlePost)
         .on("OPTIONS", "/", RpcServer::corsPreflight)

@@ -25,19 +25,12 @@ final class SignatureSubscriptions {
   /// poll is one call, so that they cannot use up that node's rate limit.
   static final int MAX_PER_CALL = 256;
 
-  /// A search of the history that keeps failing is given up, after a minute or more, because all
-  /// clients are denied the block height meanwhile.
-  private static final int MAX_HISTORY_SEARCHES = 12;
-
   private final Optional<UpstreamFeed> feed;
 
   /// With the next one to poll first.
   private final SequencedSet<Watch> watches = new LinkedHashSet<>();
 
   private final Set<Watch> awaitingReceipt = new LinkedHashSet<>();
-
-  /// Whether a request has passed its deadline, and no poll has succeeded since.
-  private boolean isPollOverdue;
 
   SignatureSubscriptions(Optional<UpstreamFeed> feed) {
     this.feed = feed;
@@ -62,7 +55,7 @@ final class SignatureSubscriptions {
 
   /// Forwards the subscriptions that were refused while there was no connection.
   void onUpstreamOpen() {
-    watches.forEach(watch -> watch.hasGap |= watch.lacksRecentPoll());
+
     watches.stream().filter(watch -> watch.isRefused).toList().forEach(Watch::forward);
   }
 
@@ -82,63 +75,28 @@ final class SignatureSubscriptions {
 
   /// Returns the subscriptions that depend on polls, and as many others as fit in the last call.
   List<Watch> nextToPoll() {
-    boolean isResponsive = isResponsive();
-    Predicate<Watch> isCovered = watch -> isResponsive && watch.isForwarded && !watch.hasGap;
+    Predicate<Watch> isCovered = isCovered();
     List<Watch> next =
         new ArrayList<>(watches.stream().filter(isCovered.negate()).limit(MAX_PER_POLL).toList());
     int calls = Math.max(1, Math.ceilDiv(next.size(), MAX_PER_CALL));
     watches.stream().filter(isCovered).limit(calls * MAX_PER_CALL - next.size()).forEach(next::add);
-    watches.forEach(watch -> watch.isSkipped = true);
-    for (Watch watch : next) {
-      watch.isSkipped = false;
-      watches.addLast(watch);
-    }
+    next.forEach(watches::addLast);
     return next;
   }
 
-  /// Reports that a poll, or a search that delays the next one, has passed its deadline.
-  void onPollOverdue() {
-    isPollOverdue = true;
-  }
-
-  /// Reports that the requests of a poll have succeeded.
-  void onRoundEnded(boolean isTimely) {
-    isPollOverdue = false;
-    watches.forEach(watch -> watch.isPollLate = !isTimely);
-  }
-
-  void onPollFailed() {
-    watches.forEach(Watch::onMissedPoll);
-  }
-
-  /// Reports that polls have failed for so long that a status may have left the node's cache.
-  void onLongGap() {
+  /// Disconnects the clients whose subscriptions depend on polls. An SDK that got no notification
+  /// would report its transaction as expired.
+  void onPollsFailing() {
     watches.stream()
-        .filter(watch -> watch.hasGap)
-        .forEach(watch -> watch.searchesLeft = MAX_HISTORY_SEARCHES);
+        .filter(isCovered().negate())
+        .toList()
+        .forEach(watch -> watch.subscription.onInterrupted());
   }
 
-  /// Returns the subscriptions to look up in the history, and counts the attempt.
-  List<Watch> nextToSearch() {
-    List<Watch> next =
-        watches.stream().filter(watch -> watch.searchesLeft > 0).limit(MAX_PER_CALL).toList();
-    next.forEach(watch -> watch.searchesLeft--);
-    return next;
-  }
-
-  /// Whether a transaction may have been confirmed without its subscriber being notified.
-  boolean isBehind() {
-    boolean isResponsive = isResponsive();
-    return watches.stream()
-        .anyMatch(
-            watch ->
-                watch.hasGap
-                    || watch.searchesLeft > 0
-                    || (watch.lacksRecentPoll() && !(isResponsive && watch.isForwarded)));
-  }
-
-  private boolean isResponsive() {
-    return feed.filter(UpstreamFeed::isResponsive).isPresent();
+  /// Tests whether the upstream node has a subscription, and would notify it.
+  private Predicate<Watch> isCovered() {
+    boolean isResponsive = feed.filter(UpstreamFeed::isResponsive).isPresent();
+    return watch -> isResponsive && watch.isForwarded;
   }
 
   private static ObjectNode withContext(long slot) {
@@ -156,19 +114,6 @@ final class SignatureSubscriptions {
     private boolean isForwarded;
 
     private boolean isRefused;
-    private boolean hasMissedPoll;
-    private int searchesLeft;
-
-    /// Whether the latest poll had no room for the subscription.
-    private boolean isSkipped;
-
-    /// Whether the latest poll since the subscription began missed its deadline.
-    private boolean isPollLate;
-
-    /// Whether a poll was missed while the upstream node lacked the subscription. Only a poll
-    /// closes the gap, because that node notifies a new subscription no earlier than its next
-    /// block.
-    private boolean hasGap;
 
     private Watch(Subscription subscription, SignatureParams params) {
       this.subscription = subscription;
@@ -179,30 +124,9 @@ final class SignatureSubscriptions {
       return params.signature();
     }
 
-    private boolean lacksRecentPoll() {
-      return hasMissedPoll || isSkipped || isPollLate || isPollOverdue;
-    }
-
     private void forward() {
       isRefused = false;
       feed.ifPresent(upstream -> upstream.subscribe(subscription.topic(), this));
-    }
-
-    /// @param isTimely whether the response came quickly, so that an absent status still holds
-    void onPolled(Optional<TransactionStatus> status, boolean isTimely) {
-      hasMissedPoll &= !isTimely;
-      hasGap &= !isTimely;
-      onStatus(status);
-    }
-
-    private void onMissedPoll() {
-      hasMissedPoll = true;
-      hasGap |= !isForwarded;
-    }
-
-    void onSearched(Optional<TransactionStatus> status) {
-      searchesLeft = 0;
-      onStatus(status);
     }
 
     void onStatus(Optional<TransactionStatus> status) {
@@ -238,7 +162,6 @@ final class SignatureSubscriptions {
     @Override
     public void onInterrupted() {
       isForwarded = false;
-      hasGap |= hasMissedPoll;
     }
 
     private void release() {

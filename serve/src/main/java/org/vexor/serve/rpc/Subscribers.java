@@ -68,7 +68,7 @@ public final class Subscribers {
   Subscribers(SubscriptionSource source, Scheduler scheduler, Refusals refusals) {
     this.source = source;
     Scheduler locking = (delay, task) -> scheduler.schedule(delay, () -> runLocked(task));
-    shared = new PubSubClient.Shared(locking, refusals, this::mayOweConfirmation);
+    shared = new PubSubClient.Shared(locking, refusals);
     feed = source.upstream().map(upstream -> new UpstreamFeed(upstream, locking));
     signatures = new SignatureSubscriptions(feed);
     poller = new SignaturePoller(source, signatures, this, locking);
@@ -243,12 +243,6 @@ public final class Subscribers {
   /// [#status].
   public void pollSignatures() {
     poller.poll();
-  }
-
-  /// Whether a subscribed transaction may have been confirmed without a notification, because
-  /// neither polls nor the upstream WebSocket work.
-  synchronized boolean mayOweConfirmation() {
-    return signatures.isBehind();
   }
 
   public synchronized Status status() {

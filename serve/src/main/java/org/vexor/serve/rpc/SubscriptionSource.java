@@ -47,10 +47,8 @@ public interface SubscriptionSource {
   Optional<TransactionStatus> cachedStatus(Signature signature);
 
   /// Returns the current status of each of at most 256 transactions. May block.
-  ///
-  /// @param searchHistory whether to search beyond the cache of recent statuses
-  default List<Optional<TransactionStatus>> currentStatuses(
-      List<Signature> signatures, boolean searchHistory) throws IOException {
+  default List<Optional<TransactionStatus>> currentStatuses(List<Signature> signatures)
+      throws IOException {
     return signatures.stream().map(this::cachedStatus).toList();
   }
 

@@ -26,9 +26,8 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   final Refusals refusals = new Refusals();
   final Map<Signature, TransactionStatus> statuses = new HashMap<>();
   final Map<Signature, TransactionStatus> cachedStatuses = new HashMap<>();
-  final Map<Signature, TransactionStatus> history = new HashMap<>();
 
-  /// The number of signatures of each poll, followed by `h` if it searched the history.
+  /// The number of signatures of each poll.
   final List<String> polls = new ArrayList<>();
 
   /// The errors of the next polls.
@@ -191,19 +190,14 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   }
 
   @Override
-  public List<Optional<TransactionStatus>> currentStatuses(
-      List<Signature> signatures, boolean searchHistory) throws IOException {
-    polls.add(signatures.size() + (searchHistory ? "h" : ""));
+  public List<Optional<TransactionStatus>> currentStatuses(List<Signature> signatures)
+      throws IOException {
+    polls.add(Integer.toString(signatures.size()));
     duringPoll.run();
     if (!pollFailures.isEmpty()) {
       throw pollFailures.remove();
     }
-    return signatures.stream()
-        .map(
-            each ->
-                Optional.ofNullable(
-                    statuses.getOrDefault(each, searchHistory ? history.get(each) : null)))
-        .toList();
+    return signatures.stream().map(each -> Optional.ofNullable(statuses.get(each))).toList();
   }
 
   @Override

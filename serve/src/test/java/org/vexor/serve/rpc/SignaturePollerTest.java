@@ -1,9 +1,8 @@
 package org.vexor.serve.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.serve.rpc.PubSubClient.INTERRUPTED;
 import static org.vexor.serve.rpc.PubSubFixture.signature;
 
 import com.sun.net.httpserver.HttpServer;
@@ -46,125 +45,42 @@ final class SignaturePollerTest {
     subscribeAll(false);
     proxy.subscribers.pollSignatures();
     assertEquals(List.of("256"), proxy.polls);
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-
     proxy.isSilent = true;
-    assertTrue(proxy.subscribers.mayOweConfirmation());
     proxy.subscribers.pollSignatures();
     assertEquals(List.of("256", "256", "256"), proxy.polls);
-    assertFalse(proxy.subscribers.mayOweConfirmation());
   }
 
   @Test
-  void pongsDoNotExcuseASlowPollOfRefusedSubscriptions() {
+  void aSlowPollClosesTheClientsOfRefusedSubscriptions() {
     subscribeAll(true);
-    List<Boolean> isGuarding = new ArrayList<>();
+    List<List<String>> received = new ArrayList<>();
     proxy.duringPoll =
         () -> {
-          proxy.advance(Duration.ofMillis(1_500));
-          isGuarding.add(proxy.subscribers.mayOweConfirmation());
+          proxy.advance(Duration.ofSeconds(3));
+          received.add(wallet.take());
+          received.add(proxy.subscribers.status().pollFailure().stream().toList());
         };
     proxy.subscribers.pollSignatures();
-    assertEquals(List.of(false, true), isGuarding);
+    assertEquals(
+        List.of(List.of(), List.of(), List.of(INTERRUPTED), List.of("no response within 5 s")),
+        received);
   }
 
   @Test
-  void onePollClosesTheGapsOfAllRenewedSubscriptions() {
-    subscribeAll(false);
-    proxy.fail(false);
-    proxy.pollFailures.add(new IOException("failed"));
-    proxy.subscribers.pollSignatures();
-    proxy.open();
-    proxy.flush();
-    assertTrue(proxy.subscribers.mayOweConfirmation());
-    proxy.subscribers.pollSignatures();
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-  }
-
-  @Test
-  void aLatePollDoesNotCountAgainstALaterSubscription() {
-    subscribeAll(false);
-    proxy.duringPoll = () -> proxy.advance(SignaturePoller.MAX_DELAY);
-    proxy.subscribers.pollSignatures();
-    wallet.start("signatureSubscribe", "['%s']".formatted(signature(COUNT)));
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-  }
-
-  @Test
-  void aHungPollCountsAgainstASubscriptionThatBeginsMeanwhile() {
-    subscribeAll(false);
-    proxy.duringPoll =
-        () -> {
-          proxy.advance(SignaturePoller.MAX_DELAY);
-          assertFalse(proxy.subscribers.mayOweConfirmation());
-          wallet.start("signatureSubscribe", "['%s']".formatted(signature(COUNT)));
-          assertTrue(proxy.subscribers.mayOweConfirmation());
-        };
-    proxy.subscribers.pollSignatures();
-    assertEquals(List.of("256"), proxy.polls);
-  }
-
-  @Test
-  void aReconnectionDoesNotExcuseAHungPoll() {
-    subscribeAll(false);
-    proxy.duringPoll =
-        () -> {
-          proxy.advance(SignaturePoller.MAX_DELAY);
-          wallet.disconnect();
-          proxy.fail(false);
-          proxy.client().subscribe("signatureSubscribe", "['%s']".formatted(signature(COUNT)));
-          proxy.open();
-          proxy.flush();
-        };
-    proxy.subscribers.pollSignatures();
-    assertTrue(proxy.subscribers.mayOweConfirmation());
-    proxy.duringPoll = () -> {};
-    proxy.subscribers.pollSignatures();
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-  }
-
-  @Test
-  void aHungHistorySearchCountsAgainstASubscriptionThatBeginsMeanwhile() {
+  void aRateLimitPausesThePollsAndClosesLaterClientsToo() throws IOException {
     proxy.fail(false);
     wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(0)));
-    proxy.pollFailures.add(new IOException("failed"));
+    proxy.pollFailures.add(rateLimit(Duration.ofSeconds(90)));
     proxy.subscribers.pollSignatures();
-    proxy.advance(SignaturePoller.LONG_GAP);
-    proxy.duringPoll =
-        () -> {
-          if (proxy.polls.getLast().equals("1h")) {
-            proxy.advance(SignaturePoller.MAX_DELAY);
-            wallet.disconnect();
-            proxy.client().subscribe("signatureSubscribe", "['%s']".formatted(signature(1)));
-            assertTrue(proxy.subscribers.mayOweConfirmation());
-          }
-        };
-    proxy.subscribers.pollSignatures();
-    proxy.subscribers.pollSignatures();
-    assertEquals(List.of("1", "1", "1h", "1"), proxy.polls);
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-  }
+    proxy.advance(SignaturePoller.TIMEOUT);
+    assertEquals(List.of(INTERRUPTED), wallet.take());
 
-  @Test
-  void theDelayOfARateLimitCountsTowardsALongGap() throws IOException {
-    proxy.fail(false);
-    wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(0)));
-    proxy.pollFailures.add(new IOException("failed"));
+    PubSubFixture.Client later = proxy.client();
+    later.subscribe("signatureSubscribe", "['%s']".formatted(signature(1)));
     proxy.subscribers.pollSignatures();
-    proxy.advance(SignaturePoller.LONG_GAP);
-    RpcException rateLimit = rateLimit(Duration.ofSeconds(90));
-    proxy.duringPoll =
-        () -> {
-          if (proxy.polls.getLast().equals("1h")) {
-            proxy.pollFailures.add(rateLimit);
-          }
-        };
-    proxy.subscribers.pollSignatures();
-    wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(1)));
-    proxy.subscribers.pollSignatures();
-    proxy.advance(Duration.ofSeconds(90));
-    proxy.subscribers.pollSignatures();
-    assertEquals(List.of("1", "1", "1h", "2", "2h"), proxy.polls);
+    proxy.advance(SignaturePoller.TIMEOUT);
+    assertEquals(List.of(INTERRUPTED), later.take());
+    assertEquals(List.of("1"), proxy.polls);
   }
 
   /// Returns the exception that a client throws for HTTP 429.
@@ -187,7 +103,7 @@ final class SignaturePollerTest {
   }
 
   @Test
-  void aStaleResponseDeliversItsStatusesAndCountsAsMissed() {
+  void aStaleResponseDeliversItsStatusesAndCountsAsFailed() {
     subscribeAll(true);
     List<Optional<TransactionStatus>> statuses =
         new ArrayList<>(Collections.nCopies(SignatureSubscriptions.MAX_PER_CALL, Optional.empty()));
@@ -197,6 +113,7 @@ final class SignaturePollerTest {
 
     proxy.subscribers.pollSignatures();
     assertEquals(2, wallet.take().size());
-    assertTrue(proxy.subscribers.mayOweConfirmation());
+    proxy.advance(SignaturePoller.TIMEOUT);
+    assertEquals(List.of(INTERRUPTED), wallet.take());
   }
 }

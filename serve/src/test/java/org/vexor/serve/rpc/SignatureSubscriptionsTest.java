@@ -1,8 +1,6 @@
 package org.vexor.serve.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.rpc.PubSubClient.INTERRUPTED;
 import static org.vexor.serve.rpc.PubSubFixture.error;
 import static org.vexor.serve.rpc.PubSubFixture.notification;
@@ -15,8 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.serve.rpc.PubSubFixture.Client;
 import org.vexor.solana.rpc.RpcException;
 
@@ -225,83 +221,29 @@ final class SignatureSubscriptionsTest {
     assertEquals(List.of("256"), proxy.polls);
   }
 
-  private void failPollsFor(Duration duration) {
+  @Test
+  void aWalletIsClosedIfItsSignatureCanBeNeitherForwardedNorPolled() {
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
     failPoll();
-    proxy.advance(duration);
-    proxy.polls.clear();
-  }
-
-  @Test
-  void searchesTheHistoryOnlyAfterALongGap() {
-    proxy.fail(false);
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
-    wallet.subscribe(SUBSCRIBE, params(2, ""));
-    proxy.history.put(signature(1), status(Commitment.FINALIZED));
-    failPollsFor(Duration.ofSeconds(29));
+    proxy.advance(SignaturePoller.TIMEOUT);
+    assertEquals(List.of(), wallet.take(), "the WebSocket works");
     assertEquals(Optional.of("busy"), proxy.subscribers.status().pollFailure());
-    proxy.subscribers.pollSignatures();
-    proxy.advance(Duration.ofMinutes(1));
-    proxy.subscribers.pollSignatures();
-    assertEquals(List.of("2", "2"), proxy.polls);
-
-    failPollsFor(Duration.ofSeconds(30));
-    proxy.subscribers.pollSignatures();
-    proxy.subscribers.pollSignatures();
-    assertEquals(List.of("2", "2h", "1"), proxy.polls);
-    assertEquals(List.of(notification("signature", SUCCESS, 1)), wallet.take());
-    assertEquals(Optional.empty(), proxy.subscribers.status().pollFailure());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"-32011, 1", "0, 12"})
-  void aHistoryThatFailsDoesNotStopThePolls(int code, int searches) {
-    proxy.fail(false);
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
-    failPollsFor(Duration.ofSeconds(30));
-    proxy.duringPoll =
-        () -> {
-          if (proxy.polls.getLast().endsWith("h")) {
-            proxy.pollFailures.add(new RpcException("failed", code));
-          }
-        };
-    for (int i = 0; i < 15; i++) {
-      assertEquals(i < searches, proxy.subscribers.mayOweConfirmation());
-      proxy.subscribers.pollSignatures();
-      proxy.subscribers.pollSignatures();
-      proxy.advance(SignaturePoller.SEARCH_BACKOFF);
-    }
-    assertEquals(30, Collections.frequency(proxy.polls, "1"));
-    assertEquals(searches, Collections.frequency(proxy.polls, "1h"));
-  }
-
-  @Test
-  void aSlowPollCountsAsMissedFromItsDeadline() {
-    proxy.fail(false);
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
-    proxy.duringPoll =
-        () -> {
-          proxy.advance(SignaturePoller.MAX_DELAY);
-          assertTrue(proxy.subscribers.mayOweConfirmation());
-        };
-    proxy.subscribers.pollSignatures();
-    assertTrue(proxy.subscribers.mayOweConfirmation());
-    assertEquals(Optional.of("no response within 2 s"), proxy.subscribers.status().pollFailure());
-    proxy.duringPoll = () -> {};
-    proxy.subscribers.pollSignatures();
-    proxy.advance(SignaturePoller.MAX_DELAY);
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-  }
-
-  @Test
-  void theCloseWaitsWhileAConfirmationMayBeOverdue() {
-    wallet.subscribe("accountSubscribe", "['A']");
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
-    proxy.fail(false);
-    failPollsFor(Duration.ofMinutes(5));
-    assertEquals(List.of(), wallet.take());
-    proxy.subscribers.pollSignatures();
-    proxy.advance(Duration.ofSeconds(1));
+    proxy.isSilent = true;
+    proxy.advance(SignaturePoller.TIMEOUT);
     assertEquals(List.of(INTERRUPTED), wallet.take());
+  }
+
+  @Test
+  void aPollThatSucceedsInTimeKeepsTheWalletConnected() {
+    proxy.ignoresCancellation = true;
+    proxy.fail(false);
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    failPoll();
+    proxy.advance(SignaturePoller.TIMEOUT.minusMillis(1));
+    proxy.subscribers.pollSignatures();
+    failPoll();
+    proxy.advance(SignaturePoller.TIMEOUT.minusMillis(1));
+    assertEquals(List.of(), wallet.take());
   }
 
   @Test
@@ -313,12 +255,8 @@ final class SignatureSubscriptionsTest {
     proxy.open();
     proxy.flush();
     assertEquals(2, proxy.node.subscriptionCount());
-    assertTrue(proxy.subscribers.mayOweConfirmation(), "only a poll closes the gap");
-    proxy.subscribers.pollSignatures();
-    failPollsFor(SignaturePoller.LONG_GAP);
-    assertFalse(proxy.subscribers.mayOweConfirmation());
-    proxy.isSilent = true;
-    assertTrue(proxy.subscribers.mayOweConfirmation());
+    proxy.advance(SignaturePoller.TIMEOUT);
+    assertEquals(List.of(), wallet.take());
   }
 
   @Test

@@ -88,9 +88,9 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   }
 
   @Override
-  public List<Optional<TransactionStatus>> currentStatuses(
-      List<Signature> signatures, boolean searchHistory) throws IOException {
-    ClusterRpc.Statuses response = rpc.signatureStatuses(signatures, searchHistory);
+  public List<Optional<TransactionStatus>> currentStatuses(List<Signature> signatures)
+      throws IOException {
+    ClusterRpc.Statuses response = rpc.signatureStatuses(signatures, false);
     return requireCurrent(response, sending.clock().estimate(node.environment().nanoTime()));
   }
 
