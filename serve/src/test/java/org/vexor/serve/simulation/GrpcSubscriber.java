@@ -73,10 +73,12 @@ final class GrpcSubscriber implements SimulatedClient {
   private final ReceivedData data;
   private StreamTransport.@Nullable Call call;
 
-  // The latest request. It takes effect with the pong that answers it.
+  // The latest request. It has taken effect when its pong arrives, or an update with the name of
+  // one of its filters.
   private Order order;
   private boolean isFiltered;
-  private boolean isPongPending;
+  private boolean isRequestPending;
+  private int changeCount;
 
   /// The cluster's slot when the current call began.
   private long connectionSlot;
@@ -106,7 +108,7 @@ final class GrpcSubscriber implements SimulatedClient {
     } else {
       data.joinAt(connectionSlot + 1);
     }
-    isPongPending = true;
+    isRequestPending = true;
     call = transport.call(method(), this::receive);
     call.send(request(kind.needsLedger));
   }
@@ -119,11 +121,12 @@ final class GrpcSubscriber implements SimulatedClient {
 
   /// Changes the request of the open call, unless the previous change has not taken effect yet.
   void changeRequest(boolean isFinalizedOnly, boolean hasAccountFilter) {
-    if (call != null && !isPongPending) {
+    if (call != null && !isRequestPending) {
       order = isFinalizedOnly ? Order.CHAIN : Order.BLOCK;
       isFiltered = hasAccountFilter;
-      isPongPending = true;
-      call.send(request(false));
+      isRequestPending = true;
+      changeCount++;
+      call.send(((SubscribeRequest) request(false)).toBuilder().clearPing().build());
     }
   }
 
@@ -158,7 +161,8 @@ final class GrpcSubscriber implements SimulatedClient {
         SubscribeRequest.newBuilder()
             .setPing(ping)
             .putTransactions(
-                "t", (isFiltered ? transactions.addAccountInclude(watched) : transactions).build())
+                "t" + changeCount,
+                (isFiltered ? transactions.addAccountInclude(watched) : transactions).build())
             .setCommitment(
                 order == Order.CHAIN ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
     switch (kind) {
@@ -180,7 +184,7 @@ final class GrpcSubscriber implements SimulatedClient {
               .putEntry(
                   "e",
                   SubscribeRequestFilterEntry.newBuilder().setIncludeUpdateParent(true).build());
-      default -> request.putSlots("s", slots);
+      default -> request.putSlots("s" + changeCount, slots);
     }
     return (hasFromSlot ? request.setFromSlot(data.nextSlot()) : request).build();
   }
@@ -265,6 +269,14 @@ final class GrpcSubscriber implements SimulatedClient {
   }
 
   private void receive(SubscribeUpdate update) {
+    List<String> names = update.getFiltersList();
+    if (isRequestPending
+        && (update.hasPong()
+            || names.contains("s" + changeCount)
+            || names.contains("t" + changeCount))) {
+      isRequestPending = false;
+      data.onRequestChanged(order, isFiltered, node.clusterSlot());
+    }
     if (update.hasTransaction()) {
       var transaction = update.getTransaction().getTransaction();
       add(
@@ -283,9 +295,6 @@ final class GrpcSubscriber implements SimulatedClient {
       data.onFinalized(update.getBlockMeta().getSlot());
     } else if (update.hasSlot()) {
       receive(update.getSlot());
-    } else if (update.hasPong()) {
-      isPongPending = false;
-      data.onRequestChanged(order, isFiltered, node.clusterSlot());
     }
   }
 

@@ -238,14 +238,15 @@ final class ResumptionTest {
   }
 
   @Test
-  void aPingThatRepeatsTheRequestKeepsThePosition() throws Exception {
+  void aLaterRequestWithAPingChangesNeitherThePositionNorTheFilters() throws Exception {
     storeInLedger(TestBlock.of(10, 9));
     try (var rig = new StreamRig(directory)) {
       var call = GeyserGrpc.newBlockingV2Stub(rig.client.channel()).subscribe();
       var request = all().setFromSlot(10).setCommitment(CommitmentLevel.FINALIZED);
       call.write(request.build());
       while (!status(10, SLOT_FINALIZED).test(call.read())) {}
-      call.write(request.setPing(SubscribeRequestPing.getDefaultInstance()).build());
+      call.write(
+          request.clearTransactions().setPing(SubscribeRequestPing.getDefaultInstance()).build());
       while (!call.read().hasPong()) {}
       rig.receiveAndFinalize(TestBlock.of(11, 10));
       List<SubscribeUpdate> updates = new ArrayList<>();

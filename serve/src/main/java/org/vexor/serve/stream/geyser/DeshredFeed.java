@@ -39,8 +39,8 @@ final class DeshredFeed extends SubscriberFeed {
 
     @Override
     public Runnable onRequest(SubscribeDeshredRequest request) {
-      Filters newFilters = Filters.of(request);
-      if (request.hasPing() && !newFilters.hasOwnFilter()) {
+      Filters newFilters = filtersOf(request.hasPing(), () -> Filters.of(request)).orElse(null);
+      if (newFilters == null) {
         return () -> pongIfPinged(request);
       }
       Runnable applyFilters = prepareFilters(newFilters);

@@ -61,7 +61,6 @@ final class Filters {
   private final Map<Enum<?>, byte[]> namesByTopic = new HashMap<>();
 
   private int filterCount;
-  private boolean hasOwnFilter;
   private boolean reportsGaps;
   private boolean mayHideSlots;
 
@@ -224,7 +223,6 @@ final class Filters {
   /// Validates the names and fields of filters, and adds them to the filter count.
   private void validateAndCount(Map<String, ? extends Message> filters) {
     filterCount += filters.size();
-    hasOwnFilter |= !filters.keySet().stream().allMatch(AutoReconnect::isInternal);
     filters.forEach(
         (name, filter) -> {
           failIfInvalid(
@@ -287,12 +285,6 @@ final class Filters {
   /// update.
   boolean reportsGaps() {
     return reportsGaps;
-  }
-
-  /// Whether a filter is the application's. Client libraries add theirs to every request, even to a
-  /// ping.
-  boolean hasOwnFilter() {
-    return hasOwnFilter;
   }
 
   /// The number of filters of all kinds.

@@ -113,8 +113,8 @@ final class GeyserFeed extends SubscriberFeed {
 
     @Override
     public Runnable onRequest(SubscribeRequest request) {
-      Filters newFilters = Filters.of(request);
-      if (request.hasPing() && !newFilters.hasOwnFilter()) {
+      Filters newFilters = filtersOf(request.hasPing(), () -> Filters.of(request)).orElse(null);
+      if (newFilters == null) {
         return () -> pongIfPinged(request);
       }
       autoReconnect.onRequest(request);
@@ -135,9 +135,7 @@ final class GeyserFeed extends SubscriberFeed {
       Runnable applyFilters = prepareFilters(newFilters);
       return () -> {
         applyFilters.run();
-        // A `from_slot` in a later request with a ping is ignored, because clients repeat their
-        // whole request in each ping.
-        if (subscribers.add(this) || (request.hasFromSlot() && !request.hasPing())) {
+        if (subscribers.add(this) || request.hasFromSlot()) {
           seek(
               request.hasFromSlot() ? OptionalLong.of(request.getFromSlot()) : OptionalLong.empty(),
               finalizedOnly);

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
@@ -74,9 +76,10 @@ class Subscriber {
 
   final Outbox outbox;
 
-  // The next three fields are confined to the worker thread.
+  // The next four fields are confined to the worker thread.
   private final AccessControl.Permit permit;
   private final FilterIndex<Route> index;
+  private boolean hasRequest;
 
   /// For each request whose filters are in the index, oldest first, the task that removes them.
   private final ArrayDeque<Runnable> indexRemovals = new ArrayDeque<>();
@@ -132,6 +135,18 @@ class Subscriber {
     this.permit = permit;
     this.index = index;
     openBlocks = new OpenBlocks(outbox);
+  }
+
+  /// Returns the filters of a request; empty if it is only a ping. As in Yellowstone, the other
+  /// fields of a ping are ignored, since client libraries add filters to it. Only a call's first
+  /// request may both ping and subscribe. Called on the worker thread.
+  final Optional<Filters> filtersOf(boolean isPing, Supplier<Filters> parser) {
+    Optional<Filters> parsed =
+        isPing && hasRequest
+            ? Optional.empty()
+            : Optional.of(parser.get()).filter(each -> !isPing || each.filterCount() > 0);
+    hasRequest |= parsed.isPresent();
+    return parsed;
   }
 
   /// Adds the filters of a new request to the index. The filters of the previous request stay in
