@@ -69,6 +69,9 @@ import org.vexor.tpu.send.internal.LeaderLink;
 /// [SendingInvariants]. The retry logic is the real one, but there is no QUIC transport: each
 /// attempt reaches its leader, or is lost, at the moment it is queued.
 final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener {
+  /// Ends the trace line of a received block that has transactions and is later abandoned.
+  static final String IN_DEAD_BLOCK = "IN_DEAD_BLOCK";
+
   private static final int SUBMITTING_SLOTS = 200;
 
   /// Allows for an expiry that is counted from a slot extrapolated over a whole pause.
@@ -240,6 +243,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           kind == Sender.NODE && faults.fault() != SendingFaults.Fault.TURBINE_OUTAGE;
       invariants.onBlock(block, isReceived);
       if (isReceived) {
+        if (block.isDead() && !block.errors().isEmpty()) {
+          trace.add(slot + " " + IN_DEAD_BLOCK);
+        }
         for (byte[] shred : block.shreds()) {
           turbine.send(MemorySegment.ofArray(shred), 0, shred.length, SimulatedCluster.TVU);
         }

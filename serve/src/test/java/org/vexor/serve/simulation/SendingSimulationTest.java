@@ -20,7 +20,10 @@ final class SendingSimulationTest {
   @MethodSource("seeds")
   void aNodeResendsWhileATransactionCanLandAndReportsTrueResults(long seed) throws Exception {
     List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.NODE);
-    assertReaches(trace, "FINALIZED", "DROPPED", "EXPIRED");
+    assertReaches(trace, "FINALIZED", "EXPIRED");
+    if (trace.stream().anyMatch(line -> line.endsWith(SendingSimulation.IN_DEAD_BLOCK))) {
+      assertReaches(trace, "DROPPED");
+    }
   }
 
   @ParameterizedTest(name = "seed {0}")
