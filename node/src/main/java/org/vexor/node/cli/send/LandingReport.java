@@ -215,7 +215,8 @@ final class LandingReport {
     stageCounts.forEach(
         (stage, count) -> {
           if (stage != Stage.SEEN) {
-            out.println("  " + count + " " + stage.name().toLowerCase(Locale.ROOT));
+            String note = stage == Stage.ENDED ? " with an UNKNOWN outcome" : "";
+            out.println("  " + count + " " + stage.name().toLowerCase(Locale.ROOT) + note);
           }
         });
     LandingLatency.formatHistogram(signatures.stream().distinct().map(history::find).toList())
