@@ -71,7 +71,8 @@ final class FileOptionsTest {
           shred_version=1 grpc=9010 nats='127.0.0.1:1' report_to='http://127.0.0.1:1'
           source=['shredstream://127.0.0.1:1/ny'] identity=@keypair shredstream_key=@keypair stakes=@stakes
           leader_schedule=@schedule rank_map=@ranks grpc_cert=@cert.pem grpc_key=@key.pem
-          stream_tokens=@tokens nats_creds=@creds nats_cert=@cert.pem nats_key=@key.pem report_token=@token""",
+          stream_tokens=@tokens nats_creds=@creds nats_cert=@cert.pem nats_key=@key.pem report_token=@token
+          rpc='127.0.0.1:1' rpc_bind='9020' tpu_identity=@keypair""",
           "proxy",
           """
           listen='127.0.0.1:1' upstream='127.0.0.1:2' cert=@cert.pem key=@key.pem auth=@auth
