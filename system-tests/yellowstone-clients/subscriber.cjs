@@ -21,7 +21,8 @@ async function subscribe(name) {
     }),
   );
   await new Promise((_, reject) => {
-    updates.on("error", reject).on("data", ({ transaction, block, slot }) => {
+    updates.on("error", reject).on("data", ({ transaction, block, slot, ping }) => {
+      if (ping && has("ping")) updates.write(SubscribeRequest.fromPartial({ ping: { id: 1 } }));
       if (transaction) print(transaction.slot, transaction.transaction);
       block?.transactions.forEach((each) => print(block.slot, each));
       if (slot?.deadError) console.log(name, "dead", slot.slot, slot.deadError);

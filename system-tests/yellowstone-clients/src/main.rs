@@ -1,7 +1,7 @@
 //! An application on yellowstone-grpc-client. The arguments and the output are described in
 //! ClientApplications.java.
 
-use futures::{future::join_all, StreamExt};
+use futures::{future::join_all, SinkExt, StreamExt};
 use std::{error::Error, time::Duration};
 use yellowstone_grpc_client::{Backoff, GeyserGrpcClient, ReconnectConfig, ReconnectEvent};
 use yellowstone_grpc_proto::prelude::{subscribe_update::UpdateOneof, *};
@@ -49,17 +49,28 @@ async fn subscribe(url: &str, from_slot: Option<u64>, name: &str) -> Result<(), 
         .set_reconnect_config(ReconnectConfig::default().with_backoff(backoff))
         .connect()
         .await?;
+    let needs_reply = |update: &SubscribeUpdate| {
+        has("ping") && matches!(update.update_oneof, Some(UpdateOneof::Ping(_)))
+    };
+    let ping = SubscribeRequest { ping: Some(SubscribeRequestPing { id: 1 }), ..Default::default() };
     if has("reconnect") {
-        let (_sink, mut events) = client.subscribe_with_reconnect(Some(request)).await?;
+        let (mut sink, mut events) = client.subscribe_with_reconnect(Some(request)).await?;
         while let Some(event) = events.next().await {
             if let ReconnectEvent::Update(update) = event? {
+                if needs_reply(&update) {
+                    sink.send(ping.clone()).await?;
+                }
                 print_update(name, update);
             }
         }
     } else {
-        let (_sink, mut updates) = client.subscribe_with_request(Some(request)).await?;
+        let (mut sink, mut updates) = client.subscribe_with_request(Some(request)).await?;
         while let Some(update) = updates.next().await {
-            print_update(name, update?);
+            let update = update?;
+            if needs_reply(&update) {
+                sink.send(ping.clone()).await?;
+            }
+            print_update(name, update);
         }
     }
     Ok(())
