@@ -21,6 +21,9 @@ final class Failover {
   /// How often all nodes are compared, since one that lags may still advance.
   private static final long COMPARISON_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
+  /// How long the first poll waits for the comparison. Later polls do not wait.
+  private static final Duration FIRST_COMPARISON_WAIT = Duration.ofSeconds(2);
+
   /// Errors that depend on the node, not on the request: the method is missing, or the node is
   /// behind or keeps no history (Agave's rpc-client-api/src/custom_error.rs).
   private static final Set<Integer> NODE_ERRORS =
@@ -56,6 +59,11 @@ final class Failover {
   private final List<RpcEndpoint> endpoints;
   private volatile long comparisonDueNs = System.nanoTime();
 
+  /// The slot that the latest comparison returned; negative before the first has begun.
+  private volatile long comparedSlot = -1;
+
+  private volatile Optional<Thread> comparison = Optional.empty();
+
   /// @param endpoints in order of preference
   Failover(List<RpcEndpoint> endpoints) {
     this.endpoints = endpoints;
@@ -73,7 +81,9 @@ final class Failover {
     List<T> inconclusive = new ArrayList<>();
     Optional<RpcException> rejection = Optional.empty();
     for (RpcEndpoint endpoint : inOrder()) {
-      if (endpoint.isDown() && (rejection.isPresent() || !inconclusive.isEmpty())) {
+      boolean lacksMethod =
+          failures.values().stream().anyMatch(e -> e.code() == RpcException.METHOD_NOT_FOUND);
+      if (endpoint.isDown() && (rejection.isPresent() || lacksMethod || !inconclusive.isEmpty())) {
         break; // not worth risking a timeout once another node has responded
       }
       try {
@@ -99,14 +109,42 @@ final class Failover {
     throw rejection.orElseGet(() -> mostInformative(List.copyOf(failures.values())));
   }
 
-  /// Queries the nodes in the configured order, lagging ones included, until one has reached
-  /// `expected`; at first and periodically, it queries all. Marks those that are far behind the
-  /// highest, and returns the slot of the first that is not.
+  /// Returns the slot of the preferred node that is not far behind another. At first and
+  /// periodically, all nodes are compared on another thread, since a silent one would delay the
+  /// poll.
   long pollSlot(long expected, Request<Long> request) throws RpcException {
-    boolean comparesAll = System.nanoTime() - comparisonDueNs >= 0;
-    if (comparesAll) {
+    if (endpoints.size() > 1 && System.nanoTime() - comparisonDueNs >= 0) {
       comparisonDueNs = System.nanoTime() + COMPARISON_INTERVAL_NS;
+      boolean isFirst = comparedSlot < 0;
+      comparedSlot = Math.max(0, comparedSlot);
+      Thread thread = Thread.ofVirtual().name("rpc-comparison").start(() -> compareAll(request));
+      comparison = Optional.of(thread);
+      try {
+        boolean _ = thread.join(isFirst ? FIRST_COMPARISON_WAIT : Duration.ZERO);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
     }
+    return compare(Math.max(expected, comparedSlot - MAX_LAG_SLOTS), request);
+  }
+
+  /// Abandons a comparison that is in progress.
+  void close() {
+    comparison.ifPresent(Thread::interrupt);
+  }
+
+  private void compareAll(Request<Long> request) {
+    try {
+      comparedSlot = compare(Long.MAX_VALUE, request);
+    } catch (RpcException _) {
+      // Each node has recorded its failure, and the next poll reports it.
+    }
+  }
+
+  /// Queries the nodes in the configured order, lagging ones included, until one has reached
+  /// `expected`. Marks those that are far behind the highest, and returns the slot of the first
+  /// that is not.
+  private long compare(long expected, Request<Long> request) throws RpcException {
     Map<RpcEndpoint, Long> slots = new LinkedHashMap<>();
     Map<RpcEndpoint, RpcException> failures = new LinkedHashMap<>();
     for (RpcEndpoint endpoint : sorted(Comparator.comparing(RpcEndpoint::isDown))) {
@@ -117,7 +155,7 @@ final class Failover {
         long slot = send(endpoint, request);
         if (slots.isEmpty() || isSameCluster(slots.keySet().iterator().next(), endpoint)) {
           slots.put(endpoint, slot);
-          if (slot >= expected && !comparesAll) {
+          if (slot >= expected) {
             break;
           }
         }

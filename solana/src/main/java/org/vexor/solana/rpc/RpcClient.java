@@ -336,6 +336,7 @@ public final class RpcClient implements AutoCloseable {
 
   @Override
   public void close() {
+    failover.close();
     http.ifPresent(HttpClient::close);
   }
 }

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -100,6 +101,21 @@ final class FailoverTest {
         RpcException.MIN_CONTEXT_SLOT_NOT_REACHED,
         assertThrows(RpcException.class, () -> rpc.addressTablesAt(KEYS, 1_006)).code());
     assertEquals(1_000, rpc.addressTablesAt(KEYS, 0).slot());
+  }
+
+  @Test
+  void aSilentBackupDoesNotFailAPoll() throws IOException {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        RpcClient client =
+            new RpcClients(
+                    List.of(first.url(), RpcUrl.parse("http://127.0.0.1:" + silent.getLocalPort())),
+                    Duration.ofMinutes(2),
+                    Optional.empty(),
+                    InstantSource.system())
+                .open()) {
+      assertEquals(1_000, new ClusterRpc(client).pollSlot(0));
+      assertEquals(List.of(), client.problems(), "the poll has not waited for the timeout");
+    }
   }
 
   @Test
