@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.vexor.node.cli.common.UserException;
@@ -27,14 +28,30 @@ final class PreflightErrors {
   /// @throws UserException for the first one whose request fails, or whose error is not in
   ///   [#IGNORED_ERRORS]
   static void check(ClusterRpc rpc, List<byte[]> transactions) throws UserException {
-    Optional<UserException> error =
+    var eager = new ClusterRpc(rpc.client().failFastOnRateLimit());
+    var hasFailed = new AtomicBoolean();
+    List<Boolean> passed =
         transactions.stream()
-            .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_CHECKS, each -> errorOf(rpc, each)))
-            .flatMap(Optional::stream)
-            .findFirst();
-    if (error.isPresent()) {
-      throw error.get();
+            .gather(
+                Gatherers.mapConcurrent(
+                    MAX_CONCURRENT_CHECKS, (byte[] each) -> passes(eager, each, hasFailed)))
+            .toList();
+    // After a failure, such as a rate limit, the rest is checked one at a time.
+    for (int i = 0; i < transactions.size(); i++) {
+      Optional<UserException> error =
+          passed.get(i) ? Optional.empty() : errorOf(rpc, transactions.get(i));
+      if (error.isPresent()) {
+        throw error.get();
+      }
     }
+  }
+
+  private static boolean passes(ClusterRpc rpc, byte[] transaction, AtomicBoolean hasFailed) {
+    if (!hasFailed.get() && errorOf(rpc, transaction).isEmpty()) {
+      return true;
+    }
+    hasFailed.set(true);
+    return false;
   }
 
   private static Optional<UserException> errorOf(ClusterRpc rpc, byte[] transaction) {
