@@ -84,13 +84,17 @@ final class SignatureSubscriptions {
     return next;
   }
 
-  /// Disconnects the clients whose subscriptions depend on polls. An SDK that got no notification
-  /// would report its transaction as expired.
+  /// Disconnects the clients whose subscriptions depend on polls, as they did at the previous call.
+  /// An SDK that got no notification would report its transaction as expired.
   void onPollsFailing() {
-    watches.stream()
-        .filter(isCovered().negate())
-        .toList()
-        .forEach(watch -> watch.subscription.onInterrupted());
+    Predicate<Watch> isCovered = isCovered();
+    for (Watch watch : List.copyOf(watches)) {
+      boolean wasUncovered = watch.isUncovered;
+      watch.isUncovered = !isCovered.test(watch);
+      if (wasUncovered && watch.isUncovered) {
+        watch.subscription.onInterrupted();
+      }
+    }
   }
 
   /// Tests whether the upstream node has a subscription, and would notify it.
@@ -114,6 +118,9 @@ final class SignatureSubscriptions {
     private boolean isForwarded;
 
     private boolean isRefused;
+
+    /// Whether it depended on polls when they last timed out.
+    private boolean isUncovered;
 
     private Watch(Subscription subscription, SignatureParams params) {
       this.subscription = subscription;

@@ -56,14 +56,13 @@ final class SignaturePollerTest {
     List<List<String>> received = new ArrayList<>();
     proxy.duringPoll =
         () -> {
-          proxy.advance(Duration.ofSeconds(3));
+          proxy.advance(SignaturePoller.TIMEOUT);
           received.add(wallet.take());
-          received.add(proxy.subscribers.status().pollFailure().stream().toList());
+          assertEquals(
+              Optional.of("no response within 5 s"), proxy.subscribers.status().pollFailure());
         };
     proxy.subscribers.pollSignatures();
-    assertEquals(
-        List.of(List.of(), List.of(), List.of(INTERRUPTED), List.of("no response within 5 s")),
-        received);
+    assertEquals(List.of(List.of(), List.of(INTERRUPTED)), received);
   }
 
   @Test
@@ -73,11 +72,13 @@ final class SignaturePollerTest {
     proxy.pollFailures.add(rateLimit(Duration.ofSeconds(90)));
     proxy.subscribers.pollSignatures();
     proxy.advance(SignaturePoller.TIMEOUT);
+    proxy.advance(SignaturePoller.TIMEOUT);
     assertEquals(List.of(INTERRUPTED), wallet.take());
 
     PubSubFixture.Client later = proxy.client();
     later.subscribe("signatureSubscribe", "['%s']".formatted(signature(1)));
     proxy.subscribers.pollSignatures();
+    proxy.advance(SignaturePoller.TIMEOUT);
     proxy.advance(SignaturePoller.TIMEOUT);
     assertEquals(List.of(INTERRUPTED), later.take());
     assertEquals(List.of("1"), proxy.polls);
@@ -113,6 +114,7 @@ final class SignaturePollerTest {
 
     proxy.subscribers.pollSignatures();
     assertEquals(2, wallet.take().size());
+    proxy.advance(SignaturePoller.TIMEOUT);
     proxy.advance(SignaturePoller.TIMEOUT);
     assertEquals(List.of(INTERRUPTED), wallet.take());
   }

@@ -228,6 +228,9 @@ final class SignatureSubscriptionsTest {
     proxy.advance(SignaturePoller.TIMEOUT);
     assertEquals(List.of(), wallet.take(), "the WebSocket works");
     assertEquals(Optional.of("busy"), proxy.subscribers.status().pollFailure());
+    wallet.start(SUBSCRIBE, params(2, ""));
+    proxy.advance(SignaturePoller.TIMEOUT);
+    assertEquals(List.of(result(2)), wallet.take(), "the grant is on its way");
     proxy.isSilent = true;
     proxy.advance(SignaturePoller.TIMEOUT);
     assertEquals(List.of(INTERRUPTED), wallet.take());
