@@ -238,6 +238,28 @@ final class ResumptionTest {
   }
 
   @Test
+  void aCallThatALibraryResumesWithItsLastPingIsRefused() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      rig.subscribe(PING.toBuilder())
+          .assertEnds(Status.Code.FAILED_PRECONDITION, "repeat your filters");
+    }
+  }
+
+  @Test
+  void aCallsFirstBlockEndsBeforeItsChild() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var earlier = rig.subscribe(all());
+      rig.receive(TestBlock.of(9, 8).shreds());
+      earlier.until(status(9, SLOT_PROCESSED));
+      var call = rig.subscribe(all());
+      rig.receive(TestBlock.of(11, 10).shreds());
+      rig.receive(TestBlock.of(10, 9).shreds());
+      assertEquals(
+          10, call.until(SubscribeUpdate::hasBlockMeta).getLast().getBlockMeta().getSlot());
+    }
+  }
+
+  @Test
   void aLaterRequestWithAPingChangesNeitherThePositionNorTheFilters() throws Exception {
     storeInLedger(TestBlock.of(10, 9));
     try (var rig = new StreamRig(directory)) {

@@ -120,7 +120,6 @@ final class AutoReconnect {
 
   /// Records that the slot's block was retracted.
   void onDead(long slot) {
-
     if (mode != Mode.OFF) {
       BoundedMaps.addEvictingLowest(deadSlots, slot, MAX_DEAD_SLOTS);
     }

@@ -25,7 +25,7 @@ final class BlockOrder {
   /// No block up to this slot is awaited: it is finalized, or precedes the call's first block.
   private long settledSlot;
 
-  private int maxHeld = -1;
+  private int maxHeld = MAX_SLOTS;
 
   /// @param settledSlot the last slot before the call's start; negative if it is unknown
   BlockOrder(long settledSlot) {
@@ -34,8 +34,8 @@ final class BlockOrder {
 
   /// Runs `send` now, or once the block's parent has ended or is settled.
   void add(StreamEvent.Completed block, Runnable send) {
-    if (maxHeld < 0) {
-      settledSlot = Math.max(settledSlot, block.parent());
+    if (settledSlot < 0) {
+      settledSlot = block.parent();
     }
     maxHeld = block.parentId().isPresent() ? MAX_SLOTS : MAX_TOWER_SLOTS;
     held.put(block.slot(), new Held(block.parent(), send));

@@ -168,7 +168,10 @@ final class BlockUpdates {
   private static void sendFinalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
     for (Subscriber subscriber : subscribers) {
       subscriber.autoReconnect.onFinalized();
-      subscriber.blockOrder.onFinalized(block.slot());
+      subscriber.afterTransactions(
+          block.slot(),
+          /* isRetractable= */ false,
+          () -> subscriber.blockOrder.onFinalized(block.slot()));
     }
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(

@@ -61,6 +61,7 @@ final class Filters {
   private final Map<Enum<?>, byte[]> namesByTopic = new HashMap<>();
 
   private int filterCount;
+  private boolean hasOwnFilter;
   private boolean reportsGaps;
   private boolean mayHideSlots;
 
@@ -223,6 +224,7 @@ final class Filters {
   /// Validates the names and fields of filters, and adds them to the filter count.
   private void validateAndCount(Map<String, ? extends Message> filters) {
     filterCount += filters.size();
+    hasOwnFilter |= !filters.keySet().stream().allMatch(AutoReconnect::isInternal);
     filters.forEach(
         (name, filter) -> {
           failIfInvalid(
@@ -285,6 +287,11 @@ final class Filters {
   /// update.
   boolean reportsGaps() {
     return reportsGaps;
+  }
+
+  /// Whether a filter is the application's, and not one that its client library has added.
+  boolean hasOwnFilter() {
+    return hasOwnFilter;
   }
 
   /// The number of filters of all kinds.

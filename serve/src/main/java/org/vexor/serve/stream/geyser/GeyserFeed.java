@@ -117,6 +117,12 @@ final class GeyserFeed extends SubscriberFeed {
       if (newFilters == null) {
         return () -> pongIfPinged(request);
       }
+      if (request.hasPing() && !newFilters.hasOwnFilter()) {
+        throw Status.FAILED_PRECONDITION
+            .withDescription(
+                "the client library has reconnected with a ping in place of your request; repeat your filters in each ping, or send none")
+            .asRuntimeException();
+      }
       autoReconnect.onRequest(request);
       boolean finalizedOnly = request.getCommitment() != CommitmentLevel.PROCESSED;
       boolean hasLedger = history.stored().isPresent();
