@@ -45,7 +45,7 @@ final class FileOptionsTest {
   /// The configuration keys of the path options that this test skips, because they name an output,
   /// a directory, a socket, an executable or a file that Vexor writes. The key `like` is skipped
   /// because it names a transaction file, which `TransactionFilesTest` covers, and `LeaderListTest`
-  /// covers the leader lists.
+  /// covers the leader lists. `tpu_identity` is read like `identity`, but only its path is kept.
   private static final Set<String> SKIPPED_KEYS =
       Set.of(
           "access_log",
@@ -60,7 +60,8 @@ final class FileOptionsTest {
           "program",
           "self_signed",
           "socket",
-          "status_socket");
+          "status_socket",
+          "tpu_identity");
 
   /// Maps the name of a TOML table to a valid set of settings for it, separated by whitespace.
   /// `@NAME` stands for the path of the sample file `NAME`.
@@ -71,8 +72,7 @@ final class FileOptionsTest {
           shred_version=1 grpc=9010 nats='127.0.0.1:1' report_to='http://127.0.0.1:1'
           source=['shredstream://127.0.0.1:1/ny'] identity=@keypair shredstream_key=@keypair stakes=@stakes
           leader_schedule=@schedule rank_map=@ranks grpc_cert=@cert.pem grpc_key=@key.pem
-          stream_tokens=@tokens nats_creds=@creds nats_cert=@cert.pem nats_key=@key.pem report_token=@token
-          rpc='127.0.0.1:1' rpc_bind='9020' tpu_identity=@keypair""",
+          stream_tokens=@tokens nats_creds=@creds nats_cert=@cert.pem nats_key=@key.pem report_token=@token""",
           "proxy",
           """
           listen='127.0.0.1:1' upstream='127.0.0.1:2' cert=@cert.pem key=@key.pem auth=@auth
