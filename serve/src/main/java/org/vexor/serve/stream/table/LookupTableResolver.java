@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
@@ -66,6 +67,10 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// RPC node. Later extensions of these tables are ignored, because the indexes of the new
   /// addresses are unknown.
   private final Set<Pubkey> frozenTables = new HashSet<>();
+
+  /// The saved tables that may contain addresses from a failed or skipped extension; used only with
+  /// an RPC node. They count as provisional, and are fetched again at their first use.
+  private final Set<Pubkey> unverifiedTables = new HashSet<>();
 
   private final LookupCursor lookupCursor = new LookupCursor();
   private long revision;
@@ -190,6 +195,10 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     if (provisionalTables.size() == 0) {
       provisionalSinceNs = clockNs.getAsLong();
     }
+    if (request.queue().equals(requests)) {
+      request.keys().stream().filter(unverifiedTables::contains).forEach(tables::remove);
+      request.keys().forEach(unverifiedTables::remove);
+    }
     for (AddressTable table : response.tables()) {
       byte[] addresses = append(EMPTY, table.addresses());
       // A response that is a prefix of the cached table comes from a lagging RPC node, and is
@@ -206,8 +215,15 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
         && Arrays.equals(table, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /// Returns the table's known addresses.
+  /// Returns the table's known addresses, and requests it if it is unverified.
   private byte[] addresses(Pubkey key, boolean isFinalized) {
+    if (unverifiedTables.contains(key)) {
+      requests.requestFetch(key, 0);
+      notifyAll();
+      if (isFinalized) {
+        return EMPTY;
+      }
+    }
     byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
     byte[] provisional =
         isFinalized || provisionalTables.size() == 0 ? null : provisionalTables.get(key);
@@ -382,11 +398,19 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     return tables.snapshot();
   }
 
-  /// Adds a table saved before a restart. Without an RPC node, it joins [#frozenTables].
-  synchronized void restore(Pubkey key, byte[] addresses) {
+  /// Returns a test for the tables that are now known to be finalized.
+  synchronized Predicate<Pubkey> finalizedTables() {
+    Set<Pubkey> unverified = Set.copyOf(unverifiedTables);
+    return key -> source.isPresent() && !unverified.contains(key);
+  }
+
+  /// Adds a table saved before a restart.
+  synchronized void restore(Pubkey key, byte[] addresses, boolean isFinalized) {
     tables.put(key, addresses);
     if (source.isEmpty()) {
       frozenTables.add(key);
+    } else if (!isFinalized) {
+      unverifiedTables.add(key);
     }
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -18,13 +19,17 @@ import org.vexor.solana.Pubkey;
 /// header, followed by one record per table; integers are big-endian. Not thread-safe.
 ///
 /// ```
-/// header   "VEXALT01", u32 shred version, u32 table count
-/// table    32-byte key, u16 size of the addresses in bytes, addresses,
-///          u32 CRC-32C of all preceding bytes of the file
+/// header   "VEXALT02", u32 shred version, u32 table count
+/// table    32-byte key, u8 1 if an RPC node returned it as finalized, u16 size of the addresses
+///          in bytes, addresses, u32 CRC-32C of all preceding bytes of the file
 /// ```
+///
+/// Version 1, "VEXALT01", has no finalized flag.
 public final class TableFile {
-  /// The ASCII text "VEXALT01".
-  private static final long MAGIC = 0x564558414c543031L;
+  /// The ASCII text "VEXALT02".
+  private static final long MAGIC = 0x564558414c543032L;
+
+  private static final long MAGIC_V1 = MAGIC - 1;
 
   private final Path path;
   private final int shredVersion;
@@ -49,16 +54,18 @@ public final class TableFile {
     try (var in =
         new DataInputStream(
             new CheckedInputStream(new BufferedInputStream(Files.newInputStream(path)), crc))) {
-      if (in.readLong() != MAGIC || in.readInt() != shredVersion) {
+      long magic = in.readLong();
+      if ((magic != MAGIC && magic != MAGIC_V1) || in.readInt() != shredVersion) {
         return;
       }
       for (int remaining = in.readInt(); remaining > 0; remaining--) {
         byte[] key = in.readNBytes(Pubkey.LENGTH);
+        boolean isFinalized = magic == MAGIC && in.readBoolean();
         byte[] addresses = in.readNBytes(in.readUnsignedShort());
         if ((int) crc.getValue() != in.readInt()) {
           throw new IOException(path + ": checksum mismatch");
         }
-        tables.restore(Pubkey.of(key), addresses);
+        tables.restore(Pubkey.of(key), addresses, isFinalized);
       }
     }
     savedRevision = tables.revision();
@@ -70,6 +77,8 @@ public final class TableFile {
     if (revision == savedRevision) {
       return;
     }
+    // Before the snapshot, so that a table that is fetched in between stays unverified.
+    Predicate<Pubkey> isFinalized = tables.finalizedTables();
     Map<Pubkey, byte[]> snapshot = tables.snapshot();
     DurableFile.replace(
         path,
@@ -81,6 +90,7 @@ public final class TableFile {
           out.writeInt(snapshot.size());
           for (Map.Entry<Pubkey, byte[]> table : snapshot.entrySet()) {
             out.write(table.getKey().bytes());
+            out.writeBoolean(isFinalized.test(table.getKey()));
             out.writeShort(table.getValue().length);
             out.write(table.getValue());
             out.writeInt((int) crc.getValue());

@@ -279,4 +279,42 @@ final class LookupTableResolverTest {
     new TableFile(directory, 1, tables).load();
     assertTrue(resolvesRecipient(tables));
   }
+
+  @Test
+  void aTableSavedWithoutAnRpcNodeIsFetchedAgainAndThenSavedAsFinalized(@TempDir Path directory)
+      throws IOException {
+    var fromBlocks = new LookupTableResolver();
+    Instruction failed = tableInstruction(EXTEND, key(8), key(9));
+    deliverBatch(
+        fromBlocks,
+        5,
+        0,
+        tableInstruction(CREATE),
+        failed,
+        tableInstruction(EXTEND, key(2), RECIPIENT));
+    fromBlocks.finished(5, Optional.empty());
+    new TableFile(directory, 1, fromBlocks).save();
+
+    var accounts = new TransactionAccounts();
+    for (boolean isFinalized : List.of(true, false)) {
+      var tables = load(directory);
+      assertEquals(
+          isFinalized ? Resolution.PENDING : Resolution.RESOLVED,
+          tables.resolve(transfer(), 6, isFinalized, accounts));
+      tables.fetch();
+      assertTrue(resolvesRecipient(tables));
+      if (!isFinalized) {
+        new TableFile(directory, 1, tables).save();
+      }
+    }
+    assertEquals(Resolution.RESOLVED, load(directory).resolve(transfer(), 6, true, accounts));
+    assertTrue(accounts.contains(RECIPIENT.bytes(), 0));
+  }
+
+  private static LookupTableResolver load(Path directory) throws IOException {
+    var tables =
+        new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(10, List.of(TABLE_CONTENT)));
+    new TableFile(directory, 1, tables).load();
+    return tables;
+  }
 }

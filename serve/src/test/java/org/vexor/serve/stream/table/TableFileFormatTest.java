@@ -2,31 +2,39 @@ package org.vexor.serve.stream.table;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.rpc.ClusterRpc;
 
-/// Tests that a stored sample of version 1 of the lookup table cache file can still be loaded.
+/// Tests that a stored sample of each version of the lookup table cache file can still be loaded.
 final class TableFileFormatTest {
-  @Test
-  void loadsVersion1(@TempDir Path directory) throws IOException {
-    try (InputStream sample = getClass().getResourceAsStream("lookup-tables-v1.cache")) {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void loadsVersion(int version, @TempDir Path directory) throws IOException {
+    try (InputStream sample =
+        getClass().getResourceAsStream("lookup-tables-v" + version + ".cache")) {
       Files.copy(sample, directory.resolve("lookup-tables.cache"));
     }
-    var tables = new LookupTableResolver();
+    var tables = new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(0, List.of()));
     new TableFile(directory, 1234, tables).load();
 
     Map<Pubkey, byte[]> loaded = tables.snapshot();
     assertEquals(2, loaded.size());
     assertArrayEquals(filled(32, 11), loaded.get(Pubkey.of(filled(32, 1))));
     assertArrayEquals(filled(64, 12), loaded.get(Pubkey.of(filled(32, 2))));
+    assertEquals(version == 2, tables.finalizedTables().test(Pubkey.of(filled(32, 1))));
+    assertFalse(tables.finalizedTables().test(Pubkey.of(filled(32, 2))));
   }
 
   private static byte[] filled(int length, int value) {
