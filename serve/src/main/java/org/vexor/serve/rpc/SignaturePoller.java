@@ -51,7 +51,7 @@ final class SignaturePoller {
     synchronized (lock) {
       due = subscriptions.nextToPoll();
       if (cancelTimeout.isEmpty() && !due.isEmpty()) {
-        startTimeout();
+        startTimeout(/* isRepeated= */ false);
       }
     }
     try {
@@ -94,7 +94,7 @@ final class SignaturePoller {
     }
   }
 
-  private void startTimeout() {
+  private void startTimeout(boolean isRepeated) {
     long successCountAtStart = successCount;
     Runnable onTimeout =
         () -> {
@@ -102,8 +102,8 @@ final class SignaturePoller {
           if (successCount == successCountAtStart) {
             failure =
                 failure.or(() -> Optional.of("no response within " + TIMEOUT.toSeconds() + " s"));
-            subscriptions.onPollsFailing();
-            startTimeout();
+            subscriptions.onPollsFailing(isRepeated);
+            startTimeout(/* isRepeated= */ true);
           }
         };
     cancelTimeout = Optional.of(scheduler.schedule(TIMEOUT, onTimeout));

@@ -55,7 +55,6 @@ final class SignatureSubscriptions {
 
   /// Forwards the subscriptions that were refused while there was no connection.
   void onUpstreamOpen() {
-
     watches.stream().filter(watch -> watch.isRefused).toList().forEach(Watch::forward);
   }
 
@@ -86,10 +85,12 @@ final class SignatureSubscriptions {
 
   /// Disconnects the clients whose subscriptions depend on polls, as they did at the previous call.
   /// An SDK that got no notification would report its transaction as expired.
-  void onPollsFailing() {
+  ///
+  /// @param isRepeated whether no poll has succeeded since the previous call
+  void onPollsFailing(boolean isRepeated) {
     Predicate<Watch> isCovered = isCovered();
     for (Watch watch : List.copyOf(watches)) {
-      boolean wasUncovered = watch.isUncovered;
+      boolean wasUncovered = isRepeated && watch.isUncovered;
       watch.isUncovered = !isCovered.test(watch);
       if (wasUncovered && watch.isUncovered) {
         watch.subscription.onInterrupted();

@@ -242,10 +242,13 @@ final class SignatureSubscriptionsTest {
     proxy.fail(false);
     wallet.subscribe(SUBSCRIBE, params(1, ""));
     failPoll();
-    proxy.advance(SignaturePoller.TIMEOUT.minusMillis(1));
-    proxy.subscribers.pollSignatures();
-    failPoll();
-    proxy.advance(SignaturePoller.TIMEOUT.minusMillis(1));
+    proxy.advance(SignaturePoller.TIMEOUT);
+    for (int outage = 0; outage < 2; outage++) {
+      proxy.advance(SignaturePoller.TIMEOUT.minusMillis(1));
+      proxy.subscribers.pollSignatures();
+      failPoll();
+      proxy.advance(SignaturePoller.TIMEOUT);
+    }
     assertEquals(List.of(), wallet.take());
   }
 
