@@ -34,6 +34,7 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.Entry;
 import org.vexor.solana.entry.EntryChain;
 import org.vexor.solana.entry.FinalCertificate;
 import org.vexor.solana.rpc.RpcException;
@@ -105,6 +106,7 @@ final class ExecutingChain {
   final List<Long> servedSchedules = new ArrayList<>();
 
   private final RandomGenerator random;
+  private final boolean hasShreds;
   private Block tip =
       new Block(
           new BlockRef(FIRST_SLOT - 9, Hash.ZERO),
@@ -116,7 +118,9 @@ final class ExecutingChain {
           Map.of(),
           List.of());
 
-  ExecutingChain(RandomGenerator random) {
+  /// @param hasShreds whether blocks are shredded, which takes most of a simulation's time
+  ExecutingChain(RandomGenerator random, boolean hasShreds) {
+    this.hasShreds = hasShreds;
     this.random = random;
     blocks.put(tip.slot(), tip);
   }
@@ -145,34 +149,13 @@ final class ExecutingChain {
         errors.put(signature, random.nextInt(3) == 0 ? "Failed" + slot : "");
       }
     }
+    var entries = new EntryChain(tip.blockhash());
+    List<Entry> records = included.isEmpty() ? List.of() : List.of(entries.record(1, included));
+    Entry tick = entries.tick(isDead ? 2 + slot % 64 : 1);
     List<byte[]> shreds = new ArrayList<>();
-    ShredOutput output =
-        (bytes, offset, length) -> {
-          if (length == ShredLayout.DATA_SHRED_BYTES) {
-            shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
-          }
-        };
     var shredder =
         new BlockShredder(new Ed25519Signer(leader(slot))::sign, ScriptedChain.SHRED_VERSION);
-    var entries = new EntryChain(tip.blockhash());
-    shredder.begin(
-        slot,
-        new BlockComponent.Header(tip.slot(), tip.ref().id()),
-        tip.lastRoot().bytes(),
-        output);
-    if (!included.isEmpty()) {
-      shredder.entries(List.of(entries.record(1, included)), output);
-    }
-    Optional<FinalCertificate> parentCertificate =
-        slot % 3 == 0 && tip.parent() != null
-            ? Optional.of(certificate(tip.ref()))
-            : Optional.empty();
-    Hash id =
-        shredder.end(
-            new BlockComponent.Footer(
-                Hash.ZERO, 0, "simulation", parentCertificate, Optional.empty(), Optional.empty()),
-            entries.tick(isDead ? 2 + slot % 64 : 1),
-            output);
+    Hash id = hasShreds ? shred(shredder, slot, records, tick, shreds) : entries.current();
     var block =
         new Block(
             new BlockRef(slot, id),
@@ -180,12 +163,40 @@ final class ExecutingChain {
             tip.height() + 1,
             isDead,
             entries.current(),
-            Hash.of(shredder.lastRoot()),
+            hasShreds ? Hash.of(shredder.lastRoot()) : Hash.ZERO,
             errors,
             shreds);
     blocks.put(slot, block);
     tip = isDead ? tip : block;
     return block;
+  }
+
+  /// Adds the data shreds of a child of the tip to `shreds`, and returns its block ID.
+  private Hash shred(
+      BlockShredder shredder, long slot, List<Entry> records, Entry tick, List<byte[]> shreds) {
+    ShredOutput output =
+        (bytes, offset, length) -> {
+          if (length == ShredLayout.DATA_SHRED_BYTES) {
+            shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+          }
+        };
+    shredder.begin(
+        slot,
+        new BlockComponent.Header(tip.slot(), tip.ref().id()),
+        tip.lastRoot().bytes(),
+        output);
+    if (!records.isEmpty()) {
+      shredder.entries(records, output);
+    }
+    Optional<FinalCertificate> parentCertificate =
+        slot % 3 == 0 && tip.parent() != null
+            ? Optional.of(certificate(tip.ref()))
+            : Optional.empty();
+    return shredder.end(
+        new BlockComponent.Footer(
+            Hash.ZERO, 0, "simulation", parentCertificate, Optional.empty(), Optional.empty()),
+        tick,
+        output);
   }
 
   private static FinalCertificate certificate(BlockRef block) {

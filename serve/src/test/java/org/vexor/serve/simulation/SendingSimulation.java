@@ -114,7 +114,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private SendingSimulation(long seed, Sender kind) {
     this.kind = kind;
     random = new SplittableRandom(seed);
-    chain = new ExecutingChain(random);
+    chain = new ExecutingChain(random, kind == Sender.NODE);
     faults = new SendingFaults(random.split());
     invariants = new SendingInvariants(chain, faults);
     network = new MemoryNetwork(seed, this::nanoTime);
