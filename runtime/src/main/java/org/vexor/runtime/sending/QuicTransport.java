@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.vexor.base.text.UserFile;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
@@ -100,8 +101,11 @@ final class QuicTransport implements SendingService.Transport {
   private static Keypair read(Path file) throws ConfigException {
     try {
       return KeypairFile.read(file);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new ConfigException("--tpu-identity " + file + ": " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new ConfigException(
+          "cannot read --tpu-identity " + file + ": " + UserFile.reason(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("--tpu-identity: " + e.getMessage(), e);
     }
   }
 
