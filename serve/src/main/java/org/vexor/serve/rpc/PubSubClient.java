@@ -37,7 +37,6 @@ final class PubSubClient {
   static final class Shared {
     final Scheduler scheduler;
     final Refusals refusals;
-
     final Counts counts = new Counts();
     final Counts weights = new Counts();
     long lastSubscriptionId;

@@ -1,6 +1,7 @@
 package org.vexor.serve.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
 import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
 import static org.vexor.serve.stream.StreamRig.all;
 import static org.vexor.serve.stream.StreamRig.status;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,34 @@ final class ColdTablesTest {
               .count());
     } finally {
       fetcher.interrupt();
+    }
+  }
+
+  @Test
+  void aFinalizedBlockThatWaitsForATableEndsBeforeItsChild(@TempDir Path directory)
+      throws Exception {
+    var table = new AddressTable(key(1), List.of(key(0)));
+    var response = new CompletableFuture<List<AddressTable>>();
+    var filter =
+        SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(key(0).toString());
+    try (var rig =
+        new StreamRig(
+            directory,
+            GrpcConfig.of(StreamRig.ANY_PORT),
+            Optional.empty(),
+            new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(11, response.join())),
+            Optional.empty())) {
+      var unfiltered = rig.subscribe(all());
+      var call = rig.subscribe(all().putTransactions("t", filter.build()));
+      rig.receive(TestBlock.of(9, 8).shreds());
+      call.until(status(9, SLOT_PROCESSED));
+      rig.receive(TestBlock.of(11, 10).shreds());
+      rig.receiveAndFinalize(
+          TestBlock.of(10, 9, List.of(), List.of(List.of(TestBlock.transferVia(table)))));
+      unfiltered.until(status(10, SLOT_FINALIZED));
+      response.complete(List.of(table));
+      assertEquals(
+          10, call.until(SubscribeUpdate::hasBlockMeta).getLast().getBlockMeta().getSlot());
     }
   }
 }

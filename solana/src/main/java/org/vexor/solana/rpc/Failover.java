@@ -59,8 +59,8 @@ final class Failover {
   private final List<RpcEndpoint> endpoints;
   private volatile long comparisonDueNs = System.nanoTime();
 
-  /// The slot that the latest comparison returned; negative before the first has begun.
-  private volatile long comparedSlot = -1;
+  /// The slot that the latest comparison returned.
+  private volatile long comparedSlot;
 
   private volatile Optional<Thread> comparison = Optional.empty();
 
@@ -115,8 +115,7 @@ final class Failover {
   long pollSlot(long expected, Request<Long> request) throws RpcException {
     if (endpoints.size() > 1 && System.nanoTime() - comparisonDueNs >= 0) {
       comparisonDueNs = System.nanoTime() + COMPARISON_INTERVAL_NS;
-      boolean isFirst = comparedSlot < 0;
-      comparedSlot = Math.max(0, comparedSlot);
+      boolean isFirst = comparison.isEmpty();
       Thread thread = Thread.ofVirtual().name("rpc-comparison").start(() -> compareAll(request));
       comparison = Optional.of(thread);
       try {

@@ -45,7 +45,6 @@ public final class RpcFollower implements LeaderContacts {
   private boolean started;
   private long lastSlot = -1;
   private long lastAdvanceNs;
-
   private volatile long lastSlotNotificationNs;
   private volatile boolean hasSlotNotification;
   private boolean isSlotDurationRequested;

@@ -203,7 +203,6 @@ final class WebSocketFailoverTest {
     };
   }
 
-  /// Subscribes to roots on a new connection, whose messages and close go to `received`.
   @Test
   void aStopIsNoNormalClosure() throws IOException {
     UpstreamSocket socket = closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}));
@@ -216,6 +215,7 @@ final class WebSocketFailoverTest {
     assertEquals("1006 ", received.getLast());
   }
 
+  /// Subscribes to roots on a new connection, whose messages and close go to `received`.
   private void subscribe(RpcServer server) {
     HttpClient http = HttpClient.newHttpClient();
     resources.add(http::shutdownNow);
