@@ -12,6 +12,7 @@ import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.solana.Epochs;
 import org.vexor.turbine.tvu.ChainProgress;
 
 /// The status of the finalized chain: degraded while it is unverified, stalled or behind, and for a
@@ -21,8 +22,8 @@ public final class FinalityRow implements ComponentSource {
   /// Longer than two skipped leader windows.
   private static final Duration MAX_STALL = Duration.ofSeconds(6);
 
-  /// One such block may be a faulty leader's.
-  private static final int MIN_TOWER_BLOCKS = 4;
+  /// More than a faulty leader can send in two consecutive leader windows.
+  private static final int MIN_TOWER_BLOCKS = 2 * Epochs.LEADER_WINDOW_SLOTS + 1;
 
   private static final Duration GAP_DISPLAY_TIME = Duration.ofMinutes(1);
   private static final double NS_PER_MS = 1e6;

@@ -26,12 +26,12 @@ final class FinalityTrackerTest extends FinalityFixture {
     receive(block(7, new BlockComponent.Entries(1, 0)));
     assertEquals(List.of(), row.status());
     assertEquals(Optional.empty(), row.notReadyReason());
-    assertEquals(Optional.empty(), row.failure(), "one block may be a faulty leader's");
-    for (long slot = 8; slot <= 10; slot++) {
+    for (long slot = 8; slot <= 15; slot++) {
+      assertEquals(Optional.empty(), row.failure(), "eight blocks may be a faulty leader's");
       receive(block(slot, new BlockComponent.Entries(1, 0)));
     }
     assertTrue(row.failure().orElseThrow().contains("Tower"));
-    receive(11, 11);
+    receive(16, 16);
     assertEquals(Optional.empty(), row.failure());
   }
 
