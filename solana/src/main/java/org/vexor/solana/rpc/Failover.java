@@ -165,8 +165,19 @@ final class Failover {
     if (slots.isEmpty()) {
       throw mostInformative(List.copyOf(failures.values()));
     }
-    failures.forEach(Failover::demoteIfUnhealthy);
     long highest = slots.values().stream().max(Long::compare).orElseThrow();
+    // A silent node may have delayed the later responses, so a new lag is confirmed.
+    for (Map.Entry<RpcEndpoint, Long> entry : slots.entrySet()) {
+      RpcEndpoint endpoint = entry.getKey();
+      if (highest - entry.getValue() > MAX_LAG_SLOTS && !endpoint.isLagging()) {
+        try {
+          entry.setValue(send(endpoint, request));
+        } catch (RpcException e) {
+          failures.put(endpoint, e);
+        }
+      }
+    }
+    failures.forEach(Failover::demoteIfUnhealthy);
     slots.forEach(
         (endpoint, slot) ->
             endpoint.setLag(

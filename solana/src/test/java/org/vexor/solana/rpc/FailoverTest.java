@@ -33,6 +33,7 @@ final class FailoverTest {
     volatile int error;
     volatile String genesis = "a";
     volatile String schedule = "null";
+    volatile Runnable onRequest = () -> {};
 
     Node() throws IOException {
       server.createContext(
@@ -41,6 +42,7 @@ final class FailoverTest {
             var request =
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             requests.add(request);
+            onRequest.run();
             String member =
                 error == 0 ? "\"result\":" + result(request) : "\"error\":{\"code\":" + error + "}";
             byte[] body = ("{" + member + "}").getBytes(StandardCharsets.UTF_8);
@@ -116,6 +118,13 @@ final class FailoverTest {
       assertEquals(1_000, new ClusterRpc(client).pollSlot(0));
       assertEquals(List.of(), client.problems(), "the poll has not waited for the timeout");
     }
+  }
+
+  @Test
+  void aSlowResponseOfAnotherNodeDoesNotMakeTheFirstOneLag() throws RpcException {
+    second.onRequest = () -> first.slot = second.slot = 1_040;
+    assertEquals(1_040, rpc.pollSlot(0));
+    assertEquals(List.of(), rpc.client().problems());
   }
 
   @Test
