@@ -2,6 +2,7 @@ package org.vexor.serve.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.proto.SlotStatus.SLOT_COMPLETED;
 import static org.vexor.proto.SlotStatus.SLOT_DEAD;
 import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
 import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
@@ -253,6 +254,20 @@ final class ResumptionTest {
       earlier.until(status(9, SLOT_PROCESSED));
       var call = rig.subscribe(all());
       rig.receive(TestBlock.of(11, 10).shreds());
+      rig.receive(TestBlock.of(10, 9).shreds());
+      assertEquals(
+          10, call.until(SubscribeUpdate::hasBlockMeta).getLast().getBlockMeta().getSlot());
+    }
+  }
+
+  @Test
+  void aCallDoesNotAwaitAParentThatEndedWhileTheClusterSlotWasStale() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      rig.clusterSlot = 5;
+      var earlier = rig.subscribe(all());
+      rig.receive(TestBlock.of(9, 5).shreds());
+      earlier.until(status(9, SLOT_COMPLETED));
+      var call = rig.subscribe(all());
       rig.receive(TestBlock.of(10, 9).shreds());
       assertEquals(
           10, call.until(SubscribeUpdate::hasBlockMeta).getLast().getBlockMeta().getSlot());

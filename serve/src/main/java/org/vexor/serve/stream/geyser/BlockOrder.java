@@ -32,6 +32,11 @@ final class BlockOrder {
     this.settledSlot = settledSlot;
   }
 
+  /// Records a block that was complete before the call's start.
+  void skip(long slot) {
+    sentSlots.add(slot);
+  }
+
   /// Runs `send` now, or once the block's parent has ended or is settled.
   void add(StreamEvent.Completed block, Runnable send) {
     if (settledSlot < 0) {

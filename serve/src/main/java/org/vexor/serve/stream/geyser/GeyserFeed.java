@@ -156,16 +156,16 @@ final class GeyserFeed extends SubscriberFeed {
     /// if `finalizedOnly` is set, and at the next live event otherwise.
     private void seek(OptionalLong fromSlot, boolean finalizedOnly) {
       reset();
-      blockOrder =
-          new BlockOrder(
-              fromSlot.isPresent()
-                  ? fromSlot.getAsLong() - 1
-                  : finalizedOnly ? -1 : history.live().newestSlot());
       isFinalizedOnly = finalizedOnly;
       isGapless = finalizedOnly || fromSlot.isPresent();
       if (isGapless) {
+        blockOrder = new BlockOrder(fromSlot.orElse(0) - 1);
         feed.start(this, fromSlot, finalizedOnly);
       } else {
+        long newestSlot = history.live().newestSlot();
+        blockOrder = new BlockOrder(newestSlot);
+        // After an outage, the newest slot is briefly behind the blocks.
+        history.live().completeSlotsAfter(newestSlot).forEach(blockOrder::skip);
         feed.start(this);
       }
     }

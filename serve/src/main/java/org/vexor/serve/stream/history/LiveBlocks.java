@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -292,6 +293,11 @@ public final class LiveBlocks implements EntryListener {
   /// Recent complete blocks, by slot. Do not modify.
   NavigableMap<Long, StreamBlock> complete() {
     return complete;
+  }
+
+  /// The slots of the recent complete blocks above `slot`. Do not modify.
+  public Set<Long> completeSlotsAfter(long slot) {
+    return complete.navigableKeySet().tailSet(slot, false);
   }
 
   /// Whether the slot's complete block was retracted because the chain does not contain it. The
