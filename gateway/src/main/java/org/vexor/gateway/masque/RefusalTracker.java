@@ -89,13 +89,17 @@ public final class RefusalTracker {
         last = last.filter(each -> !each.affectsAll() && !each.target().equals(target));
         // A loss stays, since a tunnel to a closed port opens before each loss.
         failures.computeIfPresent(target, (_, failure) -> failure.isLoss() ? failure : null);
-        if (target.port() == DNS_PORT || (hasSucceeded && fixedTargets.size() == 1)) {
-          unanswered("flow " + flows++, "no response from " + target);
-        }
       }
       case TunnelState.Opening _, TunnelState.Closed _ -> {
         // These states contain no response of the proxy.
       }
+    }
+  }
+
+  /// Records that a UDP flow has opened, and has no response so far.
+  public synchronized void onNewFlow(UdpTarget target) {
+    if (target.port() == DNS_PORT || (hasSucceeded && fixedTargets.size() == 1)) {
+      unanswered("flow " + flows++, "no response from " + target);
     }
   }
 

@@ -11,6 +11,7 @@ import org.vexor.gateway.masque.RefusalCause;
 import org.vexor.gateway.masque.RefusalTracker;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.front.FrontListener;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
@@ -120,6 +121,15 @@ public final class TunnelEvents implements FrontListener {
               "largest",
               Integer.toString(largestBytes)),
           DatagramSizes.dropWarning(target, bytes, largestBytes));
+    }
+  }
+
+  @Override
+  public void udpState(UdpTarget target, UdpTunnel tunnel, TunnelState state) {
+    state(target, state);
+    // A flow that has had a response is only being reopened.
+    if (state instanceof TunnelState.Open && tunnel.counters().received() == 0) {
+      refusals.onNewFlow(target);
     }
   }
 

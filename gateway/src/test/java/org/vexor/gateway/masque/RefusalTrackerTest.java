@@ -128,7 +128,7 @@ final class RefusalTrackerTest {
 
   private void openThreeFlows(UdpTarget target) {
     for (int i = 0; i < 3; i++) {
-      refused.state(target, OPEN);
+      refused.onNewFlow(target);
     }
   }
 }

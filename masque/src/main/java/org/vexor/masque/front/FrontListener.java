@@ -2,6 +2,7 @@ package org.vexor.masque.front;
 
 import org.apiguardian.api.API;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 
@@ -15,6 +16,12 @@ public interface FrontListener {
 
   /// Called when a tunnel to `target` changes its state.
   void state(UdpTarget target, TunnelState state);
+
+  /// Called when a UDP tunnel to `target` changes its state.
+  @API(status = API.Status.INTERNAL)
+  default void udpState(UdpTarget target, UdpTunnel tunnel, TunnelState state) {
+    state(target, state);
+  }
 
   /// Called when the proxy has responded to the request of a TCP tunnel.
   ///

@@ -52,6 +52,6 @@ class LocalReplies implements TunnelListener {
 
   @Override
   public void state(UdpTunnel tunnel, TunnelState state) {
-    listener.state(target, state);
+    listener.udpState(target, tunnel, state);
   }
 }

@@ -63,7 +63,7 @@ final class RawReplies implements AutoCloseable {
 
       @Override
       public void state(UdpTunnel tunnel, TunnelState state) {
-        listener.state(target, state);
+        listener.udpState(target, tunnel, state);
       }
     };
   }

@@ -151,7 +151,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
 
     @Override
     public void state(UdpTunnel tunnel, TunnelState state) {
-      services.listener().state(flow.target(), state);
+      services.listener().udpState(flow.target(), tunnel, state);
     }
   }
 }
