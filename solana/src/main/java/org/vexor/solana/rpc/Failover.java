@@ -2,6 +2,7 @@ package org.vexor.solana.rpc;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /// Chooses among the URLs of a client, and demotes those that fail or lag. Thread-safe.
@@ -22,7 +24,10 @@ final class Failover {
   private static final long COMPARISON_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
   /// How long the first poll waits for the comparison. Later polls do not wait.
-  private static final Duration FIRST_COMPARISON_WAIT = Duration.ofSeconds(2);
+  private static final Duration FIRST_COMPARISON_WAIT = Duration.ofSeconds(3);
+
+  /// Longer than a slot.
+  private static final long CONFIRMATION_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// Errors that depend on the node, not on the request: the method is missing, or the node is
   /// behind or keeps no history (Agave's rpc-client-api/src/custom_error.rs).
@@ -165,18 +170,7 @@ final class Failover {
     if (slots.isEmpty()) {
       throw mostInformative(List.copyOf(failures.values()));
     }
-    long highest = slots.values().stream().max(Long::compare).orElseThrow();
-    // A silent node may have delayed the later responses, so a new lag is confirmed.
-    for (Map.Entry<RpcEndpoint, Long> entry : slots.entrySet()) {
-      RpcEndpoint endpoint = entry.getKey();
-      if (highest - entry.getValue() > MAX_LAG_SLOTS && !endpoint.isLagging()) {
-        try {
-          entry.setValue(send(endpoint, request));
-        } catch (RpcException e) {
-          failures.put(endpoint, e);
-        }
-      }
-    }
+    long highest = confirmHighest(slots, expected == Long.MAX_VALUE, request);
     failures.forEach(Failover::demoteIfUnhealthy);
     slots.forEach(
         (endpoint, slot) ->
@@ -190,6 +184,36 @@ final class Failover {
         .filter(slot -> highest - slot <= MAX_LAG_SLOTS)
         .findFirst()
         .orElse(highest);
+  }
+
+  /// Returns the highest current slot. If a node seems to lag, `slots` is read again after a pause:
+  /// a silent node may have delayed the later responses, and after a cluster restart, a node may
+  /// stand still at a higher slot.
+  ///
+  /// @param includesKnownLag whether a node that is already demoted also causes a second reading
+  private static long confirmHighest(
+      Map<RpcEndpoint, Long> slots, boolean includesKnownLag, Request<Long> request) {
+    long highest = Collections.max(slots.values());
+    if (slots.entrySet().stream()
+        .noneMatch(
+            each ->
+                highest - each.getValue() > MAX_LAG_SLOTS
+                    && (includesKnownLag || !each.getKey().isLagging()))) {
+      return highest;
+    }
+    LockSupport.parkNanos(CONFIRMATION_PAUSE_NS);
+    List<Long> advanced = new ArrayList<>();
+    for (Map.Entry<RpcEndpoint, Long> entry : slots.entrySet()) {
+      try {
+        long slot = send(entry.getKey(), request);
+        if (slot > entry.setValue(slot)) {
+          advanced.add(slot);
+        }
+      } catch (RpcException _) {
+        // The node has recorded its failure, and its first response stands.
+      }
+    }
+    return Collections.max(advanced.isEmpty() ? slots.values() : advanced);
   }
 
   /// Slots of different clusters are not comparable.

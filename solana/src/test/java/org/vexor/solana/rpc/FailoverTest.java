@@ -128,6 +128,14 @@ final class FailoverTest {
   }
 
   @Test
+  void aNodeThatStandsStillAtAHigherSlotDemotesNoAdvancingNode() throws RpcException {
+    second.slot = 6_000;
+    first.onRequest = () -> first.slot = 1_000 + first.requests.size();
+    assertTrue(rpc.pollSlot(0) < 1_100);
+    assertEquals(List.of(), rpc.client().problems());
+  }
+
+  @Test
   void aLaggingNodeIsDemotedForAllClientsUntilItCatchesUp() throws RpcException {
     second.slot = 4_000;
     assertEquals(4_000, rpc.pollSlot(0), "the first poll compares all nodes");
