@@ -284,6 +284,9 @@ public final class ClusterRpc {
     if (refusal != TransactionRefusal.NONE) {
       throw new IllegalArgumentException("malformed transaction: " + refusal);
     }
+    if (!view.verify()) {
+      return Optional.of(Preflight.unexecuted("SignatureFailure")); // even without simulations
+    }
     ObjectNode config = JsonNodeFactory.instance.objectNode().put("commitment", "processed");
     ObjectNode value =
         client.query(

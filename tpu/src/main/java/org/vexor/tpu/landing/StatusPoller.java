@@ -65,6 +65,7 @@ final class StatusPoller {
     // transactions then land before that request is due.
     if (horizons.isEmpty()) {
       heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
+      isUnhealthy = false;
     }
     List<RpcException> failures = new ArrayList<>();
     for (PollStep step :

@@ -23,7 +23,8 @@ final class PreflightErrors {
 
   private PreflightErrors() {}
 
-  /// Checks the transactions concurrently. Does nothing if the RPC node does not offer simulations.
+  /// Checks the transactions concurrently. If the RPC node does not offer simulations, only the
+  /// signatures are verified.
   ///
   /// @throws UserException for the first one whose request fails, or whose error is not in
   ///   [#IGNORED_ERRORS]

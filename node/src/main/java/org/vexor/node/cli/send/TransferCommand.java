@@ -264,7 +264,6 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     if (json) {
       report.printJson(out);
     } else {
-
       report.printText(out);
     }
     for (Signature signature : report.unknown()) {

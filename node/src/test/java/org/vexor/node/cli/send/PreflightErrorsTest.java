@@ -1,6 +1,7 @@
 package org.vexor.node.cli.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -16,10 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.vexor.node.cli.common.UserException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
@@ -71,5 +75,21 @@ final class PreflightErrorsTest {
       server.stop(0);
     }
     assertEquals(50, simulated.size());
+  }
+
+  @Test
+  void anInvalidSignatureIsRefusedWithoutSimulations() throws Exception {
+    byte[] invalid = transfer(1);
+    invalid[1] ^= 1;
+    try (var client =
+        RpcClient.inProcess(
+            RpcUrl.parse("localhost"),
+            (_, _) -> {
+              throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
+            })) {
+      var rpc = new ClusterRpc(client);
+      PreflightErrors.check(rpc, List.of(transfer(1)));
+      assertThrows(UserException.class, () -> PreflightErrors.check(rpc, List.of(invalid)));
+    }
   }
 }
