@@ -2,7 +2,6 @@ package org.vexor.serve.stream.table;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.status.ComponentSource;
@@ -38,9 +36,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// How long callers let a transaction or a block wait for its tables, before they end the
   /// subscription that needs it.
   public static final int TIMEOUT_SECONDS = 60;
-
-  /// The maximum number of addresses in a lookup table.
-  private static final int MAX_ADDRESSES = 256;
 
   /// The pause after an RPC request that failed or had fewer than the maximum number of keys. It
   /// allows at most 25 such requests in 10 s; public RPC endpoints allow 40.
@@ -200,19 +195,13 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
       request.keys().forEach(unverifiedTables::remove);
     }
     for (AddressTable table : response.tables()) {
-      byte[] addresses = append(EMPTY, table.addresses());
+      byte[] addresses = TableCache.append(EMPTY, table.addresses());
       // A response that is a prefix of the cached table comes from a lagging RPC node, and is
       // ignored.
-      if (!startsWith(cache.get(table.key()), addresses)) {
+      if (!TableCache.startsWith(cache.get(table.key()), addresses)) {
         cache.put(table.key(), addresses);
       }
     }
-  }
-
-  private static boolean startsWith(byte @Nullable [] table, byte[] prefix) {
-    return table != null
-        && table.length >= prefix.length
-        && Arrays.equals(table, 0, prefix.length, prefix, 0, prefix.length);
   }
 
   /// Returns the table's known addresses, and requests it if it is unverified.
@@ -227,7 +216,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
     byte[] provisional =
         isFinalized || provisionalTables.size() == 0 ? null : provisionalTables.get(key);
-    return provisional != null && startsWith(provisional, table) ? provisional : table;
+    return provisional != null && TableCache.startsWith(provisional, table) ? provisional : table;
   }
 
   private void expireProvisionalTables() {
@@ -247,15 +236,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     }
     failure = Optional.of(String.valueOf(e.getMessage()));
     request.queue().onFailure(request);
-  }
-
-  private static byte[] append(byte[] table, List<Pubkey> added) {
-    int count = Math.min(added.size(), MAX_ADDRESSES - table.length / Pubkey.LENGTH);
-    byte[] extended = Arrays.copyOf(table, table.length + count * Pubkey.LENGTH);
-    for (int i = 0; i < count; i++) {
-      added.get(i).copyTo(extended, table.length + i * Pubkey.LENGTH);
-    }
-    return extended;
   }
 
   /// The status of the cache. The metrics for resolved and unresolved transactions count each call
@@ -432,7 +412,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     } else if (change.kind() == TableChange.Kind.CREATED) {
       tables.put(change.table(), cached == null ? EMPTY : cached);
     } else if (cached != null && !frozenTables.contains(change.table())) {
-      tables.put(change.table(), append(cached, change.added()));
+      tables.put(change.table(), TableCache.append(cached, change.added()));
     }
   }
 

@@ -1,6 +1,8 @@
 package org.vexor.serve.stream.table;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,9 @@ final class TableCache {
   /// The heap bytes that each table needs in addition to its addresses, for the map entry, the key
   /// and the array headers.
   static final int OVERHEAD_BYTES = 144;
+
+  /// The maximum number of addresses in a lookup table.
+  private static final int MAX_ADDRESSES = 256;
 
   private final Map<Pubkey, byte[]> tables = new LinkedHashMap<>(16, 0.75f, true);
   private final long maxBytes;
@@ -63,5 +68,21 @@ final class TableCache {
   /// and are never modified.
   Map<Pubkey, byte[]> snapshot() {
     return new LinkedHashMap<>(tables);
+  }
+
+  static boolean startsWith(byte @Nullable [] table, byte[] prefix) {
+    return table != null
+        && table.length >= prefix.length
+        && Arrays.equals(table, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  /// Returns a copy of the table with the added addresses, up to the maximum.
+  static byte[] append(byte[] table, List<Pubkey> added) {
+    int count = Math.min(added.size(), MAX_ADDRESSES - table.length / Pubkey.LENGTH);
+    byte[] extended = Arrays.copyOf(table, table.length + count * Pubkey.LENGTH);
+    for (int i = 0; i < count; i++) {
+      added.get(i).copyTo(extended, table.length + i * Pubkey.LENGTH);
+    }
+    return extended;
   }
 }
