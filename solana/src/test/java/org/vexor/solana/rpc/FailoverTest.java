@@ -130,7 +130,7 @@ final class FailoverTest {
   @Test
   void aNodeThatStandsStillAtAHigherSlotDemotesNoAdvancingNode() throws RpcException {
     second.slot = 6_000;
-    first.onRequest = () -> first.slot = 1_000 + first.requests.size();
+    first.onRequest = () -> first.slot = 1_000L + first.requests.size();
     assertTrue(rpc.pollSlot(0) < 1_100);
     assertEquals(List.of(), rpc.client().problems());
   }
