@@ -288,7 +288,7 @@ final class ArchitectureTest {
     // Exempt are the base module (which contains UserFile), the development tools, and the classes
     // that read only kernel files, system files or binary formats.
     String exemptClasses =
-        "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
+        "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|host)|turbine\\.(store|capture))\\..*"
             + "|.*\\.(BlsLibrary|CheckpointFile|GenesisHash|LedgerImportCommand|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";
     assertEquals(
         List.of(),

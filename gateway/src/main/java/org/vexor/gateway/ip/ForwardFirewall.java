@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.vexor.gateway.nft.CommandResult;
+import org.vexor.gateway.host.CommandResult;
+import org.vexor.gateway.host.Nft;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
@@ -23,12 +24,7 @@ public final class ForwardFirewall {
 
   /// One warning, with the fix, for each chain that drops by default and has no rule for the pool.
   public static List<String> warnings(List<Network> pool) {
-    var warnings =
-        new ArrayList<>(
-            inNftables(
-                CommandResult.run("", List.of("nft", "--stateless", "--terse", "list", "ruleset"))
-                    .output(),
-                pool));
+    var warnings = new ArrayList<>(inNftables(Nft.listRules("ruleset").output(), pool));
     for (Network network : pool) {
       String family = family(network);
       // Unlike `iptables -S`, this loads no kernel module and creates no table.

@@ -15,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.vexor.base.text.ShellWord;
-import org.vexor.gateway.nft.CommandResult;
+import org.vexor.gateway.host.CommandResult;
+import org.vexor.gateway.host.Nft;
 
 /// Enables IP forwarding for the proxy's tunnel interfaces only, and undoes it. Not thread-safe.
 ///
@@ -150,14 +151,17 @@ final class HostForwarding {
   }
 
   /// Enables forwarding. Repeated calls cover new interfaces and restore a deleted table.
-  void enable(boolean ipv4, boolean ipv6) throws IOException {
-    CommandResult listing = CommandResult.nft("list table " + TABLE);
+  ///
+  /// @return whether another program had undone an earlier call
+  boolean enable(boolean ipv4, boolean ipv6) throws IOException {
+    Set<Change> earlier = Set.copyOf(changes);
+    CommandResult listing = Nft.run("list table " + TABLE);
     Set<Change> recorded = load(listing.output());
     if (!listing.succeeded() && !listing.isTableMissing()) {
       // Replacing an unread table could remove another process's guard. Creating it fails, as
       // intended, unless it has been deleted.
       if (hasChanges()) {
-        var _ = CommandResult.nft("create table " + TABLE + "\n" + creationScript());
+        var _ = Nft.run("create table " + TABLE + "\n" + creationScript());
       }
       throw readFailure(listing);
     }
@@ -181,6 +185,11 @@ final class HostForwarding {
     for (Change each : pendingChanges) {
       each.sysctl().write(each.device(), each.sysctl().after);
     }
+    return earlier.stream()
+        .anyMatch(
+            each ->
+                pendingChanges.contains(each)
+                    || (changes.contains(each) && !recorded.contains(each)));
   }
 
   /// Forwarding stays off on an interface that the guard table cannot name.
@@ -197,7 +206,7 @@ final class HostForwarding {
 
   /// Restores what this process, or an earlier one, has changed.
   void restore() throws IOException {
-    CommandResult listing = CommandResult.nft("list table " + TABLE);
+    CommandResult listing = Nft.run("list table " + TABLE);
     var _ = load(listing.output());
     for (Change each : changes.reversed()) {
       each.sysctl().write(each.device(), each.sysctl().before);
@@ -251,7 +260,7 @@ final class HostForwarding {
   /// Replaces the table atomically.
   private void store() throws IOException {
     String deletion = "add table " + TABLE + "\ndelete table " + TABLE + "\n";
-    CommandResult result = CommandResult.nft(hasChanges() ? deletion + creationScript() : deletion);
+    CommandResult result = Nft.run(hasChanges() ? deletion + creationScript() : deletion);
     if (!result.succeeded()) {
       throw new IOException("cannot update nftables table " + TABLE + ": " + result.reason());
     }

@@ -1,43 +1,30 @@
 package org.vexor.gateway.ip;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.gateway.nft.CommandResult;
-import org.vexor.gateway.nft.NftTable;
-import org.vexor.linux.KernelException;
+import org.vexor.gateway.host.CommandResult;
+import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.host.Nft;
+import org.vexor.gateway.host.NftTable;
 import org.vexor.linux.socket.NamespaceLock;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
 /// Masquerades the traffic of a tunnel interface. The NAT rules disappear with this process
 /// ([NftTable]); the last proxy in the network namespace restores forwarding ([HostForwarding]).
-/// Thread-safe.
-final class HostNat implements AutoCloseable {
+final class HostNat {
   private static final System.Logger LOG = System.getLogger(HostNat.class.getName());
   private static final String TABLE_PREFIX = "inet vexor_nat_";
-  private static final String RULES_LOST =
-      "the NAT rules were removed, so the pool is neither masqueraded nor protected; restart the proxy";
-  private static final long REFRESH_SECONDS = 5;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final long LOCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long LOCK_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final NftTable table;
-  private final List<Network> networks;
-  private final HostForwarding forwarding = new HostForwarding();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("host-nat").factory());
-
-  private HostNat(NftTable table, List<Network> networks) {
-    this.table = table;
-    this.networks = networks;
-  }
+  private HostNat() {}
 
   static boolean isIpv4(Network network) {
     return Endpoint.isIpv4(network.high(), network.low());
@@ -54,9 +41,13 @@ final class HostNat implements AutoCloseable {
             + " oifname != \"vexor-ip*\" masquerade");
   }
 
+  /// Sets up NAT and forwarding, and has `host` keep them. After closing `host`, call [#restore].
+  ///
   /// @throws IOException if forwarding cannot be enabled
   /// @throws IllegalStateException if `nft` is missing or rejects the rules
-  static HostNat start(String device, List<Network> networks) throws IOException {
+  static void start(
+      HostState host, HostForwarding forwarding, String device, List<Network> networks)
+      throws IOException {
     var rules = new ArrayList<String>();
     networks.forEach(each -> rules.addAll(rules(each)));
     rules.add("add chain %s inbound { type filter hook forward priority filter; }");
@@ -65,44 +56,20 @@ final class HostNat implements AutoCloseable {
         "add rule %s inbound oifname \""
             + device
             + "\" iifname != \"vexor-ip*\" ct state new,invalid counter drop");
-    String name = TABLE_PREFIX + device;
-    boolean _ = NftTable.deleteStale(name);
-    HostNat nat =
-        switch (NftTable.open(name, rules)) {
-          case NftTable.Attempt.Done done -> new HostNat(done.table(), networks);
-          case NftTable.Attempt.Refused refused ->
-              throw new IllegalStateException("nftables: " + refused.reason());
+    if (NftTable.open(host, TABLE_PREFIX + device, rules)
+        instanceof NftTable.Attempt.Refused(String reason)) {
+      throw new IllegalStateException("nftables: " + reason);
+    }
+    HostState.Setting enabled =
+        () -> {
+          try (var _ = lock()) {
+            return forwarding.enable(
+                networks.stream().anyMatch(HostNat::isIpv4),
+                !networks.stream().allMatch(HostNat::isIpv4));
+          }
         };
-    try {
-      nat.enable();
-    } catch (IOException e) {
-      nat.close();
-      throw e;
-    }
-    var _ =
-        nat.timer.scheduleWithFixedDelay(
-            nat::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
-    nat.table.onLoss(() -> LOG.log(System.Logger.Level.WARNING, RULES_LOST));
-    return nat;
-  }
-
-  private void enable() throws IOException {
-    try (var _ = lock()) {
-      forwarding.enable(
-          networks.stream().anyMatch(HostNat::isIpv4),
-          !networks.stream().allMatch(HostNat::isIpv4));
-    }
-  }
-
-  private void refresh() {
-    try {
-      enable();
-    } catch (IOException | KernelException e) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "cannot maintain IP forwarding, which may no longer be limited to the pool: "
-              + e.getMessage());
-    }
+    boolean _ = enabled.restore();
+    host.keep("IP forwarding for the pool only", POLL_INTERVAL, enabled);
   }
 
   private static NamespaceLock lock() throws IOException {
@@ -121,7 +88,7 @@ final class HostNat implements AutoCloseable {
   /// Restores the forwarding settings unless a running proxy needs them.
   static void restore(HostForwarding forwarding) {
     try (var _ = lock()) {
-      CommandResult tables = CommandResult.nft("list tables");
+      CommandResult tables = Nft.run("list tables");
       if (tables.succeeded() && !tables.output().contains(TABLE_PREFIX)) {
         forwarding.restore();
       } else if (!tables.succeeded() && forwarding.hasChanges()) {
@@ -134,15 +101,6 @@ final class HostNat implements AutoCloseable {
       }
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot restore IP forwarding: " + e.getMessage());
-    }
-  }
-
-  @Override
-  public synchronized void close() {
-    if (!timer.isShutdown()) {
-      timer.close();
-      table.close();
-      restore(forwarding);
     }
   }
 }

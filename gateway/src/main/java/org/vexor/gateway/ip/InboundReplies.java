@@ -3,26 +3,31 @@ package org.vexor.gateway.ip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.vexor.gateway.nft.NftTable;
+import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.host.NftTable;
 
 /// Keeps replies to inbound traffic out of an IP tunnel where policy rules cannot identify them by
 /// their source address. Not thread-safe.
-final class InboundReplies implements AutoCloseable {
+final class InboundReplies implements HostState.Setting {
+  private final HostState host;
   private final String suffix;
   private final int tunnelIndex;
   private final Consumer<String> warnings;
-  private final List<NftTable> tables = new ArrayList<>();
+
   private boolean coversUdp;
   private boolean coversForwarding;
 
-  InboundReplies(String tunnel, int tunnelIndex, Consumer<String> warnings) {
-    suffix = tunnel.replaceAll("\\W", "_");
+  /// @param suffix ends the names of the tunnel's tables
+  InboundReplies(HostState host, String suffix, int tunnelIndex, Consumer<String> warnings) {
+    this.host = host;
+    this.suffix = suffix;
     this.tunnelIndex = tunnelIndex;
     this.warnings = warnings;
   }
 
   /// Installs the rules that the host needs now. Each table is attempted once.
-  void update() {
+  @Override
+  public boolean restore() {
     if (!coversUdp) {
       coversUdp = true;
       open("udp", udpRules(), "UDP servers on a wildcard address are reachable only from the LAN");
@@ -34,6 +39,7 @@ final class InboundReplies implements AutoCloseable {
           publishedPortRules(),
           "published container ports are reachable only from the LAN");
     }
+    return false;
   }
 
   /// A socket on a wildcard address takes its source address from the route, which is the tunnel's,
@@ -81,19 +87,11 @@ final class InboundReplies implements AutoCloseable {
   private void open(String kind, List<String> rules, String consequence) {
     String name = "inet vexor_" + kind + "_" + suffix;
     try {
-      boolean _ = NftTable.deleteStale(name);
-      switch (NftTable.open(name, rules)) {
-        case NftTable.Attempt.Done done -> tables.add(done.table());
-        case NftTable.Attempt.Refused refused ->
-            warnings.accept(consequence + ": " + refused.reason());
+      if (NftTable.open(host, name, rules) instanceof NftTable.Attempt.Refused(String reason)) {
+        warnings.accept(consequence + ": " + reason);
       }
     } catch (IllegalStateException e) {
       warnings.accept(consequence + ": " + e.getMessage());
     }
-  }
-
-  @Override
-  public void close() {
-    tables.forEach(NftTable::close);
   }
 }

@@ -1,128 +1,144 @@
 package org.vexor.gateway.ip;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.host.NftTable;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.ip.client.IpTunnelListener;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.internal.Problem;
 
-/// Applies the addresses, routes and MTU from the proxy to a TUN interface, on a dedicated thread.
-/// Routes and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
+/// Applies the addresses, routes and MTU from the proxy to a TUN interface, and keeps them. Routes
+/// and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
 public final class IpInterface implements IpTunnelListener, AutoCloseable {
-  private static final long REFRESH_SECONDS = 1;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final String OUTAGE_ACTION =
       "check --auth and the proxy's --ip-pool, or run vexor doctor --proxy";
 
-  private final String name;
+  private final String tableSuffix;
   private final RouteOptions options;
+  private final HostState host;
   private final TunnelRoutes routes;
+  private final NameServers nameServers;
   private final Consumer<String> logger;
+  private final Consumer<String> warnings;
   private final AtomicReference<@Nullable IpConfiguration> pending = new AtomicReference<>();
-  private final ScheduledExecutorService worker =
-      new ScheduledThreadPoolExecutor(
-          1,
-          Thread.ofPlatform().daemon().name("ip-interface").factory(),
-          new ThreadPoolExecutor.DiscardPolicy());
-  private final InboundReplies replies;
-  private boolean configured;
-  private String reported = "";
+  private final AtomicReference<String> reported = new AtomicReference<>("");
   private volatile Optional<String> outage = Optional.of("waiting for the proxy");
-  private volatile Optional<String> failure = Optional.empty();
+
+  // Confined to the thread of `host`.
+  private final Set<InetAddress> hostNameServers = new HashSet<>();
+  private Optional<NftTable> guard = Optional.empty();
+  private boolean isConfigured;
 
   /// @param name of an existing interface
-  /// @param logger receives state changes and warnings
+  /// @param logger receives state changes
   /// @throws KernelException if policy routing cannot be set up
-  public IpInterface(String name, RouteOptions options, Consumer<String> logger) {
-    this.name = name;
+  public IpInterface(
+      String name, RouteOptions options, Consumer<String> logger, Consumer<String> warnings) {
     this.options = options;
     this.logger = logger;
+    this.warnings = warnings;
+    tableSuffix = name.replaceAll("\\W", "_");
+    nameServers = new NameServers(name, options.dns());
     routes = new TunnelRoutes(name, options);
-    replies = new InboundReplies(name, routes.interfaceIndex(), logger);
-    var _ =
-        worker.scheduleWithFixedDelay(
-            this::update, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+    host = new HostState(warnings);
+    host.keep("the policy rules", HostState.ON_CHANGE, routes::restoreRules);
+    host.keep(
+        "the rules for replies",
+        POLL_INTERVAL,
+        new InboundReplies(host, tableSuffix, routes.interfaceIndex(), warnings));
+    host.keep("the link and routes", HostState.ON_CHANGE, this::restoreRoutes);
+    host.keep("the DNS settings", POLL_INTERVAL, this::restoreNameServers);
+    host.start();
   }
 
   @Override
   public void configured(IpConfiguration configuration) {
     outage = Optional.empty();
-    if (pending.getAndSet(configuration) == null) {
-      worker.execute(this::update);
-    }
+    pending.set(configuration);
+    host.wake();
   }
 
   @Override
   public void lost(String why) {
     outage = Optional.of(why);
-    worker.execute(() -> report("lost: " + why));
+    report("lost: " + why);
   }
 
-  /// Why the interface carries no traffic; empty while it does.
+  /// Why the interface carries no traffic, or not all of it; empty while it does.
   public Optional<Problem> problem() {
-    return failure
-        .map(why -> new Problem(name + " " + why, "restart the tunnel if this persists"))
-        .or(() -> outage.map(why -> new Problem(why, OUTAGE_ACTION)));
+    return host.problem().or(() -> outage.map(why -> new Problem(why, OUTAGE_ACTION)));
   }
 
   private void report(String line) {
-    if (!line.equals(reported)) {
-      reported = line;
+    if (!line.equals(reported.getAndSet(line))) {
       logger.accept(line);
     }
   }
 
-  private void update() {
-    IpConfiguration next = pending.getAndSet(null);
-    try {
-      replies.update();
-      if (next != null) {
-        apply(next);
-      } else if (routes.refresh()) {
-        logger.accept("restored the link and routes that another program had removed");
-        useNameServers();
-      }
-      failure = Optional.empty();
-    } catch (KernelException | IllegalStateException e) {
-      pending.compareAndSet(null, next);
-      failure = Optional.of("cannot be configured, retrying: " + e.getMessage());
-      failure.ifPresent(this::report);
+  private boolean restoreRoutes() {
+    IpConfiguration next = pending.get();
+    if (next == null) {
+      return routes.restoreRoutes();
     }
-  }
-
-  private void apply(IpConfiguration configuration) {
-    String summary = routes.apply(configuration);
-    if (!configured) {
-      useNameServers();
-    }
-    configured = true;
+    String summary = routes.apply(next);
+    updateGuard();
+    pending.compareAndSet(next, null);
     boolean ipv6 =
-        configuration.addresses().stream()
-            .anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
+        next.addresses().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
     report(
         summary
             + (!routes.capturesIpv6()
                 ? "; IPv6 is not tunneled"
                 : ipv6 ? "" : "; IPv6 is blocked (withdrawn by the proxy, or MTU below 1280)"));
+    return false;
   }
 
-  private void useNameServers() {
-    if (!options.dns().isEmpty()) {
-      NameServers.use(name, options.dns()).ifPresent(logger);
+  private boolean restoreNameServers() throws IOException {
+    routes.followNameServers();
+    if (!isConfigured || options.dns().isEmpty()) {
+      return false;
+    }
+    updateGuard();
+    return nameServers.restore(guard.isPresent());
+  }
+
+  /// Installs the guard with the first configuration, because the proxy's name is resolved before.
+  private void updateGuard() {
+    hostNameServers.addAll(NameServers.ofHost());
+    options.dns().forEach(hostNameServers::remove);
+    List<String> rules =
+        LeakGuard.rules(routes.interfaceIndex(), routes.sources(), options.dns(), hostNameServers);
+    if (isConfigured) {
+      guard.ifPresent(table -> table.update(rules));
+      return;
+    }
+    isConfigured = true;
+    String consequence = "no nftables rules guard against leaks: ";
+    try {
+      switch (NftTable.openOwned(host, "inet vexor_guard_" + tableSuffix, rules)) {
+        case NftTable.Attempt.Done(NftTable table) -> guard = Optional.of(table);
+        case NftTable.Attempt.Refused(String reason) -> warnings.accept(consequence + reason);
+      }
+    } catch (IllegalStateException e) {
+      warnings.accept(consequence + e.getMessage());
     }
   }
 
   @Override
   public void close() {
-    worker.close();
-    replies.close();
+    host.close();
     routes.close();
   }
 }

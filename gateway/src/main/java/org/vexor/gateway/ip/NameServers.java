@@ -10,32 +10,54 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.vexor.gateway.nft.CommandResult;
+import org.vexor.gateway.host.CommandResult;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Verdict;
 
-/// The host's DNS configuration. systemd-resolved drops an interface's settings with the interface,
-/// so nothing needs to be restored.
+/// The host's DNS configuration. An instance keeps it at a tunnel's name servers, and is not
+/// thread-safe. systemd-resolved drops an interface's settings with the interface.
 public final class NameServers {
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
 
   /// The upstream servers of systemd-resolved.
   private static final Path UPSTREAM = Path.of("/run/systemd/resolve/resolv.conf");
 
-  private NameServers() {}
+  private static final InetAddress RESOLVED_STUB = InetAddress.ofLiteral("127.0.0.53");
+
+  private final String device;
+  private final List<InetAddress> servers;
+
+  /// The modification time of [#UPSTREAM] when it was last compared.
+  private long checkedMs;
+
+  private boolean wasConfigured;
+
+  NameServers(String device, List<InetAddress> servers) {
+    this.device = device;
+    this.servers = servers;
+  }
 
   /// The host's current name servers, without local stubs.
   public static List<InetAddress> ofHost() {
-    try (Stream<String> lines =
-        Files.lines(Files.exists(UPSTREAM) ? UPSTREAM : RESOLV_CONF, StandardCharsets.ISO_8859_1)) {
+    return Stream.of(UPSTREAM, RESOLV_CONF)
+        .flatMap(file -> read(file).stream())
+        .filter(each -> !each.isLoopbackAddress())
+        .distinct()
+        .toList();
+  }
+
+  private static List<InetAddress> read(Path file) {
+    if (!file.toFile().exists()) {
+      return List.of();
+    }
+    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
       return lines
           .map(line -> line.strip().split("\\s+"))
           .filter(words -> words.length > 1 && words[0].equals("nameserver"))
           .flatMap(words -> literal(words[1]).stream())
-          .filter(each -> !each.isLoopbackAddress())
           .toList();
     } catch (IOException _) {
-      return List.of(); // a host without DNS
+      return List.of(); // it is being replaced
     }
   }
 
@@ -55,22 +77,41 @@ public final class NameServers {
         .toList();
   }
 
-  /// Directs all queries to the given servers, through an interface.
+  /// Has systemd-resolved, where it runs, send all queries to the tunnel's name servers.
   ///
-  /// @return a warning if that fails
-  static Optional<String> use(String device, List<InetAddress> servers) {
+  /// @param isGuarded whether [LeakGuard] redirects the queries to other name servers
+  /// @return whether another program had changed that
+  /// @throws IOException if queries fail or bypass the tunnel
+  boolean restore(boolean isGuarded) throws IOException {
+    long modifiedMs = UPSTREAM.toFile().lastModified();
+    boolean isRestored = false;
+    if (modifiedMs != checkedMs && !(wasConfigured && read(UPSTREAM).containsAll(servers))) {
+      CommandResult result = configureResolved();
+      if (!result.succeeded() && read(RESOLV_CONF).contains(RESOLVED_STUB)) {
+        throw new IOException("resolvectl: " + result.reason() + "; check systemd-resolved");
+      }
+      isRestored = wasConfigured && result.succeeded();
+      wasConfigured = result.succeeded();
+    }
+    checkedMs = modifiedMs;
+    if (!isGuarded) {
+      for (InetAddress each : read(RESOLV_CONF)) {
+        if (!servers.contains(each) && !(wasConfigured && each.equals(RESOLVED_STUB))) {
+          throw new IOException(
+              "queries go to %s; list only the --dns servers in %s"
+                  .formatted(each.getHostAddress(), RESOLV_CONF));
+        }
+      }
+    }
+    return isRestored;
+  }
+
+  private CommandResult configureResolved() {
     var command = new ArrayList<>(List.of("resolvectl", "dns", device));
     servers.forEach(each -> command.add(each.getHostAddress()));
     CommandResult result = CommandResult.run("", command);
-    if (result.succeeded()) {
-      result = CommandResult.run("", List.of("resolvectl", "domain", device, "~."));
-    }
-    return result.succeeded() || (!ofHost().isEmpty() && servers.containsAll(ofHost()))
-        ? Optional.empty()
-        : Optional.of(
-            "--dns cannot configure systemd-resolved ("
-                + result.reason()
-                + "); queries still go to the host's name servers. List only the --dns servers in "
-                + RESOLV_CONF);
+    return result.succeeded()
+        ? CommandResult.run("", List.of("resolvectl", "domain", device, "~."))
+        : result;
   }
 }

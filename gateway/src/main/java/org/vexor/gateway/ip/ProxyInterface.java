@@ -7,9 +7,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.vexor.gateway.host.HostState;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.netlink.Change;
-import org.vexor.linux.netlink.ChangeEvents;
 import org.vexor.linux.netlink.InterfaceSetup;
 import org.vexor.linux.netlink.IpPrefix;
 import org.vexor.linux.netlink.NetworkReader;
@@ -21,18 +20,20 @@ import org.vexor.masque.ip.proxy.IpPool;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
+import org.vexor.runtime.internal.Problem;
 
 /// The proxy's TUN interface, with the first address of each pool, and optionally NAT. Thread-safe.
 public final class ProxyInterface implements IpPort {
+  private static final System.Logger LOG = System.getLogger(ProxyInterface.class.getName());
+
   /// A packet that does not fit a client's tunnel is answered with an ICMP error.
   private static final int MTU = 1_500;
 
   private final Deque<Runnable> resources = new ArrayDeque<>();
   private final TunPort port;
   private final InterfaceSetup setup;
-  private final ChangeEvents events;
+  private final HostState host;
   private final List<IpPrefix> addresses;
-  private boolean needsCheck;
 
   /// @throws KernelException if the kernel refuses
   /// @throws IllegalArgumentException if the host already uses an address of the pool
@@ -52,16 +53,22 @@ public final class ProxyInterface implements IpPort {
             .toList();
     TunDevice device = TunDevice.create(IpGateway.PREFIX + "%d");
     port = new TunPort(device);
-    resources.add(port::close);
+    resources.push(port::close);
     try {
       setup = InterfaceSetup.of(device.name());
-      resources.add(setup::close);
-      events = ChangeEvents.open();
-      resources.add(events::close);
-      configure();
+      resources.push(setup::close);
+      var forwarding = new HostForwarding();
       if (nat) {
-        resources.add(HostNat.start(device.name(), pool.networks())::close);
+        resources.push(() -> HostNat.restore(forwarding));
       }
+      host = new HostState(warning -> LOG.log(System.Logger.Level.WARNING, warning));
+      resources.push(host::close);
+      configure();
+      host.keep("the interface of IP tunnels", HostState.ON_CHANGE, this::restore);
+      if (nat) {
+        HostNat.start(host, forwarding, device.name(), pool.networks());
+      }
+      host.start();
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -88,22 +95,18 @@ public final class ProxyInterface implements IpPort {
     addresses.forEach(each -> setup.addAddress(each.high(), each.low(), each.bits()));
   }
 
-  /// Restores the link and addresses if another program has removed them.
-  ///
-  /// @return whether anything was restored
-  /// @throws KernelException if the interface was deleted, or the kernel refuses
-  public synchronized boolean restore() {
-    needsCheck |= (events.poll() & (Change.LINKS.bit() | Change.ADDRESSES.bit())) != 0;
-    if (!needsCheck) {
-      return false;
-    }
+  private boolean restore() {
     InterfaceSetup.State state = setup.read(0);
     boolean isDamaged = !state.isUp() || !state.addresses().containsAll(addresses);
     if (isDamaged) {
       configure();
     }
-    needsCheck = false;
     return isDamaged;
+  }
+
+  /// Why the interface, its NAT or forwarding is not as it should be; empty if it is.
+  public Optional<Problem> problem() {
+    return host.problem();
   }
 
   @Override

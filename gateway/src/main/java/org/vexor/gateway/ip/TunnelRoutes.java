@@ -13,8 +13,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.netlink.Change;
-import org.vexor.linux.netlink.ChangeEvents;
 import org.vexor.linux.netlink.InterfaceSetup;
 import org.vexor.linux.netlink.IpPrefix;
 import org.vexor.linux.netlink.TunnelRouting;
@@ -47,7 +45,7 @@ final class TunnelRoutes implements AutoCloseable {
   private final InterfaceSetup setup;
   private final InterfaceSetup guard;
   private final TunnelRouting routing;
-  private final ChangeEvents events;
+
   private final RouteOptions options;
   private final Set<IpPrefix> addresses = new LinkedHashSet<>();
   private final Set<IpPrefix> sources = new HashSet<>();
@@ -58,13 +56,14 @@ final class TunnelRoutes implements AutoCloseable {
   private final Map<Boolean, Family> families = new HashMap<>();
 
   private int linkMtu;
-  private boolean needsCheck;
+  private Set<IpPrefix> hostDns;
 
   /// What the routes of one address family have in common.
   private record Family(IpPrefix source, int mtu) {}
 
   TunnelRoutes(String device, RouteOptions options) {
     this.options = options;
+    hostDns = directNameServers();
     try {
       setup = InterfaceSetup.of(device);
       resources.push(setup::close);
@@ -72,8 +71,7 @@ final class TunnelRoutes implements AutoCloseable {
       resources.push(guardDevice::close);
       guard = InterfaceSetup.of(guardDevice.name());
       resources.push(guard::close);
-      events = ChangeEvents.open();
-      resources.push(events::close);
+
       routing = TunnelRouting.open(BypassResolver.MARK);
     } catch (KernelException e) {
       resources.forEach(Runnable::run);
@@ -193,15 +191,35 @@ final class TunnelRoutes implements AutoCloseable {
     return true;
   }
 
-  /// Follows the host's name servers, and restores what another program has changed.
-  ///
-  /// @return whether the link, an address or a route had to be restored
-  boolean refresh() {
+  /// The tunnel's current and former addresses.
+  List<InetAddress> sources() {
+    return sources.stream().map(each -> Endpoint.address(each.high(), each.low())).toList();
+  }
+
+  /// Updates the rules for the host's name servers.
+  void followNameServers() {
+    Set<IpPrefix> current = directNameServers();
+    if (!current.equals(hostDns)) {
+      hostDns = current;
+      applyRules();
+    }
+  }
+
+  private Set<IpPrefix> directNameServers() {
+    return hosts(options.dns().isEmpty() ? NameServers.privateOfHost() : List.of());
+  }
+
+  /// Restores the policy rules, and returns whether any was missing.
+  boolean restoreRules() {
+    boolean isIntact = routing.isIntact();
     applyRules();
-    needsCheck |= (events.poll() & ~Change.NEIGHBOURS.bit()) != 0;
+    return !isIntact;
+  }
+
+  /// Restores the links, addresses and routes, and returns whether any was missing.
+  boolean restoreRoutes() {
     boolean isDamaged =
-        needsCheck
-            && linkMtu > 0
+        linkMtu > 0
             && !(isIntact(setup, addresses)
                 && isIntact(guard, addresses.stream().map(TunnelRoutes::host).toList()));
     if (isDamaged) {
@@ -209,7 +227,7 @@ final class TunnelRoutes implements AutoCloseable {
       List.copyOf(addresses).forEach(this::addAddress);
       families.values().forEach(this::installRoutes);
     }
-    needsCheck = false;
+
     return isDamaged;
   }
 
@@ -227,12 +245,7 @@ final class TunnelRoutes implements AutoCloseable {
   }
 
   private void applyRules() {
-    routing.apply(
-        new TunnelRouting.Selectors(
-            sources,
-            subnets,
-            hosts(options.dns()),
-            hosts(options.dns().isEmpty() ? NameServers.privateOfHost() : List.of())));
+    routing.apply(new TunnelRouting.Selectors(sources, subnets, hosts(options.dns()), hostDns));
   }
 
   boolean capturesIpv6() {

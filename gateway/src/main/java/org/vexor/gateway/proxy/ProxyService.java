@@ -13,7 +13,6 @@ import org.vexor.gateway.ip.ProxyInterface;
 import org.vexor.gateway.masque.ClientRow;
 import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.gateway.masque.TunnelHealth;
-import org.vexor.linux.KernelException;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.ip.proxy.IpService;
@@ -51,7 +50,6 @@ public final class ProxyService implements AutoCloseable {
   private final Components components = new Components();
   private final Consumer<String> messages;
   private List<String> firewallWarnings = List.of();
-  private volatile Optional<String> interfaceFailure = Optional.empty();
 
   /// What a proxy uses besides its configuration. None of it is closed with the proxy.
   ///
@@ -117,15 +115,15 @@ public final class ProxyService implements AutoCloseable {
     upstream.ifPresent(health -> components.add(new ClientRow(health)));
     components.add(
         () ->
-            interfaceFailure.stream()
+            hostProblem().stream()
                 .map(
-                    why ->
+                    problem ->
                         new ComponentStatus(
                             "IP tunnels",
                             ComponentStatus.State.DEGRADED,
-                            why,
+                            problem.reason(),
                             "",
-                            "restart the proxy"))
+                            problem.action()))
                 .toList());
     listeners.start();
   }
@@ -135,7 +133,7 @@ public final class ProxyService implements AutoCloseable {
     return row.problem()
         .map(Problem::reason)
         .or(() -> upstream.flatMap(TunnelHealth::problem).map(each -> "upstream: " + each.reason()))
-        .or(() -> interfaceFailure);
+        .or(() -> hostProblem().map(Problem::reason));
   }
 
   public MasqueProxy proxy() {
@@ -178,7 +176,6 @@ public final class ProxyService implements AutoCloseable {
         }
         reload.poll().ifPresent(line -> messages.accept(line + reloadSuffix.get()));
         certificate.poll().ifPresent(messages);
-        checkInterface();
       }
     }
     listeners.close();
@@ -200,23 +197,10 @@ public final class ProxyService implements AutoCloseable {
     }
   }
 
-  private void checkInterface() {
-    if (ip.isEmpty() || !(ip.get().port() instanceof ProxyInterface device)) {
-      return;
-    }
-    try {
-      if (device.restore()) {
-        messages.accept(
-            "warning: restored the interface of IP tunnels, which another program had changed");
-      }
-      interfaceFailure = Optional.empty();
-    } catch (KernelException e) {
-      String why = "cannot restore the interface of IP tunnels: " + e.getMessage();
-      if (interfaceFailure.isEmpty()) {
-        messages.accept("warning: " + why);
-      }
-      interfaceFailure = Optional.of(why);
-    }
+  private Optional<Problem> hostProblem() {
+    return ip.flatMap(
+        service ->
+            service.port() instanceof ProxyInterface device ? device.problem() : Optional.empty());
   }
 
   private void drain() {

@@ -11,8 +11,9 @@ import org.vexor.packet.Endpoint;
 /// @param only the destinations to capture; empty for all
 /// @param outside destinations that are never captured
 public record RedirectRules(List<Network> only, List<Network> outside) {
-  /// The packet and connection mark of captured traffic.
-  static final int MARK = 0x76786f72;
+  /// The packet and connection mark of captured traffic. It avoids the bits that kube-proxy
+  /// (0x4000), kubelet (0x8000) and CNI's portmap (0x2000) act on.
+  static final int MARK = 0x7678_0003;
 
   public RedirectRules {
     only = List.copyOf(only);
@@ -38,6 +39,12 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
             + MARK
             + " meta mark set "
             + MARK);
+    // A connection whose SYN took a specific route stays direct. A captured one never leaves, even
+    // if its policy rule is deleted.
+    String leaving = "add rule %s guard meta mark " + MARK + " oif != lo tcp flags & (syn | ack) ";
+    rules.add("add chain %s guard { type filter hook postrouting priority mangle; }");
+    rules.add(leaving + "== syn ct mark set 0");
+    rules.add(leaving + "!= syn drop");
     rules.add("add chain %s arrive { type filter hook prerouting priority mangle; }");
     tcp.forEach(each -> rules.add(tproxyRule("tcp", each)));
     udp.forEach(each -> rules.add(tproxyRule("udp", each)));

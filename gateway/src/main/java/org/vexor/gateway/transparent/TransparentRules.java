@@ -1,13 +1,16 @@
 package org.vexor.gateway.transparent;
 
+import java.io.IOException;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.vexor.gateway.nft.NftTable;
+import org.vexor.base.host.Ipv6Support;
+import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.host.NftTable;
+import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.linux.socket.NamespaceLock;
@@ -28,22 +31,22 @@ public final class TransparentRules implements AutoCloseable {
       "another `vexor tunnel transparent` is running in this network namespace; stop it first";
 
   private final NamespaceLock lock;
-  private final NftTable table;
   private final Optional<MarkedRoutes> routes;
-  private final List<NftTable> bridges = new ArrayList<>();
-  private final AtomicBoolean lost = new AtomicBoolean();
+  private final HostState host;
 
-  private TransparentRules(NamespaceLock lock, NftTable table, Optional<MarkedRoutes> routes) {
+  private TransparentRules(NamespaceLock lock, HostState host, Optional<MarkedRoutes> routes) {
     this.lock = lock;
-    this.table = table;
+    this.host = host;
     this.routes = routes;
   }
 
-  /// Installs the rules, with TPROXY or else REDIRECT.
+  /// Installs the rules, with TPROXY or else REDIRECT, and has `host` keep them. This object closes
+  /// `host`.
   ///
   /// @throws IllegalStateException if the kernel supports neither, `nft` fails, or another instance
   ///   is running
-  public static TransparentRules open(RedirectRules traffic, TransparentFront front) {
+  public static TransparentRules open(
+      HostState host, RedirectRules traffic, TransparentFront front) {
     // A second instance must not touch the policy routing, even before the first has its table.
     NamespaceLock lock =
         NamespaceLock.tryAcquire("vexor-transparent")
@@ -52,7 +55,7 @@ public final class TransparentRules implements AutoCloseable {
                     new IllegalStateException(
                         ALREADY_RUNNING + " (`ss -xap` shows the owner of @vexor-transparent)"));
     try {
-      return install(traffic, front, lock);
+      return install(host, traffic, front, lock);
     } catch (RuntimeException e) {
       lock.close();
       throw e;
@@ -60,7 +63,7 @@ public final class TransparentRules implements AutoCloseable {
   }
 
   private static TransparentRules install(
-      RedirectRules traffic, TransparentFront front, NamespaceLock lock) {
+      HostState host, RedirectRules traffic, TransparentFront front, NamespaceLock lock) {
     if (!NftTable.deleteStale(TABLE)) {
       throw new IllegalStateException(ALREADY_RUNNING);
     }
@@ -73,9 +76,10 @@ public final class TransparentRules implements AutoCloseable {
       throw new IllegalStateException(e.getMessage(), e);
     }
     try {
-      NftTable.Attempt first = NftTable.open(TABLE, traffic.tproxy(front.tcp(), front.udp()));
-      if (first instanceof NftTable.Attempt.Done done) {
-        return new TransparentRules(lock, done.table(), Optional.of(routes));
+      if (NftTable.open(host, TABLE, traffic.tproxy(front.tcp(), front.udp()))
+          instanceof NftTable.Attempt.Done) {
+        host.keep("the policy routing", HostState.ON_CHANGE, () -> restore(routes));
+        return new TransparentRules(lock, host, Optional.of(routes));
       }
     } catch (IllegalStateException e) {
       routes.close();
@@ -87,13 +91,25 @@ public final class TransparentRules implements AutoCloseable {
       outside.addAll(connectedNetworks());
     }
     return switch (NftTable.open(
-        TABLE, new RedirectRules(traffic.only(), outside).redirect(front.tcp()))) {
-      case NftTable.Attempt.Done done -> new TransparentRules(lock, done.table(), Optional.empty());
+        host, TABLE, new RedirectRules(traffic.only(), outside).redirect(front.tcp()))) {
+      case NftTable.Attempt.Done _ -> new TransparentRules(lock, host, Optional.empty());
       case NftTable.Attempt.Refused refused ->
           throw new IllegalStateException(
               "this kernel has neither TPROXY nor REDIRECT for nftables (modules nft_tproxy, nft_redir): "
                   + refused.reason());
     };
+  }
+
+  private static boolean restore(MarkedRoutes routes) throws IOException {
+    try {
+      return routes.restore();
+    } catch (KernelException e) {
+      // EACCES: IPv6 has been disabled since the start. The IPv4 routes were restored before it.
+      if (e.errno() == Errno.EACCES && !Ipv6Support.hostHasGlobalAddress()) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /// The directly connected networks.
@@ -126,30 +142,13 @@ public final class TransparentRules implements AutoCloseable {
     }
     for (Endpoint listener : listeners) {
       String name = (listener.isIpv4() ? "ip" : "ip6") + " vexor_bridges";
-      boolean _ = NftTable.deleteStale(name);
-      switch (NftTable.open(name, traffic.bridges(listener.isIpv4(), connectedNetworks()))) {
-        case NftTable.Attempt.Done done -> bridges.add(done.table());
-        case NftTable.Attempt.Refused refused -> {
-          return Optional.of(
-              "the kernel needs nft_dup, nft_socket, and nft_fib in the forward hook: "
-                  + refused.reason());
-        }
+      if (NftTable.open(host, name, traffic.bridges(listener.isIpv4(), connectedNetworks()))
+          instanceof NftTable.Attempt.Refused(String reason)) {
+        return Optional.of(
+            "the kernel needs nft_dup, nft_socket, and nft_fib in the forward hook: " + reason);
       }
     }
     return Optional.empty();
-  }
-
-  /// Restores policy rules and routes that a network manager has deleted. Not thread-safe.
-  ///
-  /// @return whether any was missing
-  /// @throws KernelException if the kernel refuses
-  public boolean restoreRoutes() {
-    return routes.isPresent() && routes.get().restore();
-  }
-
-  /// Whether the rules disappeared while this was open.
-  public boolean isLost() {
-    return lost.get();
   }
 
   /// Whether UDP is captured too.
@@ -157,23 +156,10 @@ public final class TransparentRules implements AutoCloseable {
     return routes.isPresent();
   }
 
-  /// Runs a task if the rules disappear before this is closed, so that traffic bypasses the proxy.
-  public void onLoss(Runnable task) {
-    Runnable report =
-        () -> {
-          if (lost.compareAndSet(false, true)) {
-            task.run();
-          }
-        };
-    table.onLoss(report);
-    bridges.forEach(each -> each.onLoss(report));
-  }
-
   @Override
   public void close() {
     try (lock) {
-      bridges.forEach(NftTable::close);
-      table.close();
+      host.close();
       routes.ifPresent(MarkedRoutes::close);
     }
   }

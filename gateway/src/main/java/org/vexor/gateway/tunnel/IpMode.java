@@ -3,6 +3,8 @@ package org.vexor.gateway.tunnel;
 import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.vexor.base.internal.Metrics;
 import org.vexor.gateway.ip.IpInterface;
 import org.vexor.gateway.ip.RouteOptions;
@@ -40,16 +42,17 @@ public final class IpMode implements TunnelMode {
       throw new IllegalStateException(e.getMessage(), e);
     }
     try {
-      configuration =
-          new IpInterface(
-              device.name(),
-              options,
+      Function<Level, Consumer<String>> logger =
+          level ->
               text ->
                   events.emit(
-                      Level.INFO,
+                      level,
                       "interface",
                       Map.of("interface", device.name(), "state", text),
-                      "interface " + device.name() + ": " + text));
+                      "interface " + device.name() + ": " + text);
+      configuration =
+          new IpInterface(
+              device.name(), options, logger.apply(Level.INFO), logger.apply(Level.WARNING));
     } catch (KernelException e) {
       device.close();
       throw new IllegalStateException(e.getMessage(), e);

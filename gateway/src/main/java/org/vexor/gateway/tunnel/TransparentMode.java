@@ -9,11 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
+import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.ip.NameServers;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
-import org.vexor.linux.Errno;
-import org.vexor.linux.KernelException;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.front.FrontCounters;
 import org.vexor.masque.front.FrontLimits;
@@ -25,17 +24,11 @@ import org.vexor.runtime.internal.Problem;
 
 /// Captures the host's TCP and UDP traffic with TPROXY.
 public final class TransparentMode implements TunnelMode {
-  private static final String RULES_LOST =
-      "the nftables rules were removed, so traffic bypasses the proxy; restart the tunnel";
-
   private final TunnelEvents events;
   private final TransparentFront listener;
   private final TransparentRules rules;
 
-  /// Whether IPv6 destinations are selected, but there is no IPv6 listener.
-  private final boolean missesIpv6;
-
-  private volatile Optional<String> routingFailure = Optional.empty();
+  private final HostState host;
 
   /// @param selection what to capture; the proxy and the host's name servers are always excluded
   /// @param captureBridges whether to capture containers' traffic too
@@ -54,16 +47,21 @@ public final class TransparentMode implements TunnelMode {
             only,
             Stream.concat(directHosts(template.host()), selection.outside().stream()).toList());
     listener = TransparentFront.start(proxy.client(), limits, events);
-    missesIpv6 =
+    host = new HostState(warning -> report(Level.WARNING, warning));
+    // IPv6 destinations are selected, but there is no IPv6 listener.
+    boolean missesIpv6 =
         listener.tcp().stream().allMatch(Endpoint::isIpv4)
             && (only.isEmpty()
                 || only.stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low())));
     try {
-      if (missesIpv6 && hostUsesIpv6()) {
-        throw new IllegalStateException(ipv6Bypass());
+      if (missesIpv6) {
+        boolean _ = requireNoIpv6();
+        host.keep(
+            "the capture of all traffic", HostState.ON_CHANGE, TransparentMode::requireNoIpv6);
       }
-      rules = TransparentRules.open(traffic, listener);
+      rules = TransparentRules.open(host, traffic, listener);
     } catch (IllegalStateException e) {
+      host.close();
       listener.close();
       throw e;
     }
@@ -91,7 +89,7 @@ public final class TransparentMode implements TunnelMode {
           Level.WARNING,
           "UDP bypasses the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");
     }
-    rules.onLoss(() -> report(Level.WARNING, RULES_LOST));
+    host.start();
   }
 
   /// The host's name servers, and the proxy's host, which refuses tunnels to itself.
@@ -110,33 +108,6 @@ public final class TransparentMode implements TunnelMode {
     events.emit(level, "rules", Map.of("state", text), text);
   }
 
-  @Override
-  public void tick() {
-    Optional<String> failure =
-        restoreRoutes()
-            .or(() -> missesIpv6 && hostUsesIpv6() ? Optional.of(ipv6Bypass()) : Optional.empty());
-    if (routingFailure.isEmpty()) {
-      failure.ifPresent(why -> report(Level.WARNING, why));
-    }
-    routingFailure = failure;
-  }
-
-  /// Returns the reason if traffic may bypass the proxy.
-  private Optional<String> restoreRoutes() {
-    try {
-      if (rules.restoreRoutes()) {
-        report(Level.WARNING, "restored the policy routing that another program had removed");
-      }
-      return Optional.empty();
-    } catch (KernelException e) {
-      // EACCES: IPv6 has been disabled since the start. The IPv4 routes were restored before it.
-      return e.errno() == Errno.EACCES && !hostUsesIpv6()
-          ? Optional.empty()
-          : Optional.of(
-              "cannot restore policy routing, so traffic may bypass the proxy: " + e.getMessage());
-    }
-  }
-
   private static boolean hostUsesIpv6() {
     try {
       return Ipv6Support.hostHasGlobalAddress();
@@ -145,10 +116,14 @@ public final class TransparentMode implements TunnelMode {
     }
   }
 
-  private static String ipv6Bypass() {
-    return "this host has an IPv6 address, but IPv6 traffic cannot be captured: "
-        + Ipv6Support.explanation()
-        + "; restart with IPv6 enabled, or select IPv4 networks with --route";
+  private static boolean requireNoIpv6() {
+    if (hostUsesIpv6()) {
+      throw new IllegalStateException(
+          "this host has an IPv6 address, but IPv6 traffic cannot be captured: "
+              + Ipv6Support.explanation()
+              + "; restart with IPv6 enabled, or select IPv4 networks with --route");
+    }
+    return false;
   }
 
   @Override
@@ -158,8 +133,7 @@ public final class TransparentMode implements TunnelMode {
 
   @Override
   public Optional<Problem> problem() {
-    return (rules.isLost() ? Optional.of(RULES_LOST) : routingFailure)
-        .map(why -> new Problem(why, "restart the tunnel"));
+    return host.problem();
   }
 
   @Override

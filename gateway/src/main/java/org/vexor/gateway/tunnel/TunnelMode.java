@@ -41,9 +41,6 @@ public interface TunnelMode extends AutoCloseable {
     return counters().stream().mapToLong(FrontCounters::payloadsIn).sum();
   }
 
-  /// Called once a second.
-  default void tick() {}
-
   /// The counters of the local listeners. Thread-safe.
   default List<FrontCounters> counters() {
     return List.of();

@@ -119,7 +119,7 @@ public final class TunnelRunner implements AutoCloseable {
       }
       if (poll % POLLS_PER_SECOND == 0) {
         proxy.tick();
-        mode.tick();
+
         limits.sample(
             mode.counters().stream().mapToLong(FrontCounters::connectionsRefused).sum(),
             mode.counters().stream().mapToLong(FrontCounters::flowsLostAtTunnelLimit).sum());

@@ -1,5 +1,6 @@
 package org.vexor.gateway.ip;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.TunnelRouting;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
@@ -93,11 +95,20 @@ final class TunnelRoutesTest {
   }
 
   @Test
+  void rulesHaveTheProtocolThatNetworkdSparesAndOlderOnesAreDeleted() {
+    sh("ip rule add pref 30430 lookup 30420 protocol 118");
+    inHost(() -> TunnelRouting.open(BypassResolver.MARK)).close();
+    apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
+    assertEquals(sh("ip rule"), sh("ip rule show protocol kernel"));
+  }
+
+  @Test
   void deletedRulesAreRestored() {
     apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
-    sh("ip rule flush protocol 118");
+    assertFalse(routes.restoreRules());
+    sh("ip rule del pref 30410");
     assertRoute("203.0.113.1", "v0");
-    routes.refresh();
+    assertTrue(routes.restoreRules());
     assertRoute("203.0.113.1", "tun0");
   }
 
@@ -106,15 +117,15 @@ final class TunnelRoutesTest {
       strings = {"ip link set tun0 down", "ip addr flush tun0", "ip link set tun0 mtu 1000"})
   void blocksTrafficUntilADamagedInterfaceIsRestored(String damage) {
     apply(1_500, List.of("198.18.0.2", "fd99::2"), "0.0.0.0/0", "::/0");
-    assertFalse(routes.refresh());
+    assertFalse(routes.restoreRoutes());
     sh(damage);
     assertRoute("203.0.113.1", "src 198.18.0.2");
     assertRoute("2001:db8::1", "src fd99::2");
     assertFalse(sh("ip route get 203.0.113.1; ip route get 2001:db8::1").contains("v0"));
-    assertTrue(routes.refresh());
+    assertTrue(routes.restoreRoutes());
     assertRoute("203.0.113.1", "tun0");
     assertRoute("2001:db8::1", "tun0");
-    assertFalse(routes.refresh());
+    assertFalse(routes.restoreRoutes());
   }
 
   @Test
@@ -122,7 +133,7 @@ final class TunnelRoutesTest {
     apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
     sh("ip link del tun0");
     assertRoute("203.0.113.1", "vexor-guard");
-    assertThrows(KernelException.class, routes::refresh);
-    assertThrows(KernelException.class, routes::refresh);
+    assertThrows(KernelException.class, routes::restoreRoutes);
+    assertThrows(KernelException.class, routes::restoreRoutes);
   }
 }

@@ -1,11 +1,12 @@
 package org.vexor.linux.netlink;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Set;
 import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.socket.AddressFamily;
 
 /// Policy routing that delivers packets with a firewall mark locally, for TPROXY
 /// (Documentation/networking/tproxy.rst). Optionally, non-default routes of the main table take
@@ -16,19 +17,13 @@ import org.vexor.linux.KernelException;
 /// CAP_NET_ADMIN. Not thread-safe.
 @API(status = API.Status.MAINTAINED)
 public final class MarkedRoutes implements AutoCloseable {
-  private static final int FRA_PRIORITY = 6;
-  private static final int FRA_FWMARK = 10;
-  private static final int FRA_SUPPRESS_PREFIXLEN = 14;
-  private static final int FRA_TABLE = 15;
-  private static final int FR_ACT_TO_TBL = 1;
   private static final int RTA_OIF = 4;
   private static final int RTA_TABLE = 15;
-  private static final int RT_TABLE_MAIN = 254;
-  private static final int RTPROT_STATIC = 4;
+
   private static final int RT_SCOPE_HOST = 254;
   private static final int RTN_LOCAL = 2;
-  private static final int AF_INET = 2;
-  private static final int AF_INET6 = 10;
+  private static final byte ANY_PROTOCOL = 0;
+
   private static final int NLM_F_EXCL = 0x200;
   private static final int CREATE = NetlinkSocket.NLM_F_CREATE | NLM_F_EXCL;
 
@@ -79,18 +74,22 @@ public final class MarkedRoutes implements AutoCloseable {
   /// @return whether any was missing
   /// @throws KernelException if the kernel refuses
   public boolean restore() {
-    boolean added = add(AF_INET);
-    return (ipv6 && add(AF_INET6)) || added;
+    boolean added = add(AddressFamily.INET);
+    return (ipv6 && add(AddressFamily.INET6)) || added;
   }
 
-  private boolean add(int family) {
-    boolean added = addIfAbsent(route(family, 0, CREATE));
-    if (ownRoutes) {
-      added |=
-          addIfAbsent(
-              rule(family, 0, CREATE, number, RT_TABLE_MAIN).attribute(FRA_SUPPRESS_PREFIXLEN, 0));
-    }
-    return addIfAbsent(rule(family, 0, CREATE, number + 1, number)) || added;
+  private boolean add(AddressFamily family) {
+    boolean added = addIfAbsent(route(family, 0, CREATE, RuleRequest.PROTOCOL));
+    added |= ownRoutes && mainRule(family).add(socket);
+    return localRule(family).add(socket) || added;
+  }
+
+  private RuleRequest mainRule(AddressFamily family) {
+    return new RuleRequest(family, number).mark(mark).lookupMain(1);
+  }
+
+  private RuleRequest localRule(AddressFamily family) {
+    return new RuleRequest(family, number + 1).mark(mark).lookup(number);
   }
 
   private boolean addIfAbsent(Request request) {
@@ -106,17 +105,17 @@ public final class MarkedRoutes implements AutoCloseable {
   }
 
   private void remove() {
-    for (int family : new int[] {AF_INET, AF_INET6}) {
-      deleteIfPresent(rule(family, DELETE, 0, number, RT_TABLE_MAIN));
-      deleteIfPresent(rule(family, DELETE, 0, number + 1, number));
-      deleteIfPresent(route(family, DELETE, 0));
+    for (AddressFamily family : List.of(AddressFamily.INET, AddressFamily.INET6)) {
+      deleteIfPresent(() -> mainRule(family).delete(socket));
+      deleteIfPresent(() -> localRule(family).delete(socket));
+      deleteIfPresent(() -> send(route(family, DELETE, 0, ANY_PROTOCOL)));
     }
   }
 
   /// Sends a delete request, ignoring an entry that does not exist.
-  private void deleteIfPresent(Request request) {
+  private void deleteIfPresent(Runnable request) {
     try {
-      send(request);
+      request.run();
     } catch (KernelException e) {
       if (!ABSENT.contains(e.errno())) {
         throw e;
@@ -124,25 +123,13 @@ public final class MarkedRoutes implements AutoCloseable {
     }
   }
 
-  /// fib_rule_hdr: family 0, dst_len 1, src_len 2, tos 3, table 4, action 7, flags 8:4.
-  private Request rule(int family, int typeOffset, int flags, int priority, int table) {
-    return new Request(
-            "a rule for mark 0x" + Integer.toHexString(mark),
-            NetworkReader.RTM_NEWRULE + typeOffset,
-            NetlinkSocket.NLM_F_ACK | flags)
-        .header(bytes().put(0, (byte) family).put(7, (byte) FR_ACT_TO_TBL).array())
-        .attribute(FRA_PRIORITY, priority)
-        .attribute(FRA_FWMARK, mark)
-        .attribute(FRA_TABLE, table);
-  }
-
   /// rtmsg: family 0, dst_len 1, src_len 2, tos 3, table 4, protocol 5, scope 6, type 7, flags 8:4.
-  private Request route(int family, int typeOffset, int flags) {
+  private Request route(AddressFamily family, int typeOffset, int flags, byte protocol) {
     byte[] header =
-        bytes()
-            .put(0, (byte) family)
-            .put(5, (byte) RTPROT_STATIC)
-            .put(6, (byte) (family == AF_INET ? RT_SCOPE_HOST : 0))
+        ByteBuffer.allocate(12)
+            .put(0, (byte) family.number())
+            .put(5, protocol)
+            .put(6, (byte) (family == AddressFamily.INET ? RT_SCOPE_HOST : 0))
             .put(7, (byte) RTN_LOCAL)
             .array();
     return new Request(
@@ -156,10 +143,6 @@ public final class MarkedRoutes implements AutoCloseable {
 
   private void send(Request request) {
     var _ = socket.request(request);
-  }
-
-  private static ByteBuffer bytes() {
-    return ByteBuffer.allocate(12).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /// Removes the rules and routes.

@@ -7,11 +7,14 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
 
-/// Builds a policy routing rule (ip-rule(8)), tagged with Vexor's protocol number. Linux 4.17 or
-/// later.
+/// Builds a policy routing rule (ip-rule(8)). Linux 4.17 or later.
 final class RuleRequest {
-  /// Not assigned in linux/rtnetlink.h.
-  private static final byte PROTOCOL = 118;
+  /// RTPROT_KERNEL. Whenever systemd-networkd configures a link, it deletes all other programs'
+  /// rules and routes except those with this protocol.
+  static final byte PROTOCOL = 2;
+
+  /// The protocol of the rules that Vexor 0.3 and earlier leave behind when killed.
+  private static final byte FORMER_PROTOCOL = 118;
 
   private static final int RTM_DELRULE = NetworkReader.RTM_NEWRULE + 1;
   private static final int RTM_GETRULE = NetworkReader.RTM_NEWRULE + 2;
@@ -44,7 +47,8 @@ final class RuleRequest {
     this.priority = priority;
   }
 
-  /// Vexor's rules in this namespace, with only their family and priority.
+  /// The rules in this namespace that have one of Vexor's protocols, with only that, their family
+  /// and their priority.
   static List<RuleRequest> installed(NetlinkSocket socket) {
     var rules = new ArrayList<RuleRequest>();
     for (Message message :
@@ -52,12 +56,14 @@ final class RuleRequest {
             new Request("dump of policy rules", RTM_GETRULE, NetlinkSocket.NLM_F_DUMP)
                 .header(new byte[HEADER_BYTES]))) {
       Bytes found = message.body().after(HEADER_BYTES);
-      if (found.attribute(FRA_PROTOCOL).filter(value -> value.u8(0) == PROTOCOL).isPresent()) {
+      int protocol = found.attribute(FRA_PROTOCOL).map(value -> value.u8(0)).orElse(0);
+      if (protocol == PROTOCOL || protocol == FORMER_PROTOCOL) {
         boolean ipv4 = message.body().u8(0) == AddressFamily.INET.number();
         rules.add(
             new RuleRequest(
-                ipv4 ? AddressFamily.INET : AddressFamily.INET6,
-                found.s32Attribute(FRA_PRIORITY, 0)));
+                    ipv4 ? AddressFamily.INET : AddressFamily.INET6,
+                    found.s32Attribute(FRA_PRIORITY, 0))
+                .protocol((byte) protocol));
       }
     }
     return rules;
@@ -70,6 +76,10 @@ final class RuleRequest {
   private RuleRequest with(Consumer<Request> attribute) {
     attributes.add(attribute);
     return this;
+  }
+
+  private RuleRequest protocol(byte protocol) {
+    return with(request -> request.attribute(FRA_PROTOCOL, new byte[] {protocol}));
   }
 
   RuleRequest from(IpPrefix source) {
@@ -117,29 +127,35 @@ final class RuleRequest {
     return this;
   }
 
-  /// Adds the rule unless it exists.
-  void add(NetlinkSocket socket) {
-    send(socket, NetworkReader.RTM_NEWRULE, NetlinkSocket.NLM_F_CREATE | NLM_F_EXCL, Errno.EEXIST);
+  /// Adds the rule with [#PROTOCOL], and returns false if it exists.
+  boolean add(NetlinkSocket socket) {
+    return protocol(PROTOCOL)
+        .send(
+            socket,
+            NetworkReader.RTM_NEWRULE,
+            NetlinkSocket.NLM_F_CREATE | NLM_F_EXCL,
+            Errno.EEXIST);
   }
 
   /// Deletes the first matching rule, if there is one.
   void delete(NetlinkSocket socket) {
-    send(socket, RTM_DELRULE, 0, Errno.ENOENT);
+    boolean _ = send(socket, RTM_DELRULE, 0, Errno.ENOENT);
   }
 
-  private void send(NetlinkSocket socket, int type, int flags, int harmless) {
+  private boolean send(NetlinkSocket socket, int type, int flags, int harmless) {
     Request request =
         new Request("policy rule " + priority, type, NetlinkSocket.NLM_F_ACK | flags)
             .header(header)
-            .attribute(FRA_PRIORITY, priority)
-            .attribute(FRA_PROTOCOL, new byte[] {PROTOCOL});
+            .attribute(FRA_PRIORITY, priority);
     attributes.forEach(each -> each.accept(request));
     try {
       var _ = socket.request(request);
+      return true;
     } catch (KernelException e) {
       if (e.errno() != harmless) {
         throw e;
       }
+      return false;
     }
   }
 }

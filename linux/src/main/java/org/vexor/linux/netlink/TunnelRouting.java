@@ -52,6 +52,7 @@ public final class TunnelRouting implements AutoCloseable {
   private final NamespaceLock lock;
   private final int base;
   private final int mark;
+  private int appliedCount;
   private Selectors applied = new Selectors(Set.of(), Set.of(), Set.of(), Set.of());
 
   /// What the rules match. Only `hostDns` may shrink between two calls of [#apply].
@@ -159,6 +160,14 @@ public final class TunnelRouting implements AutoCloseable {
         .forEach(rule -> rule.delete(socket));
     rules.forEach(rule -> rule.add(socket));
     applied = wanted;
+    appliedCount = rules.size();
+  }
+
+  /// Whether the rules of the last [#apply] are still installed.
+  ///
+  /// @throws KernelException if the kernel refuses
+  public boolean isIntact() {
+    return installed(socket, base).size() >= appliedCount;
   }
 
   private void addRules(List<RuleRequest> rules, AddressFamily family, Selectors wanted) {

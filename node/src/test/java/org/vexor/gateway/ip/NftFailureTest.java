@@ -82,14 +82,29 @@ final class NftFailureTest {
   }
 
   @Test
-  void theLossOfTablesWithoutAnOwnerIsReported() throws Exception {
+  void tablesWithoutAnOwnerAreRestored() throws Exception {
     failCommandsContaining("flags owner");
     VexorProcess proxy = lab.startProxy(PROXY, 99);
     VexorProcess tunnel = lab.startTunnel("transparent");
     sh(lab.proxyHost, "nft flush ruleset");
-    sh(lab.laptop, "nft flush ruleset");
-    var _ = proxy.awaitErr(line -> line.contains("the NAT rules were removed"));
-    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("traffic bypasses the proxy"));
+    sh(lab.laptop, "nft flush table inet vexor_transparent");
+    awaitLog(proxy, "restored nftables table inet vexor_nat_");
+    awaitLog(tunnel, "restored nftables table inet vexor_transparent");
+    assertTrue(sh(lab.proxyHost, "nft list ruleset").contains("masquerade"));
+    assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, NetworkLab.SERVER, NetworkLab.PORT));
+  }
+
+  @Test
+  void aTableIsRestoredWhenItsOwnerIsKilled() throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    VexorProcess tunnel = lab.startTunnel("transparent --no-containers");
+    ProcessHandle.of(tunnel.pid()).orElseThrow().children().forEach(ProcessHandle::destroyForcibly);
+    awaitLog(tunnel, "restored nftables table inet vexor_transparent");
+    assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, NetworkLab.SERVER, NetworkLab.PORT));
+  }
+
+  private static void awaitLog(VexorProcess process, String text) {
+    process.await(() -> (process.out() + " " + process.err()).contains(text));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package org.vexor.gateway.nft;
+package org.vexor.gateway.host;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,11 +41,6 @@ public record CommandResult(boolean succeeded, String output) {
       String output = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
       return new CommandResult(process.onExit().join().exitValue() == 0 && written, output);
     }
-  }
-
-  /// Runs nftables commands as one transaction.
-  public static CommandResult nft(String commands) {
-    return run(commands + "\n", List.of("nft", "-f", "-"));
   }
 
   /// Whether nft failed because the table does not exist. Its errors are not localized.

@@ -1,4 +1,4 @@
-package org.vexor.gateway.nft;
+package org.vexor.gateway.host;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package org.vexor.gateway.nft;
+package org.vexor.gateway.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,0 +1,94 @@
+package org.vexor.gateway.ip;
+
+import io.netty.util.NetUtil;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The nftables rules that keep an IP tunnel's connections and DNS queries off the other
+/// interfaces, whatever the host's routing and resolver are changed to.
+final class LeakGuard {
+  /// Matches this tunnel and other VPNs; 65534 is ARPHRD_NONE.
+  private static final String TO_TUNNEL = "meta oiftype 65534";
+
+  private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
+
+  private LeakGuard() {}
+
+  /// Returns the rules, each with `%s` for the table's name.
+  ///
+  /// @param sources the tunnel's current and former addresses
+  /// @param dns the tunnel's name servers; if empty, queries are not restricted
+  /// @param hostDns the host's current and former name servers, which containers inherit
+  static List<String> rules(
+      int tunnelIndex,
+      Collection<InetAddress> sources,
+      List<InetAddress> dns,
+      Collection<InetAddress> hostDns) {
+    var rules = new ArrayList<String>();
+    rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
+    addExemptions(rules, "leave");
+    for (String family : List.of("ip", "ip6")) {
+      set(family, sources)
+          .ifPresent(set -> rules.add("add rule %s leave " + family + " saddr " + set + " drop"));
+    }
+    if (dns.isEmpty()) {
+      return rules;
+    }
+    // After other programs' DNAT, so that a Kubernetes service or a published port keeps its
+    // queries.
+    rules.add("add chain %s queries { type nat hook output priority -90; }");
+    addExemptions(rules, "queries");
+    rules.add("add chain %s containers { type nat hook prerouting priority -90; }");
+    rules.add("add chain %s sources { type nat hook postrouting priority 90; }");
+    for (String family : List.of("ip", "ip6")) {
+      Optional<String> servers = set(family, dns);
+      if (servers.isPresent()) {
+        String toServers = family + " daddr " + servers.get() + " " + TO_PORT + "53";
+        String redirect = TO_PORT + "53 dnat " + family + " to " + texts(family, dns).getFirst();
+        rules.add("add rule %s queries " + redirect);
+        // Not the frames that are only bridged.
+        String routed = " fib daddr type unicast fib daddr . iif oif missing ";
+        set(family, hostDns)
+            .map(set -> "meta iifkind \"bridge\" " + family + " daddr " + set + routed + redirect)
+            .ifPresent(rule -> rules.add("add rule %s containers " + rule));
+        rules.add(
+            "add rule %s sources oif "
+                + tunnelIndex
+                + " "
+                + toServers
+                + " ct status dnat masquerade");
+        // A socket that is bound to an interface ignores the routes.
+        rules.add("add rule %s leave " + toServers + " drop");
+      }
+    }
+    rules.add("add rule %s leave ct status dnat return");
+    rules.add("add rule %s leave ct direction reply return");
+    rules.add("add rule %s leave " + TO_PORT + "{ 53, 853 } fib saddr type local drop");
+    return rules;
+  }
+
+  private static void addExemptions(List<String> rules, String chain) {
+    for (String match : List.of(TO_TUNNEL, "oif lo", "meta mark != 0")) {
+      rules.add("add rule %s " + chain + " " + match + " return");
+    }
+  }
+
+  private static Optional<String> set(String family, Collection<InetAddress> addresses) {
+    return Optional.of(texts(family, addresses))
+        .filter(texts -> !texts.isEmpty())
+        .map(texts -> texts.stream().sorted().collect(Collectors.joining(", ", "{ ", " }")));
+  }
+
+  private static List<String> texts(String family, Collection<InetAddress> addresses) {
+    return addresses.stream()
+        .filter(each -> (each instanceof Inet4Address) == family.equals("ip"))
+        .map(NetUtil::toAddressString)
+        .distinct()
+        .toList();
+  }
+}

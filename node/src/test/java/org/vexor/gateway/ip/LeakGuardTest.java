@@ -1,0 +1,96 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gateway.ip.NetworkLab.PORT;
+import static org.vexor.gateway.ip.NetworkLab.SERVER;
+import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+
+/// Verifies that traffic stays in a tunnel while the host's routing or resolver points elsewhere.
+@RequiresRoot
+final class LeakGuardTest {
+  private static final String PROXY = "198.51.100.2";
+  private static final String LAN_DNS = "192.0.2.53";
+  private static final String TUNNEL_DNS = "203.0.113.54";
+
+  @TempDir private Path directory;
+
+  @Test
+  void queriesToTheLanAreRedirectedIntoTheTunnel() throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      sh(
+          lab.router,
+          "ip addr add %s dev lan; ip addr add %s dev lo".formatted(LAN_DNS, TUNNEL_DNS));
+      sh(lab.laptop, "sysctl -qw net.ipv4.conf.all.rp_filter=1");
+      lab.startServer(lab.router, LAN_DNS, 53);
+      lab.startServer(lab.router, LAN_DNS, 853);
+      lab.startServer(lab.router, TUNNEL_DNS, 53);
+      Files.writeString(
+          directory.resolve("etc/resolv.conf"), "nameserver " + LAN_DNS, StandardOpenOption.APPEND);
+      var _ = lab.startProxy(PROXY, 99);
+      assertEquals("192.0.2.2", lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853));
+      VexorProcess tunnel = lab.startTunnel("ip --dns " + TUNNEL_DNS);
+      assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53));
+      assertEquals(PROXY, lab.sourceSeenOverTcp(lab.container, LAN_DNS, 53));
+      assertTrue(lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853).contains("Timeout"));
+
+      assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
+      await(
+          "direct queries after the tunnel is killed",
+          () -> lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53).equals("192.0.2.2"));
+    }
+  }
+
+  @Test
+  void anOpenConnectionWaitsUntilADeletedRuleIsRestored() throws Exception {
+    try (var lab = new NetworkLab(directory)) {
+      var _ = lab.startProxy(PROXY, 99);
+      sh(
+          lab.router,
+          """
+          nft 'add table ip t; add chain ip t c { type filter hook prerouting priority 0; }
+            add rule ip t c iifname lan tcp dport %s counter'
+          """
+              .formatted(PORT));
+      assertRuleIsRestored(lab, "ip", 30_410);
+      assertRuleIsRestored(lab, "transparent", 30_329);
+    }
+  }
+
+  private static void assertRuleIsRestored(NetworkLab lab, String mode, int priority)
+      throws Exception {
+    VexorProcess tunnel = lab.startTunnel(mode);
+    await("a tunnel", () -> tunnel.out().toString().contains("proxy ready"));
+    try (Socket socket = lab.connect(lab.laptop, SERVER, PORT)) {
+      assertEquals(PROXY, sourceAddressSeen(socket));
+      // The suspended process cannot restore the rules.
+      sh(lab.laptop, "kill -STOP %s; ip rule del pref %s".formatted(tunnel.pid(), priority));
+      if (mode.equals("ip")) {
+        sh(lab.laptop, "ip rule del pref 30401");
+      }
+      socket.setSoTimeout(500);
+      assertThrows(SocketTimeoutException.class, () -> sourceAddressSeen(socket));
+      sh(lab.laptop, "kill -CONT " + tunnel.pid());
+      socket.setSoTimeout(30_000);
+      assertEquals(PROXY, sourceAddressSeen(socket));
+      tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("restored the policy"));
+      assertTrue(sh(lab.router, "nft list table ip t").contains("packets 0 "), mode);
+      socket.setSoLinger(true, 0); // no retransmission may outlive the tunnel
+    }
+    assertEquals(0, tunnel.terminate());
+  }
+}
