@@ -15,6 +15,7 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.internal.UnverifiedContacts;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.gossip.ping.PingCache;
 import org.vexor.gossip.pull.PullFilters;
@@ -60,6 +61,7 @@ public final class GossipNode implements AutoCloseable {
   private final MessageHandler messageHandler;
   private final Rounds rounds;
   private final PullBudget pullBudget = new PullBudget();
+  private final UnverifiedContacts unverified = new UnverifiedContacts();
   private final GossipTimers timers;
   private final MpscAtomicArrayQueue<LongFunction<List<CrdsData>>> publishQueue =
       new MpscAtomicArrayQueue<>(PUBLISH_QUEUE_CAPACITY);
@@ -149,9 +151,10 @@ public final class GossipNode implements AutoCloseable {
             clock);
     this.ownContact = new OwnContact(shared, () -> sockets);
     this.rounds = new Rounds(shared, new PullFilters(table, random), random);
+    var pullServer = new PullServer(table, random);
     this.messageHandler =
         new MessageHandler(
-            shared, ownContact, new PullServer(table, random), pullBudget, dispatcher::onRejected);
+            shared, ownContact, pullServer, pullBudget, unverified, dispatcher::onRejected);
     pullBudget.resize(0);
     this.timers = new GossipTimers(clock.uptimeMs(), rounds::randomOffset);
     dispatcher.connect(rounds::pushQueue, counters);
@@ -201,6 +204,7 @@ public final class GossipNode implements AutoCloseable {
       table.stakes(latestStakes);
       table.setTowerEnabled(isTower, nowMs);
       table.purge(nowMs);
+      unverified.purge(table, nowMs);
       contacts = snapshotContacts();
       firedCount++;
     }
@@ -312,6 +316,12 @@ public final class GossipNode implements AutoCloseable {
   /// Returns all known nodes except this one, from a snapshot taken every second. Thread-safe.
   public List<KnownContact> contacts() {
     return contacts;
+  }
+
+  /// Returns the tracker of nodes that peers relay but that do not answer pings. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public UnverifiedContacts unverifiedContacts() {
+    return unverified;
   }
 
   private List<KnownContact> snapshotContacts() {

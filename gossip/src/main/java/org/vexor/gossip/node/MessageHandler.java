@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsValue;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.internal.UnverifiedContacts;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.gossip.message.MessageWriter;
 import org.vexor.gossip.message.Ping;
@@ -43,6 +45,7 @@ final class MessageHandler {
   private final ReceivedCache receivedCache;
   private final PullServer pullServer;
   private final PullBudget pullBudget;
+  private final UnverifiedContacts unverified;
   private final Outbox outbox;
   private final GossipCounters counters;
   private final GossipClock clock;
@@ -61,6 +64,7 @@ final class MessageHandler {
       OwnContact ownContact,
       PullServer pullServer,
       PullBudget pullBudget,
+      UnverifiedContacts unverified,
       BiConsumer<CrdsValue, InsertOutcome> rejectionListener) {
     this.signer = shared.signer();
     this.shredVersion = shared.options().shredVersion();
@@ -71,6 +75,7 @@ final class MessageHandler {
     this.receivedCache = shared.receivedCache();
     this.pullServer = pullServer;
     this.pullBudget = pullBudget;
+    this.unverified = unverified;
     this.outbox = shared.outbox();
     this.counters = shared.counters();
     this.clock = shared.clock();
@@ -86,10 +91,14 @@ final class MessageHandler {
     switch (verified.checked().message()) {
       case GossipMessage.PullRequest request -> onPullRequest(request, source, nowMs);
       case GossipMessage.PullResponse response -> {
-        verified.validValues().forEach(value -> insert(value, Route.PULL_RESPONSE, nowMs));
+        var sender = new Peer(response.from(), source);
+        verified
+            .validValues()
+            .forEach(value -> onRelayed(value, Route.PULL_RESPONSE, sender, nowMs));
         table.touch(response.from(), nowMs);
       }
-      case GossipMessage.Push push -> onPush(push.from(), verified.validValues(), nowMs);
+      case GossipMessage.Push push ->
+          onPush(new Peer(push.from(), source), verified.validValues(), nowMs);
       case GossipMessage.Prune prune -> onPrune(prune.data());
       case Ping ping -> outbox.pong(ping, source);
       case Pong pong -> onPong(pong, source, nowMs);
@@ -126,9 +135,10 @@ final class MessageHandler {
     outbox.pullResponse(missing, source);
   }
 
-  private void onPush(Pubkey from, List<CrdsValue> values, long nowMs) {
+  private void onPush(Peer sender, List<CrdsValue> values, long nowMs) {
+    Pubkey from = sender.identity();
     for (CrdsValue value : values) {
-      InsertOutcome outcome = insert(value, Route.PUSH, nowMs);
+      InsertOutcome outcome = onRelayed(value, Route.PUSH, sender, nowMs);
       Pubkey origin = value.data().owner();
       switch (outcome) {
         case INSERTED, REPLACED -> receivedCache.record(origin, from, 0);
@@ -144,6 +154,20 @@ final class MessageHandler {
       }
     }
     table.touch(from, nowMs);
+  }
+
+  /// Inserts a value that `sender` relayed. A node relays only the contact infos whose owners have
+  /// answered its ping, so one from a verified peer is tracked even if its owner does not answer
+  /// us.
+  private InsertOutcome onRelayed(CrdsValue value, Route route, Peer sender, long nowMs) {
+    InsertOutcome outcome = insert(value, route, nowMs);
+    if (outcome == InsertOutcome.UNREACHABLE
+        && value.data() instanceof ContactInfo info
+        && info.socket(SocketKey.GOSSIP).isPresent()
+        && pings.isVerified(sender, nowMs)) {
+      unverified.onRelayed(info, nowMs, clock.unixMs());
+    }
+    return outcome;
   }
 
   /// Inserts a value, unless it is a contact info whose gossip address is not verified yet.

@@ -243,7 +243,7 @@ public final class CrdsTable {
           if (owned.isActive(AcceptRules.UNSTAKED_TIMEOUT_MS, nowMs)) {
             return;
           }
-          long timeoutMs = rules.timeoutMs(owner, stakes);
+          long timeoutMs = timeoutMs(owner);
           if (!owned.isActive(timeoutMs, nowMs)) {
             owned.all.stream()
                 .filter(entry -> isExpired(entry, timeoutMs, nowMs))
@@ -253,6 +253,11 @@ public final class CrdsTable {
     old.forEach(entry -> remove(entry, nowMs));
     entriesByOwner.values().removeIf(owned -> owned.all.isEmpty());
     return old.size();
+  }
+
+  /// Returns how long an owner's values are kept after its last activity.
+  public long timeoutMs(Pubkey owner) {
+    return rules.timeoutMs(owner, stakes);
   }
 
   private static boolean isExpired(CrdsEntry entry, long timeoutMs, long nowMs) {

@@ -1,13 +1,17 @@
 package org.vexor.runtime.cluster;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.internal.UnverifiedContacts;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ReceiveHealth;
@@ -36,11 +40,21 @@ final class SharedAddressCheck {
   private static final int HOLD_JITTER_SECONDS = 30;
 
   /// Another node whose TVU is on this node's IP address.
-  record Neighbor(Pubkey identity, Endpoint tvu) {
+  ///
+  /// @param wallclockMs the Unix time of its latest contact info
+  /// @param isStopped whether it is a staked node that no longer renews its contact info
+  record Neighbor(Pubkey identity, Endpoint tvu, long wallclockMs, boolean isStopped) {
     ReceiveHealth.Trouble describe(boolean isOursAdvertised) {
       String why =
           "node %s has its TVU on the same IP address (%s), and turbine serves one node per address"
               .formatted(identity, tvu);
+      if (isStopped) {
+        return new ReceiveHealth.Trouble(
+            why
+                + "; that validator stopped at %s, but Agave keeps serving a staked node for 48 hours"
+                    .formatted(Instant.ofEpochMilli(wallclockMs).truncatedTo(ChronoUnit.SECONDS)),
+            "use another IP address, start that validator on another one, or wait");
+      }
       String fix = "use another IP address, or have that node forward its shreds to this one";
       return isOursAdvertised
           ? new ReceiveHealth.Trouble(why + ", so one of the two gets no shreds", fix)
@@ -83,7 +97,14 @@ final class SharedAddressCheck {
   }
 
   /// Looks for a neighbor among the peers, and returns whether `tvu` may be advertised.
-  boolean update(Endpoint tvu, List<KnownContact> contacts, long nowNs) {
+  ///
+  /// A stopped validator that was never verified is reported, but does not prevent advertising: it
+  /// has no shreds to lose, and validators that have restarted since then no longer know it.
+  boolean update(
+      Endpoint tvu,
+      List<KnownContact> contacts,
+      List<UnverifiedContacts.Contact> unverified,
+      long nowNs) {
     firstUpdateNs = OptionalLong.of(firstUpdateNs.orElse(nowNs));
     if (!appliesTo(tvu)) {
       isAlone = false;
@@ -91,17 +112,34 @@ final class SharedAddressCheck {
       return true;
     }
     discover(contacts.size(), nowNs);
-    neighbor =
-        contacts.stream().anyMatch(contact -> isOnOtherHost(contact.info(), tvu))
-            ? contacts.stream().flatMap(each -> asNeighbor(each.info(), tvu).stream()).findFirst()
-            : Optional.empty();
-    if (neighbor.isPresent()) {
+    Optional<Neighbor> running = Optional.empty();
+    Optional<Neighbor> stopped = Optional.empty();
+    boolean isUndecided = false;
+    if (contacts.stream().anyMatch(contact -> isOnOtherHost(contact.info(), tvu))) {
+      running = contacts.stream().flatMap(each -> asNeighbor(each.info(), tvu, false)).findFirst();
+      for (Neighbor other :
+          unverified.stream()
+              .flatMap(each -> asNeighbor(each.info(), tvu, !each.isActive()))
+              .toList()) {
+        if (other.isStopped()) {
+          stopped = Optional.of(other);
+        } else if (other.wallclockMs() <= startMs.getAsLong()) {
+          // A neighbor renews its contact info; an earlier run of this node lets it expire.
+          isUndecided = true;
+        } else if (running.isEmpty()) {
+          running = Optional.of(other);
+        }
+      }
+    }
+    neighbor = running.isPresent() ? running : stopped;
+    if (running.isPresent()) {
       hadNeighbor = true;
       neighborSeenNs = nowNs;
     }
-    isAlone = isDiscovered && (!hadNeighbor || nowNs - neighborSeenNs >= holdNs);
+    isAlone = isDiscovered && !isUndecided && (!hadNeighbor || nowNs - neighborSeenNs >= holdNs);
     return isAlone
         || (!hadNeighbor
+            && !isUndecided
             && nowNs - firstUpdateNs.getAsLong() < RESTART_GRACE_NS
             && wasAlone.test(tvu));
   }
@@ -131,12 +169,12 @@ final class SharedAddressCheck {
   }
 
   /// Returns the peer as a neighbor if its TVU is on this node's IP address. An entry that has this
-  /// node's port and predates its start is this node under an earlier identity, and is ignored.
-  private Optional<Neighbor> asNeighbor(ContactInfo info, Endpoint tvu) {
-    return info.socket(SocketKey.TVU)
+  /// node's port and predates its start is ignored: its shreds arrive here.
+  private Stream<Neighbor> asNeighbor(ContactInfo info, Endpoint tvu, boolean isStopped) {
+    return info.socket(SocketKey.TVU).stream()
         .filter(other -> isSameHost(other, tvu))
         .filter(other -> other.port() != tvu.port() || info.wallclockMs() > startMs.getAsLong())
-        .map(other -> new Neighbor(info.owner(), other));
+        .map(other -> new Neighbor(info.owner(), other, info.wallclockMs(), isStopped));
   }
 
   private static boolean isSameHost(Endpoint one, Endpoint other) {

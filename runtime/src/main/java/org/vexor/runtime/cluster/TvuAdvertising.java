@@ -15,7 +15,9 @@ final class TvuAdvertising implements AutoCloseable {
   private final NodeLog log;
   private final SharedAddressCheck check;
   private boolean isRecordEnabled;
-  private boolean hasNeighbor;
+
+  /// Whether the neighbor at the last update was stopped; empty without a neighbor.
+  private Optional<Boolean> neighborState = Optional.empty();
 
   TvuAdvertising(JoinPlan plan, GossipNode node, TvuRecord tvuRecord, NodeLog log) {
     sharesAddress = plan.sharesAddress();
@@ -40,13 +42,16 @@ final class TvuAdvertising implements AutoCloseable {
   ///   must always search first
   /// @param isGossipHealthy false if a neighbor could go unnoticed, or the wall clock is wrong
   boolean update(Endpoint tvu, boolean mayHaveStake, boolean isGossipHealthy, long nowNs) {
-    boolean mayAdvertise = check.update(tvu, node.contacts(), nowNs);
-    if (check.neighbor().isPresent() != hasNeighbor) {
-      hasNeighbor = !hasNeighbor;
+    node.unverifiedContacts().watch(tvu);
+    boolean mayAdvertise =
+        check.update(tvu, node.contacts(), node.unverifiedContacts().snapshot(), nowNs);
+    Optional<Boolean> state = check.neighbor().map(SharedAddressCheck.Neighbor::isStopped);
+    if (!state.equals(neighborState)) {
+      neighborState = state;
       trouble().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
     }
     // Write no record soon after seeing a neighbor: an outage also removes it from the table.
-    if (hasNeighbor || (check.isAlone() && !isGossipHealthy)) {
+    if (state.isPresent() || (check.isAlone() && !isGossipHealthy)) {
       tvuRecord.postpone(nowNs);
     }
     if (!check.isAlone() || mayHaveStake) {

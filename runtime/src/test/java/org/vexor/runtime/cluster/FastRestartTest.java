@@ -193,6 +193,34 @@ final class FastRestartTest {
     assertFalse(advertises(restart(node)));
   }
 
+  @ParameterizedTest
+  @CsvSource({"9001, 11", "9101, 19"})
+  void anEarlierRunWithAnotherIdentityDelaysAStartOnlyBriefly(int port, int seconds)
+      throws Exception {
+    Membership earlier = open(Keypair.generate(), GOSSIP.withPort(port), Optional.empty());
+    run(10);
+    Membership node = restart(earlier);
+    run(seconds);
+    assertTrue(advertises(node));
+    assertFalse(log.toString().contains("same IP address"), log::toString);
+  }
+
+  @Test
+  void namesAStoppedValidatorAndStillAdvertises() throws Exception {
+    Keypair key = Keypair.generate();
+    stakes = Map.of(key.publicKey(), 1L);
+    Membership validator = open(key, GOSSIP.withPort(8001), Optional.empty());
+    run(10);
+    elapsedMs += 600_000;
+    Membership node = restart(validator);
+    run(20);
+    assertTrue(advertises(node));
+    String why = node.sharedAddress().orElseThrow().why();
+    assertTrue(
+        why.contains(key.publicKey() + " has") && why.contains("stopped at 2027-01-15T08:00"), why);
+    assertEquals(1, log.stream().filter(line -> line.startsWith(why)).count(), log::toString);
+  }
+
   @Test
   void aNeighborRevokesTheRecordEvenDuringAWrite() throws Exception {
     Queue<Runnable> slowDisk = new ArrayDeque<>();

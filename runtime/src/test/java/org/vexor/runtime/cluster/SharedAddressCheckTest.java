@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.gossip.crds.ClientVersion;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.internal.UnverifiedContacts;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
@@ -24,6 +25,7 @@ final class SharedAddressCheckTest {
   private final SharedAddressCheck check =
       new SharedAddressCheck(Pubkey.ZERO, () -> startMs, _ -> false);
   private final List<KnownContact> contacts = new ArrayList<>();
+  private List<UnverifiedContacts.Contact> unverified = List.of();
   private Endpoint ownTvu = Endpoint.parse("203.0.113.1:9004");
   private long nowNs;
 
@@ -37,11 +39,17 @@ final class SharedAddressCheckTest {
     return identity;
   }
 
+  private Pubkey setUnverified(String tvu, long wallclockMs, boolean isActive) {
+    Pubkey identity = addPeer(tvu, wallclockMs);
+    unverified = List.of(new UnverifiedContacts.Contact(contacts.removeLast().info(), isActive));
+    return identity;
+  }
+
   private boolean mayAdvertiseAfter(int seconds) {
     boolean mayAdvertise = false;
     for (int i = 0; i < seconds; i++) {
       nowNs += 1_000_000_000L;
-      mayAdvertise = check.update(ownTvu, contacts, nowNs);
+      mayAdvertise = check.update(ownTvu, contacts, unverified, nowNs);
     }
     return mayAdvertise;
   }
@@ -83,6 +91,38 @@ final class SharedAddressCheckTest {
     addPeer("203.0.113.1:9004", START_MS - 1);
     assertTrue(mayAdvertiseAfter(10));
     assertEquals(Optional.empty(), check.neighbor());
+  }
+
+  @Test
+  void yieldsToAnUnverifiedNeighborUntilItStops() {
+    addPeer("203.0.113.2:9004", START_MS);
+    assertTrue(mayAdvertiseAfter(10));
+    Pubkey neighbor = setUnverified("203.0.113.1:8002", START_MS + 1, true);
+    assertFalse(mayAdvertiseAfter(1));
+    assertEquals(neighbor, check.neighbor().orElseThrow().identity());
+    setUnverified("203.0.113.1:8002", START_MS + 1, false);
+    assertFalse(mayAdvertiseAfter(5));
+    assertTrue(mayAdvertiseAfter(40));
+    assertTrue(check.neighbor().orElseThrow().isStopped());
+  }
+
+  @Test
+  void waitsSilentlyForAnUnverifiedEntryFromBeforeItsStartToExpire() {
+    addPeer("203.0.113.2:9004", START_MS);
+    setUnverified("203.0.113.1:8002", START_MS - 1, true);
+    assertFalse(mayAdvertiseAfter(15));
+    assertEquals(Optional.empty(), check.neighbor());
+    unverified = List.of();
+    assertTrue(mayAdvertiseAfter(1));
+  }
+
+  @Test
+  void anUnverifiedEntryFromBeforeItsStartSuspendsAFastRestart() {
+    var restarted = new SharedAddressCheck(Pubkey.ZERO, () -> startMs, _ -> true);
+    addPeer("203.0.113.2:9004", START_MS);
+    assertTrue(restarted.update(ownTvu, contacts, unverified, 0));
+    setUnverified("203.0.113.1:8002", START_MS - 1, true);
+    assertFalse(restarted.update(ownTvu, contacts, unverified, 1));
   }
 
   @Test
