@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -45,6 +46,8 @@ public final class Main {
 
   /// Runs one command and exits with its status.
   public static void main(String[] arguments) {
+    // Format specifiers such as %d and %f use the digits and separators of the default locale.
+    Locale.setDefault(Locale.ROOT);
     setIfAbsent(LOG_FORMAT_PROPERTY, ONE_LINE_FORMAT);
     if (System.getProperty("java.util.logging.config.file") == null) {
       // Hide the libraries' info messages, because commands report normal progress themselves.

@@ -139,7 +139,7 @@ public final class Bank {
         context.log("Program " + program + " success");
       } catch (InstructionFailure e) {
         context.log("Program " + program + " failed: " + e.getMessage());
-        return Outcome.failed("{\"InstructionError\":[%d,%s]}".formatted(i, e.json()));
+        return Outcome.failed("{\"InstructionError\":[%s,%s]}".formatted(i, e.json()));
       }
     }
     int index = context.firstAccountBelowRent();

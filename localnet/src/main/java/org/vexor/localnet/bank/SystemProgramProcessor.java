@@ -81,7 +81,7 @@ final class SystemProgramProcessor {
     }
     if (Long.compareUnsigned(lamports, payer.lamports()) > 0) {
       context.log(
-          "Transfer: insufficient lamports %d, need %s"
+          "Transfer: insufficient lamports %s, need %s"
               .formatted(payer.lamports(), Long.toUnsignedString(lamports)));
       throw InstructionFailure.custom(NEGATIVE_LAMPORTS);
     }
@@ -100,7 +100,7 @@ final class SystemProgramProcessor {
     }
     if (space < 0 || space > MAX_DATA_BYTES) {
       context.log(
-          "Allocate: requested %s, max allowed %d"
+          "Allocate: requested %s, max allowed %s"
               .formatted(Long.toUnsignedString(space), MAX_DATA_BYTES));
       throw InstructionFailure.custom(INVALID_LENGTH);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,10 @@ final class BankTest {
 
   @Test
   void transferErrorsMatchAgave() {
+    assertTransferErrorsMatchAgave();
+  }
+
+  private void assertTransferErrorsMatchAgave() {
     Bank bank = genesis.next();
     assertEquals(Outcome.refused("\"AccountNotFound\""), bank.execute(transfer(poor, other, SOL)));
     Transaction tooMuch = transfer(rich, other, 11 * SOL);
@@ -80,6 +85,17 @@ final class BankTest {
     Outcome outcome = genesis.next().execute(transfer(rich, other, 5));
     assertEquals(
         Optional.of("{\"InsufficientFundsForRent\":{\"account_index\":1}}"), outcome.error());
+  }
+
+  @Test
+  void errorsAndLogsDoNotDependOnTheLocale() {
+    Locale previous = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.of("fa", "IR"));
+    try {
+      assertTransferErrorsMatchAgave();
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, previous);
+    }
   }
 
   @Test

@@ -82,7 +82,7 @@ public final class CapabilityRemedy {
     }
     String helper = HELPER_PATH_PREFIX + privileges.uid();
     return Optional.of(
-        "install -D -o %d -m 0500 /usr/bin/setpriv %s && setcap %s+p %s"
+        "install -D -o %s -m 0500 /usr/bin/setpriv %s && setcap %s+p %s"
             .formatted(privileges.uid(), helper, joinNames(wanted(), ""), helper));
   }
 
@@ -117,7 +117,7 @@ public final class CapabilityRemedy {
     }
     String names = joinNames(wanted(), "+");
     return Optional.of(
-        "setpriv --reuid=%d --regid=%d --init-groups --inh-caps=%s --ambient-caps=%s"
+        "setpriv --reuid=%s --regid=%s --init-groups --inh-caps=%s --ambient-caps=%s"
             .formatted(privileges.uid(), gid, names, names));
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +168,19 @@ final class ProbeTest {
                 + " --inh-caps=+net_admin,+net_raw,+ipc_lock,+bpf"
                 + " --ambient-caps=+net_admin,+net_raw,+ipc_lock,+bpf"),
         remedy(user, false).prefix(100));
+  }
+
+  @Test
+  void suggestedCommandDoesNotDependOnTheLocale() {
+    Locale previous = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.of("fa", "IR"));
+    try {
+      Privileges user = privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
+      String command = remedy(user, false).prefix(100).orElseThrow();
+      assertTrue(command.startsWith("setpriv --reuid=1000 --regid=100 "), command);
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, previous);
+    }
   }
 
   @Test

@@ -80,7 +80,7 @@ public final class Aggregator {
       String upMetric = "vexor_node_up";
       merged.add(
           node.name(),
-          "# HELP %s 1 if the node is connected\n# TYPE %s gauge\n%s %d\n"
+          "# HELP %s 1 if the node is connected\n# TYPE %s gauge\n%s %s\n"
               .formatted(upMetric, upMetric, upMetric, node.isLive() ? 1 : 0));
       if (node.isLive()) {
         merged.add(node.name(), node.metrics());

@@ -42,7 +42,7 @@ final class NatsWriter {
     static BatchRef of(StreamEvent.Batch batch) {
       return new BatchRef(
           batch.firstShred(),
-          "%d:%d:%08x".formatted(batch.slot(), batch.firstShred(), batch.checksum()),
+          "%s:%s:%08x".formatted(batch.slot(), batch.firstShred(), batch.checksum()),
           Hashing.sha256().hashBytes(batch.bytes()).toString());
     }
 
@@ -127,7 +127,7 @@ final class NatsWriter {
         batches.stream()
             .map(
                 batch ->
-                    "{\"sequence\":%d,\"sha256\":\"%s\"}"
+                    "{\"sequence\":%s,\"sha256\":\"%s\"}"
                         .formatted(batch.sequence(), batch.sha256().orElseThrow()))
             .toList();
     String json = json(block.slot(), "final", blockIdField(id));
@@ -145,7 +145,7 @@ final class NatsWriter {
   void publishGap(long firstSlot, long lastSlot, String reason, boolean advancesPosition)
       throws IOException, InterruptedException {
     String fields =
-        ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
+        ",\"first_slot\":%s,\"last_slot\":%s,\"reason\":\"%s\""
             .formatted(firstSlot, lastSlot, reason);
     long newPosition = Math.max(advancesPosition ? lastSlot : -1, position.getAsLong());
     if (!flushWith(status(json(lastSlot, "gap", fields), Optional.empty(), newPosition))) {
@@ -158,7 +158,7 @@ final class NatsWriter {
   }
 
   private static String json(long slot, String status, String fields) {
-    return "{\"slot\":%d,\"status\":\"%s\"%s}".formatted(slot, status, fields);
+    return "{\"slot\":%s,\"status\":\"%s\"%s}".formatted(slot, status, fields);
   }
 
   private static String blockIdField(Hash id) {
