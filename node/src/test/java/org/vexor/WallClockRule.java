@@ -56,7 +56,7 @@ final class WallClockRule {
           entry("turbine.repair.RepairServer", "compares a request's timestamp"),
           // Times in files, which outlive the process.
           entry("base.DurableFile", "the age of another process's temporary file"),
-          entry("gateway.proxy.FileWatcher", "tests modification times for equality"),
+          entry("gateway.config.FileWatcher", "tests modification times for equality"),
           entry("gateway.proxy.ProxyCertificate", "a certificate's validity period"),
           entry("node.cli.ledger.LedgerImportCommand", "a stored shred's timestamp"),
           entry("packet.probe.CapabilityRemedy", "whether a file is newer than the process"),

@@ -40,8 +40,11 @@ public record CloseReason(Kind kind, long code, String text) {
 
   @Override
   public String toString() {
+    boolean isTlsAlert =
+        (kind == Kind.PEER_TLS || kind == Kind.HANDSHAKE_FAILED) && code >> Byte.SIZE == 1;
     return kind
         + (code == 0 ? "" : " 0x" + Long.toHexString(code))
+        + (isTlsAlert ? " (TLS alert " + TlsAlerts.name(code) + ")" : "")
         + (text.isEmpty() ? "" : ": " + text);
   }
 }

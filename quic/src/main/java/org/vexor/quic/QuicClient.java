@@ -28,17 +28,17 @@ import org.vexor.quic.tls.TlsOptions;
 /// For an example, see `QuicEcho` in the `examples` module.
 @API(status = API.Status.STABLE)
 public final class QuicClient extends QuicEndpoint {
-  private static final AttributeKey<ConnectRequest> REQUEST =
-      AttributeKey.valueOf(QuicClient.class, "request");
+  private static final AttributeKey<ConnectAttempt> ATTEMPT =
+      AttributeKey.valueOf(QuicClient.class, "attempt");
 
   /// The attribute of a datagram channel that holds its [DirectIoHandler].
   private static final AttributeKey<DirectIoHandler> DIRECT_IO_HANDLER =
       AttributeKey.valueOf(QuicClient.class, "directIoHandler");
 
   private final EndpointOptions options;
-  private final TlsContext tls;
   private final AtomicInteger nextChannel = new AtomicInteger();
   private final ChannelSet channels;
+  private volatile TlsContext tls;
 
   QuicClient(
       DatagramTransport transport,
@@ -90,9 +90,19 @@ public final class QuicClient extends QuicEndpoint {
 
   /// Creates the TLS engine of a new connection.
   private QuicSslEngine sslEngine(QuicChannel connection) {
-    ConnectRequest request = connection.attr(REQUEST).get();
-    return tls.connect(
+    ConnectAttempt attempt = connection.attr(ATTEMPT).get();
+    ConnectRequest request = attempt.request;
+    return attempt.tlsContext.connect(
         connection.alloc(), request.serverName(), request.remote().getPort(), request.pin());
+  }
+
+  /// Replaces the TLS options of future connections. The cached TLS sessions are discarded, because
+  /// a resumed session keeps the certificates of its first handshake.
+  ///
+  /// @throws IllegalArgumentException if the options are not supported
+  @API(status = API.Status.INTERNAL)
+  public void updateTls(TlsOptions newTls) {
+    tls = TlsContext.client(newTls);
   }
 
   /// Connects to a server. The stage completes after the handshake. It fails with
@@ -104,7 +114,7 @@ public final class QuicClient extends QuicEndpoint {
     QuicChannelBootstrap bootstrap =
         QuicChannel.newBootstrap(channel)
             .remoteAddress(request.remote())
-            .attr(REQUEST, request)
+            .attr(ATTEMPT, attempt)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(request.timeout().toMillis()))
             .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, transport().segments())
@@ -124,6 +134,7 @@ public final class QuicClient extends QuicEndpoint {
   private final class ConnectAttempt extends ChannelInitializer<QuicChannel>
       implements ConnectionDriver.Lifecycle {
     private final ConnectRequest request;
+    private final TlsContext tlsContext = tls;
     private final DirectIoHandler directIoHandler;
     private final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
     private Optional<ConnectionDriver> driver = Optional.empty();
@@ -162,7 +173,7 @@ public final class QuicClient extends QuicEndpoint {
 
     @Override
     public Optional<PeerIdentity> verify(SSLEngine sslEngine) {
-      return tls.verify(sslEngine);
+      return tlsContext.verify(sslEngine);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,7 @@ final class TlsTest {
         Lab.await(lab.client(ANONYMOUS_TLS, OPTIONS).connect(request(server, Lab.serverKey())));
     CloseReason reason = Lab.await(connection.closed());
     assertEquals(CloseReason.Kind.PEER_TLS, reason.kind());
+    assertTrue(reason.toString().contains("(TLS alert certificate_required)"), reason.toString());
     // 0x174 is CRYPTO_ERROR (0x100) plus the TLS alert certificate_required (116); RFC 9001 §4.8.
     assertEquals(0x174, reason.code());
     assertFalse(serverSide.opened.isDone());
@@ -180,6 +182,26 @@ final class TlsTest {
     assertTrue(earlySender.earlyDataOffered, "the resumed session must allow 0-RTT data");
     assertEquals(Optional.of(Lab.serverKey()), resumed.peer().ed25519());
     Lab.await("the 0-RTT stream", () -> serverSide.streams.size() == 2);
+  }
+
+  @Test
+  void presentsANewIdentityInsteadOfResumingTheSession() throws Exception {
+    var secondOnServer = new Recorder();
+    var recorders = new ConcurrentLinkedQueue<>(List.of(serverSide, secondOnServer));
+    QuicServer server =
+        lab.server(SERVER_TLS, OPTIONS, new Application.Callbacks(_ -> recorders.remove()));
+    QuicClient client = lab.client(CLIENT_TLS, OPTIONS);
+    QuicConnection first = Lab.await(client.connect(request(server, Lab.serverKey())));
+    QuicStream stream =
+        Lab.await(first.openStream(StreamKind.BIDIRECTIONAL, clientSide.new Collector(false)));
+    stream.finish(ByteBuffer.wrap(new byte[] {1}));
+    stream.flush();
+    Lab.await("the echo, and so the session ticket", () -> !clientSide.streams.isEmpty());
+
+    TlsIdentity renewed = TlsIdentity.solanaEphemeral(new SecureRandom());
+    client.updateTls(CLIENT_TLS.withIdentity(renewed));
+    Lab.await(client.connect(request(server, Lab.serverKey())));
+    assertEquals(renewed.ed25519(), Lab.await(secondOnServer.opened).peer().ed25519());
   }
 
   /// A cached session must not let a client that pins a different key connect to the server.

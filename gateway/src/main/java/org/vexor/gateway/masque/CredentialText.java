@@ -59,7 +59,7 @@ public final class CredentialText {
   }
 
   /// The file that `text` names, if it exists.
-  private static Optional<Path> file(String text) {
+  static Optional<Path> file(String text) {
     try {
       return Optional.of(PathResolver.PROCESS.resolve(text))
           .filter(each -> Files.exists(each) && !Files.isDirectory(each));
@@ -69,7 +69,7 @@ public final class CredentialText {
   }
 
   /// Reads the first password or token. Keys and digests, as in a proxy's file, are skipped.
-  private static Credentials read(Path file) throws ConfigException {
+  static Credentials read(Path file) throws ConfigException {
     String refused = " has neither 'basic NAME PASSWORD' nor 'bearer NAME TOKEN'";
     int number = 0;
     for (String text : TextFile.lines(file)) {

@@ -80,8 +80,12 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
       Optional<Keypair> identity,
       BiConsumer<ProxyVerdict, String> healthListener)
       throws ConfigException {
-    return new MasqueNode(
-        config, clientOptions(config, identity), config.echoTarget(), healthListener);
+    var reload = new CredentialReload(config.access());
+    var node =
+        new MasqueNode(
+            config, clientOptions(config, identity), config.echoTarget(), healthListener);
+    reload.start(node.client.client());
+    return node;
   }
 
   /// Returns the options with which a node connects to its proxy.

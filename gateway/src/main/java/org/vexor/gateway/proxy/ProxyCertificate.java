@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.IDN;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.vexor.gateway.config.FileWatcher;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.LocalAuthority;
@@ -183,7 +183,7 @@ public final class ProxyCertificate {
     reloadRequested = false;
     loadedNs = System.nanoTime();
     try {
-      requireRegularFiles();
+      FileWatcher.requireRegularFiles(files(config));
       TlsIdentity now = read();
       if (now.certificates().equals(current.certificates())) {
         return Optional.empty();
@@ -193,15 +193,6 @@ public final class ProxyCertificate {
     } catch (ConfigException e) {
       return Optional.of(
           "warning: certificate not reloaded, keeping the previous one: " + e.getMessage());
-    }
-  }
-
-  /// Opening a FIFO again would block until it has another writer.
-  private void requireRegularFiles() throws ConfigException {
-    for (Path file : files(config)) {
-      if (Files.exists(file) && !Files.isRegularFile(file)) {
-        throw new ConfigException(file + " is not a regular file; restart the proxy to read it");
-      }
     }
   }
 

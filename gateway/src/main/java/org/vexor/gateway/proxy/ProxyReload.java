@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.vexor.gateway.config.FileWatcher;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.runtime.status.ConfigException;

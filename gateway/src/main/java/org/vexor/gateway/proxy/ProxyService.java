@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.vexor.gateway.config.FileWatcher;
 import org.vexor.gateway.ip.ForwardFirewall;
 import org.vexor.gateway.ip.ProxyInterface;
 import org.vexor.gateway.masque.ClientRow;

@@ -47,9 +47,10 @@ public final class TunnelRunner implements AutoCloseable {
             .tls()
             .identity()
             .map(
-                identity ->
+                _ ->
                     new CertificateExpiry(
-                        identity::certificates, "renew --cert, and restart the tunnel"));
+                        () -> client.options().tls().identity().orElseThrow().certificates(),
+                        "renew --cert"));
     components.add(new ClientRow(health, events.refusals()));
     components.add(
         () ->

@@ -84,6 +84,18 @@ final class MasqueNodeTest {
   }
 
   @Test
+  void reloadsItsCredentialsFile() throws Exception {
+    Path users = Files.writeString(directory.resolve("users"), "basic bob renewed\n");
+    Path auth = Files.writeString(directory.resolve("client.auth"), "basic bob old\n");
+    try (MasqueProxy proxy = proxy(0, "auth = '%s'".formatted(users));
+        MasqueNode node = http3Node(proxy.localAddress().getPort(), Optional.of(auth.toString()))) {
+      await("the refusal", () -> node.verdict().kind() == Kind.REFUSED);
+      Files.writeString(auth, "basic bob renewed\n");
+      await("a tunnel", () -> node.verdict().kind() == Kind.READY);
+    }
+  }
+
+  @Test
   void passesTheEchoCheckAndCarriesDatagrams() throws Exception {
     try (MasqueProxy proxy = proxy(0, "");
         MasqueNode node = http3Node(proxy.localAddress().getPort(), Optional.empty())) {

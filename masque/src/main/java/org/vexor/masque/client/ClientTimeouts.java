@@ -20,7 +20,8 @@ import org.apiguardian.api.API;
 /// @param probeInterval the interval between liveness probes
 /// @param livenessTimeout how long the proxy may be unresponsive before a replacement connection is
 ///   opened. TCP tunnels cannot migrate, so they stay on the old connection until it recovers or
-///   times out.
+///   times out. It is also the initial time for which HTTP/3 must respond before it replaces a
+///   fallback.
 @API(status = API.Status.MAINTAINED)
 public record ClientTimeouts(
     Duration handshake,

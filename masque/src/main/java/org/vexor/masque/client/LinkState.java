@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.RequestFailure;
+import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.link.ProxyLink;
 
 /// The state that [ProxyConnections] holds for one connection to the proxy. Confined to the
@@ -17,13 +20,7 @@ final class LinkState {
   /// minimum time for which TCP should keep retransmitting (RFC 1122 §4.2.3.5).
   private static final Duration TCP_TIMEOUT = Duration.ofSeconds(100);
 
-  /// How long a replacement connection must exist before requests migrate to it. After a short
-  /// outage, the old connection often recovers just after the replacement is established.
-  private static final long MIGRATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
-
   final ProxyLink link;
-
-  int tunnelCount;
 
   /// Whether a request has recently failed because the proxy allows no more streams on this
   /// connection.
@@ -33,34 +30,46 @@ final class LinkState {
   /// replaced. The connection's streams stay open meanwhile.
   boolean isSuspect;
 
-  private final long createdNs;
-  private final List<MovableRequest> movableRequests = new ArrayList<>();
+  /// The UDP and IP tunnels on this connection. Each probe removes those that have closed.
+  private final List<TrackedRequest> tunnels = new ArrayList<>();
+
   private boolean hasEnded;
   private long lastProbeNs;
+  private long ageInProbes;
   private int consecutiveMissedProbes;
 
   LinkState(ProxyLink link, long nowNs) {
     this.link = link;
-    this.createdNs = nowNs;
     this.lastProbeNs = nowNs;
   }
 
-  /// Registers a request that the proxy has responded to, and that can migrate to another
-  /// connection. Also removes the registered requests whose streams have closed.
-  void addMovable(MovableRequest request) {
-    movableRequests.removeIf(movableRequest -> !movableRequest.isOpen());
-    movableRequests.add(request);
+  /// Sends the request of a tunnel that can move to another connection.
+  ///
+  /// @param handler receives the response or the failure on behalf of `tunnel`
+  void requestTunnel(RequestHead head, ResponseHandler handler, MovableRequest tunnel) {
+    var request = new TrackedRequest(handler, tunnel);
+    tunnels.add(request);
+    link.request(head, request);
   }
 
-  /// Makes the movable requests abandon this connection, so that they are sent again. Does nothing
-  /// until `replacement` is older than [#MIGRATION_DELAY_NS].
-  void migrateTo(LinkState replacement, long nowNs, String reason) {
-    if (nowNs - replacement.createdNs > MIGRATION_DELAY_NS) {
-      movableRequests.stream()
-          .filter(MovableRequest::isOpen)
-          .forEach(movableRequest -> movableRequest.move(reason));
-      movableRequests.clear();
+  /// Asks the established tunnels to move to another connection. If this connection is suspect, the
+  /// requests that await a response fail, so that they are sent again.
+  void moveTunnels(String reason) {
+    for (TrackedRequest request : tunnels) {
+      if (isSuspect) {
+        request.failed(new RequestFailure(RequestFailure.Kind.CONNECTION, 0, reason));
+      }
+      request.move(reason);
     }
+  }
+
+  boolean carriesTunnels() {
+    return tunnels.stream().anyMatch(TrackedRequest::isOpen);
+  }
+
+  /// Whether this connection has carried a UDP or IP tunnel since the last probe.
+  boolean wasRecentlyUsed() {
+    return !tunnels.isEmpty();
   }
 
   /// Sends a liveness probe, and counts the previous probe as missed if nothing was received after
@@ -70,6 +79,22 @@ final class LinkState {
     long idleNs = link.probe(nowNs);
     consecutiveMissedProbes = idleNs < nowNs - lastProbeNs ? 0 : consecutiveMissedProbes + 1;
     lastProbeNs = nowNs;
+    ageInProbes++;
+    tunnels.removeIf(request -> !request.isOpen());
+  }
+
+  boolean respondedToLastProbe() {
+    return consecutiveMissedProbes == 0;
+  }
+
+  /// Returns whether the probes since the handshake or [#resetAge], sent once per `interval`, span
+  /// more than `age`.
+  boolean isOlderThan(Duration interval, Duration age) {
+    return ageInProbes > age.dividedBy(interval);
+  }
+
+  void resetAge() {
+    ageInProbes = 0;
   }
 
   /// Returns whether the consecutive missed probes, sent once per `interval`, span more than
@@ -87,33 +112,27 @@ final class LinkState {
   }
 
   /// Records that the connection accepts no more requests.
-  ///
-  /// @return whether it still carries movable requests
-  boolean end() {
+  void end() {
     hasEnded = true;
-    return hasMovable();
   }
 
   boolean hasEnded() {
     return hasEnded;
   }
 
-  private boolean hasMovable() {
-    return movableRequests.stream().anyMatch(MovableRequest::isOpen);
-  }
-
   /// Closes the connection if it carries no tunnels and no other streams. A suspect connection is
   /// kept until it has a replacement, because it may recover first.
   ///
-  /// @return whether it was closed
+  /// @return whether it no longer needs probes: it was closed, or it has ended and the proxy closes
+  ///   it after its TCP tunnels
   boolean closeIfUnused(boolean hasReplacement) {
-    boolean isUnused =
-        tunnelCount == 0
-            && link.openStreams() == 0
-            && !(hasEnded ? hasMovable() : isSuspect && !hasReplacement);
+    if (carriesTunnels() || (isSuspect && !hasEnded && !hasReplacement)) {
+      return false;
+    }
+    boolean isUnused = link.openStreams() == 0;
     if (isUnused) {
       link.close("no longer used");
     }
-    return isUnused;
+    return isUnused || hasEnded;
   }
 }

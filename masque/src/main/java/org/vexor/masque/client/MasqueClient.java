@@ -21,6 +21,7 @@ import org.vexor.masque.link.TcpDialer;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.DatagramTransport;
+import org.vexor.quic.tls.TlsOptions;
 
 /// A client of one MASQUE proxy. It starts connecting when it is created, and reconnects
 /// automatically. Thread-safe; do not call [#close] on its event loops.
@@ -32,7 +33,6 @@ public final class MasqueClient implements AutoCloseable {
   /// The placeholder target of a tunnel that [#bind] creates. Its port is not used.
   static final UdpTarget ANY_TARGET = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
 
-  private final ClientOptions options;
   private final Optional<QuicEndpoints> quicEndpoints;
   private final Optional<TcpDialer> tcpDialer;
   private final EventLoop controlLoop;
@@ -44,7 +44,6 @@ public final class MasqueClient implements AutoCloseable {
       Optional<DatagramTransport> udp,
       Optional<TcpTransport> tcp,
       ProxyResolver resolver) {
-    this.options = options;
     Destination proxy =
         new Destination(options.template().host(), options.template().port(), resolver);
     var dialers = new ArrayList<Dialer>();
@@ -108,7 +107,8 @@ public final class MasqueClient implements AutoCloseable {
   /// closed.
   public UdpTunnel open(UdpTarget target, TunnelListener listener) {
     var tunnel =
-        new ManagedTunnel(target, listener, connections, options.queue(), options.initialQueue());
+        new ManagedTunnel(
+            target, listener, connections, options().queue(), options().initialQueue());
     controlLoop.execute(() -> connections.tunnels().add(tunnel));
     return tunnel;
   }
@@ -119,7 +119,7 @@ public final class MasqueClient implements AutoCloseable {
   public UdpTunnel bind(TunnelListener listener) {
     var tunnel =
         new ManagedTunnel(
-            ANY_TARGET, listener, connections, options.queue(), options.initialQueue());
+            ANY_TARGET, listener, connections, options().queue(), options().initialQueue());
     controlLoop.execute(() -> connections.tunnels().add(tunnel));
     return tunnel;
   }
@@ -130,7 +130,7 @@ public final class MasqueClient implements AutoCloseable {
   /// @param handler called on the stream's event loop
   public void connectTcp(String target, ResponseHandler handler) {
     connections.request(
-        RequestHead.connectTcp(target, options.credentials().fields(false)), handler);
+        RequestHead.connectTcp(target, options().credentials().fields(false)), handler);
   }
 
   /// Sends an arbitrary request to the proxy, such as CONNECT-IP.
@@ -150,8 +150,22 @@ public final class MasqueClient implements AutoCloseable {
     statusPublisher.addListener(listener);
   }
 
+  /// The options, with the current credentials.
   public ClientOptions options() {
-    return options;
+    return connections.options();
+  }
+
+  /// Replaces the TLS options of future connections and the credentials of future requests. Open
+  /// connections and tunnels continue. Do not call it on an event loop.
+  ///
+  /// @throws IllegalArgumentException if the TLS options are not supported
+  @API(status = API.Status.INTERNAL)
+  public synchronized void updateCredentials(TlsOptions tls, Credentials credentials) {
+    if (!tls.equals(options().tls())) {
+      quicEndpoints.ifPresent(each -> each.updateTls(tls));
+      tcpDialer.ifPresent(each -> each.updateTls(tls));
+    }
+    connections.updateCredentials(tls, credentials);
   }
 
   /// The tunnels that are not closed.

@@ -1,7 +1,6 @@
 package org.vexor.masque.client;
 
 import io.netty.channel.EventLoop;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,41 +8,34 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
-import org.vexor.masque.link.DialException;
 import org.vexor.masque.link.Dialer;
-import org.vexor.masque.link.LinkRace;
 import org.vexor.masque.link.ProxyLink;
-import org.vexor.quic.cache.Backoff;
+import org.vexor.quic.tls.TlsOptions;
 
 /// Maintains the client's connections (links) to the proxy: connects, probes for liveness, fails
 /// over, and returns to the preferred HTTP version. Confined to the client's control event loop
 /// unless noted.
 ///
-/// An active connection accepts new tunnels. A retired connection accepts none, and is closed once
-/// it is unused. A connection is retired when one with a more preferred HTTP version exists, or
-/// when it is suspect, which means that the proxy has stopped responding on it.
+/// An active connection accepts new tunnels. A retired connection accepts none: its UDP and IP
+/// tunnels move to an active connection, and it is closed once its TCP tunnels have ended. A
+/// connection is retired when one with a more preferred HTTP version becomes active, when the proxy
+/// sends GOAWAY, or when it is suspect, which means that the proxy has stopped responding on it.
 final class ProxyConnections {
-  private static final Duration REDIAL_INTERVAL = Duration.ofMillis(400);
-
-  /// The number of extra connection attempts that [#redial] makes in the first seconds of an
-  /// outage. In a longer outage, only the regular retries with backoff continue.
-  private static final int MAX_REDIALS = 8;
-
   private final EventLoop controlLoop;
-  private final ClientOptions options;
-  private final List<Dialer> dialers;
   private final StatusPublisher status;
-  private final Backoff backoff;
+  private final Failback failback;
+  private final LinkOpener linkOpener;
   private final TunnelOpener tunnels;
   private final RequestDispatcher requests;
   private final List<LinkState> activeLinks = new ArrayList<>();
   private final Set<LinkState> retiredLinks = new LinkedHashSet<>();
-  private Optional<LinkRace> race = Optional.empty();
-  private boolean isDialing;
-  private int consecutiveFailures;
+  private volatile ClientOptions options;
   private boolean closed;
 
   /// Creates an instance that connects once [#start] is called.
@@ -53,14 +45,10 @@ final class ProxyConnections {
       EventLoop controlLoop, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
     this.controlLoop = controlLoop;
     this.options = options;
-    this.dialers = dialers;
     this.status = status;
-    this.backoff =
-        new Backoff(
-            options.timeouts().initialBackoff(),
-            options.timeouts().maxBackoff(),
-            new SecureRandom());
-    this.tunnels = new TunnelOpener(this, options);
+    this.failback = new Failback(options.timeouts(), status);
+    this.linkOpener = new LinkOpener(this, dialers, status, failback);
+    this.tunnels = new TunnelOpener(this, options.timeouts());
     this.requests = new RequestDispatcher(this, status);
   }
 
@@ -72,8 +60,23 @@ final class ProxyConnections {
     return tunnels;
   }
 
+  /// The options, with the current credentials. Thread-safe.
+  ClientOptions options() {
+    return options;
+  }
+
+  /// Replaces the credentials, and retries the tunnels that were refused. Thread-safe.
+  void updateCredentials(TlsOptions tls, Credentials credentials) {
+    options = options.withTls(tls).withCredentials(credentials);
+    try {
+      controlLoop.execute(tunnels::openAll);
+    } catch (RejectedExecutionException _) {
+      // The client was closed, so there are no tunnels.
+    }
+  }
+
   void start() {
-    race();
+    linkOpener.race();
     schedulePeriodic(options.timeouts().probeInterval(), this::probe);
     schedulePeriodic(options.timeouts().probeInterval(), this::checkCapsules);
     schedulePeriodic(options.timeouts().http3RetryInterval(), this::tryPreferredVersion);
@@ -92,128 +95,102 @@ final class ProxyConnections {
             TimeUnit.NANOSECONDS);
   }
 
-  /// Races the dialers against each other, unless a connection exists or is being opened. Retries
-  /// with backoff if all of them fail.
-  private void race() {
-    if (closed || isDialing || !activeLinks.isEmpty()) {
-      return;
-    }
-    isDialing = true;
-    var newRace =
-        new LinkRace(
-            controlLoop,
-            dialers,
-            options.timeouts().tcpFallbackDelay(),
-            new LinkRace.Outcome() {
-              @Override
-              public void won(ProxyLink link) {
-                isDialing = false;
-                consecutiveFailures = 0;
-                onConnected(link);
-              }
-
-              @Override
-              public void better(ProxyLink link) {
-                onConnected(link);
-              }
-
-              @Override
-              public void failed(Dialer dialer, String reason) {
-                status.dialFailed(dialer.name(), reason);
-              }
-
-              @Override
-              public void lost(String reason) {
-                isDialing = false;
-                if (!activeLinks.isEmpty()) {
-                  return; // an earlier dial has succeeded meanwhile
-                }
-                consecutiveFailures++;
-                status.unreachable(reason);
-                var _ =
-                    controlLoop.schedule(
-                        ProxyConnections.this::race,
-                        backoff.pause(consecutiveFailures).toNanos(),
-                        TimeUnit.NANOSECONDS);
-              }
-            });
-    race = Optional.of(newRace);
-    newRace.start();
-  }
-
-  private void onConnected(ProxyLink link) {
+  /// Activates a new connection, or starts its hold-down time if it would replace a fallback.
+  void onConnected(ProxyLink link) {
     if (closed) {
       link.close("the client was closed");
       return;
     }
     var linkState = new LinkState(link, System.nanoTime());
     var _ = link.closed().thenAcceptAsync(reason -> onClosed(linkState, reason), controlLoop);
-    activate(linkState);
+    if (isImprovement(link)) {
+      failback.offer(linkState);
+    } else {
+      activate(linkState);
+    }
+  }
+
+  /// Whether there are active connections, and `link` has a more preferred HTTP version.
+  boolean isImprovement(ProxyLink link) {
+    return !activeLinks.isEmpty() && link.version().compareTo(activeVersion()) < 0;
+  }
+
+  private HttpVersion activeVersion() {
+    return activeLinks.getFirst().link.version();
+  }
+
+  private boolean isPreferred(HttpVersion version) {
+    return version == options.versions().getFirst();
   }
 
   private void activate(LinkState linkState) {
     activeLinks.add(linkState);
     activeLinks.sort(Comparator.comparing(each -> each.link.version()));
-    retireLessPreferred();
-    status.connected(activeLinks.getFirst().link.version());
-    tunnels.onConnected();
+    while (activeLinks.getLast().link.version() != activeVersion()) {
+      retiredLinks.add(activeLinks.removeLast());
+    }
+    status.connected(versionInUse());
+    tunnels.openAll();
+    drainRetired();
     requests.retryQueued();
   }
 
-  /// Retires the connections whose HTTP version is less preferred than that of the best connection.
-  private void retireLessPreferred() {
-    ProxyLink preferred = activeLinks.getFirst().link;
-    activeLinks.removeIf(
-        linkState -> {
-          boolean isLessPreferred = linkState.link.version().compareTo(preferred.version()) > 0;
-          if (isLessPreferred) {
-            retiredLinks.add(linkState);
-          }
-          return isLessPreferred;
-        });
-    closeUnused();
+  /// The least preferred HTTP version that accepts new tunnels, or carries a tunnel that has failed
+  /// to move within the liveness timeout.
+  private HttpVersion versionInUse() {
+    ClientTimeouts timeouts = options.timeouts();
+    if (!activeLinks.getFirst().isOlderThan(timeouts.probeInterval(), timeouts.livenessTimeout())) {
+      return activeVersion();
+    }
+    return retiredLinks.stream()
+        .filter(each -> !each.isSuspect && !each.hasEnded() && each.carriesTunnels())
+        .map(each -> each.link.version())
+        .reduce(activeVersion(), BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
-  /// Closes the retired connections that are no longer needed.
-  void closeUnused() {
+  /// Moves the tunnels of retired connections to an active one, and closes the unused connections.
+  private void drainRetired() {
+    if (!activeLinks.isEmpty()) {
+      for (LinkState linkState : retiredLinks) {
+        linkState.moveTunnels(
+            linkState.isSuspect
+                ? unresponsiveReason()
+                : "moving to a new connection over " + activeVersion().label());
+      }
+    }
     retiredLinks.removeIf(linkState -> linkState.closeIfUnused(!activeLinks.isEmpty()));
   }
 
   /// Called when a connection closes or receives GOAWAY. Open tunnels continue after GOAWAY, so a
-  /// connection with movable requests is still probed.
+  /// connection that carries any is still probed.
   private void onClosed(LinkState linkState, String reason) {
-    boolean wasActive = activeLinks.remove(linkState);
-    boolean _ = linkState.end() ? retiredLinks.add(linkState) : retiredLinks.remove(linkState);
-    if (wasActive) {
-      reconnect(reason);
-    }
+    linkState.end();
+    // A proxy may close an idle connection, which says nothing about the HTTP version.
+    retire(linkState, reason, linkState.wasRecentlyUsed());
   }
 
-  private void reconnect(String reason) {
-    if (!closed && activeLinks.isEmpty()) {
+  /// Retires a connection if it is active, and reconnects if no active connection remains.
+  private void retire(LinkState linkState, String reason, boolean isFailure) {
+    if (!activeLinks.remove(linkState)) {
+      return;
+    }
+    retiredLinks.add(linkState);
+    if (activeLinks.isEmpty()) {
       status.unreachable(reason);
-      cancelRace();
-      race();
-      redial(MAX_REDIALS);
+      failback.cancel();
+      if (isFailure && isPreferred(linkState.link.version())) {
+        failback.onFailure(linkState);
+      }
+      linkOpener.reconnect();
     }
   }
 
-  private void cancelRace() {
-    race.ifPresent(LinkRace::cancel);
-    isDialing = false;
-    consecutiveFailures = 0;
-  }
-
-  /// Retires an unresponsive connection as suspect, and opens a replacement if no active connection
-  /// remains. UDP tunnels and [MovableRequest]s migrate to the replacement. TCP tunnels cannot
-  /// migrate, and wait for the old connection to recover.
+  /// Retires an unresponsive connection as suspect. Its TCP tunnels cannot move, and wait for it to
+  /// recover.
   private void suspect(LinkState linkState) {
     linkState.isSuspect = true;
-    boolean _ = retiredLinks.add(linkState);
     tunnels.suspect(linkState, unresponsiveReason());
-    if (activeLinks.remove(linkState)) {
-      reconnect(unresponsiveReason());
-    }
+    retire(linkState, unresponsiveReason(), true);
   }
 
   private String unresponsiveReason() {
@@ -227,48 +204,10 @@ final class ProxyConnections {
     linkState.isSuspect = false;
     tunnels.recover(linkState);
     if (activeLinks.isEmpty() && !linkState.hasEnded()) {
-      cancelRace();
+      linkOpener.cancelRace();
       boolean _ = retiredLinks.remove(linkState);
       activate(linkState);
     }
-  }
-
-  /// Starts up to `remainingAttempts` extra connection attempts at short intervals, until a
-  /// connection exists. This speeds up reconnecting to a proxy that is restarting: the first QUIC
-  /// Initial packet is lost, and QUIC retransmits it only after one second and again after three.
-  private void redial(int remainingAttempts) {
-    var _ =
-        controlLoop.schedule(
-            () -> {
-              if (closed || !activeLinks.isEmpty() || remainingAttempts == 0) {
-                return;
-              }
-              var _ =
-                  dialers
-                      .getFirst()
-                      .dial()
-                      .whenCompleteAsync(
-                          (link, failure) -> {
-                            if (failure == null) {
-                              onRedialed(link);
-                            }
-                          },
-                          controlLoop);
-              redial(remainingAttempts - 1);
-            },
-            REDIAL_INTERVAL.toNanos(),
-            TimeUnit.NANOSECONDS);
-  }
-
-  private void onRedialed(ProxyLink link) {
-    // The new link is redundant if an active link has the same or a preferred HTTP version.
-    if (!activeLinks.isEmpty()
-        && activeLinks.getFirst().link.version().compareTo(link.version()) <= 0) {
-      link.close("another connection was established first");
-      return;
-    }
-    cancelRace();
-    onConnected(link);
   }
 
   /// Probes each connection, updates its state from the result, and retries queued requests.
@@ -285,15 +224,29 @@ final class ProxyConnections {
         suspect(linkState);
       } else if (!isUnresponsive && linkState.isSuspect) {
         recover(linkState);
-      } else if (linkState.isSuspect && !activeLinks.isEmpty()) {
-        linkState.migrateTo(activeLinks.getFirst(), nowNs, unresponsiveReason());
       }
       // No event reports a raised stream limit, so clear the flag and let requests try again.
       linkState.isAtStreamLimit = false;
     }
-    closeUnused();
+    reportVersion();
+    failback.probe(nowNs).ifPresent(this::activate);
+    drainRetired();
     tunnels.openNextQueued();
     requests.retryQueued();
+  }
+
+  /// Keeps the client's status at [#versionInUse].
+  private void reportVersion() {
+    if (activeLinks.isEmpty()) {
+      return;
+    }
+    HttpVersion inUse = versionInUse();
+    if (inUse != activeVersion()) {
+      status.dialFailed(activeVersion().label(), "connected, but some tunnels have not moved yet");
+    }
+    if (!status.status().version().equals(Optional.of(inUse))) {
+      status.connected(inUse);
+    }
   }
 
   private List<LinkState> allLinks() {
@@ -311,30 +264,9 @@ final class ProxyConnections {
 
   /// Tries to connect over the preferred HTTP version, if a fallback version is in use.
   private void tryPreferredVersion() {
-    boolean isLessPreferred =
-        !activeLinks.isEmpty()
-            && activeLinks.getFirst().link.version().compareTo(options.versions().getFirst()) > 0;
-    if (isLessPreferred && !isDialing) {
-      dial(dialers.getFirst());
+    if (!activeLinks.isEmpty() && !isPreferred(activeVersion()) && !failback.hasCandidate()) {
+      linkOpener.dialPreferred();
     }
-  }
-
-  private void dial(Dialer dialer) {
-    isDialing = true;
-    var _ =
-        dialer
-            .dial()
-            .whenCompleteAsync(
-                (link, failure) -> {
-                  isDialing = false;
-                  if (failure == null) {
-                    onConnected(link);
-                  } else {
-                    status.dialFailed(dialer.name(), DialException.reason(failure));
-                    race();
-                  }
-                },
-                controlLoop);
   }
 
   /// Returns an active connection that has not reached its stream limit. If all have reached it,
@@ -344,11 +276,8 @@ final class ProxyConnections {
         activeLinks.stream().filter(linkState -> !linkState.isAtStreamLimit).findFirst();
     if (available.isEmpty()
         && !activeLinks.isEmpty()
-        && activeLinks.size() < options.maxConnections()
-        && !isDialing) {
-      // Use the first dialer if the preferred HTTP version is in use, and else the fallback.
-      boolean preferred = activeLinks.getFirst().link.version() == options.versions().getFirst();
-      dial(preferred ? dialers.getFirst() : dialers.getLast());
+        && activeLinks.size() < options.maxConnections()) {
+      linkOpener.dialAdditional(isPreferred(activeVersion()));
     }
     return available;
   }
@@ -369,7 +298,8 @@ final class ProxyConnections {
 
   void close() {
     closed = true;
-    race.ifPresent(LinkRace::cancel);
+    linkOpener.cancelRace();
+    failback.cancel();
     tunnels.close();
     List<LinkState> allLinks = allLinks();
     activeLinks.clear();

@@ -63,7 +63,11 @@ final class RequestDispatcher {
     private void send() {
       linkState = connections.availableLink();
       if (linkState.isPresent()) {
-        linkState.get().link.request(head, this);
+        if (handler instanceof MovableRequest movable) {
+          linkState.get().requestTunnel(head, this, movable);
+        } else {
+          linkState.get().link.request(head, this);
+        }
         return;
       }
       boolean isConnected = connections.linkCount() > 0;
@@ -86,11 +90,6 @@ final class RequestDispatcher {
 
     @Override
     public StreamListener response(RequestStream stream, ResponseHead response) {
-      if (handler instanceof MovableRequest movable) {
-        connections
-            .controlLoop()
-            .execute(() -> linkState.ifPresent(link -> link.addMovable(movable)));
-      }
       return handler.response(stream, response);
     }
 

@@ -9,7 +9,6 @@ import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestStream;
-import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
@@ -18,13 +17,15 @@ import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.packet.Endpoint;
 
 /// One attempt to open a [ManagedTunnel]: handles the proxy's response to the request, and then the
-/// events of the resulting [UdpFlow]. Confined to the stream's event loop.
-final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
+/// events of the resulting [UdpFlow]. Confined to the stream's event loop, except for [#isOpen] and
+/// [#move].
+final class TunnelAttempt implements MovableRequest, UdpFlowHandler {
   private final ManagedTunnel tunnel;
   private final Outcome outcome;
   private Optional<UdpFlow> currentFlow = Optional.empty();
   private List<Endpoint> publicAddresses = List.of();
   private boolean wasActivated;
+  private volatile boolean isOpen;
 
   /// Receives the attempt's result, on the stream's event loop.
   interface Outcome {
@@ -40,6 +41,9 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
     /// Called when the flow has ended unexpectedly, that is, not because the tunnel was closed or
     /// migrated.
     void lost(FlowEnd end);
+
+    /// Called on the control event loop while the flow is open on a retired connection.
+    void move();
   }
 
   TunnelAttempt(ManagedTunnel tunnel, Outcome outcome) {
@@ -58,6 +62,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
       return flow;
     }
     currentFlow = Optional.of(flow);
+    isOpen = true;
     Optional<UdpFlow> previousFlow = tunnel.activeFlow();
     if (previousFlow.isEmpty()) {
       activate(flow, head);
@@ -111,6 +116,17 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   }
 
   @Override
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  /// Starts another attempt. This one carries the tunnel until that has succeeded.
+  @Override
+  public void move(String reason) {
+    outcome.move();
+  }
+
+  @Override
   public void payload(ByteBuf payload) {
     tunnel.listener().payload(tunnel, payload);
   }
@@ -137,6 +153,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
 
   @Override
   public void ended(FlowEnd end) {
+    isOpen = false;
     boolean wasActive = currentFlow.isPresent() && tunnel.deactivate(currentFlow.get());
     if (wasActivated && wasActive && !tunnel.isClosed()) {
       outcome.lost(end);

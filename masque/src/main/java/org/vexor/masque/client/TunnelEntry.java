@@ -6,11 +6,14 @@ import java.util.Optional;
 final class TunnelEntry {
   final ManagedTunnel tunnel;
 
-  /// The connection that carries the tunnel, or on which the tunnel is being opened.
+  /// The connection that carries the tunnel. It changes only when a move has succeeded.
   Optional<LinkState> link = Optional.empty();
 
   /// Whether the tunnel's request is waiting for the proxy's response.
   boolean isOpening;
+
+  /// Whether a retry is scheduled.
+  boolean isBackingOff;
 
   /// The number of times that the tunnel was retried after a refusal or a failure, which determines
   /// the retry backoff. [TunnelOpener] resets it after the tunnel has stayed open for a while.
@@ -23,21 +26,10 @@ final class TunnelEntry {
     this.tunnel = tunnel;
   }
 
-  /// Assigns the tunnel to another connection, and updates both connections' tunnel counts.
-  void moveTo(LinkState newLink) {
-    detach();
-    link = Optional.of(newLink);
-    newLink.tunnelCount++;
-  }
-
   /// Removes the tunnel from its connection, if it has one.
   void detach() {
-    link.ifPresent(
-        oldLink -> {
-          oldLink.tunnelCount--;
-          // Detaching frees the tunnel's stream, so the connection can accept another request.
-          oldLink.isAtStreamLimit = false;
-        });
+    // Detaching frees the tunnel's stream, so the connection can accept another request.
+    link.ifPresent(oldLink -> oldLink.isAtStreamLimit = false);
     link = Optional.empty();
   }
 }

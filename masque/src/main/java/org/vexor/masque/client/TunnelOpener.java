@@ -1,7 +1,6 @@
 package org.vexor.masque.client;
 
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +27,7 @@ final class TunnelOpener {
   private static final long CAPSULE_RESPONSE_TIMEOUT_NS = 5_000_000_000L;
 
   private final ProxyConnections connections;
-  private final ClientOptions options;
+  private final ClientTimeouts timeouts;
   private final Backoff lossBackoff;
   private final Backoff refusalBackoff;
   private final Map<ManagedTunnel, TunnelEntry> entries = new LinkedHashMap<>();
@@ -36,10 +35,9 @@ final class TunnelOpener {
   /// The tunnels that are waiting for a connection with a free stream.
   private final Set<TunnelEntry> queuedEntries = new LinkedHashSet<>();
 
-  TunnelOpener(ProxyConnections connections, ClientOptions options) {
+  TunnelOpener(ProxyConnections connections, ClientTimeouts timeouts) {
     this.connections = connections;
-    this.options = options;
-    ClientTimeouts timeouts = options.timeouts();
+    this.timeouts = timeouts;
     var random = new SecureRandom();
     lossBackoff = new Backoff(timeouts.initialBackoff(), timeouts.maxBackoff(), random);
     refusalBackoff = new Backoff(timeouts.maxBackoff(), timeouts.maxRefusalBackoff(), random);
@@ -56,9 +54,12 @@ final class TunnelOpener {
   }
 
   /// Opens a tunnel on an available connection, or queues the tunnel if there is none. Does nothing
-  /// if the tunnel was removed or is already being opened.
+  /// if the tunnel was removed, is being opened, or is open on an active connection.
   private void open(TunnelEntry entry) {
-    if (!isRegistered(entry) || entry.isOpening) {
+    if (!isRegistered(entry)
+        || entry.isOpening
+        || entry.link.filter(connections::isActive).isPresent()) {
+      queuedEntries.remove(entry);
       return;
     }
     Optional<LinkState> available = connections.availableLink();
@@ -71,8 +72,8 @@ final class TunnelOpener {
 
   private void openOn(TunnelEntry entry, LinkState linkState) {
     queuedEntries.remove(entry);
-    entry.moveTo(linkState);
     entry.isOpening = true;
+    ClientOptions options = connections.options();
     FieldLines credentials = options.credentials().fields(true);
     RequestHead head =
         entry.tunnel.isBound()
@@ -81,22 +82,14 @@ final class TunnelOpener {
                 options.template().authority(),
                 options.template().path(entry.tunnel.target()),
                 credentials);
-    linkState.link.request(
-        head, new TunnelAttempt(entry.tunnel, new AttemptOutcome(entry, linkState)));
+    var attempt = new TunnelAttempt(entry.tunnel, new AttemptOutcome(entry, linkState));
+    linkState.requestTunnel(head, attempt, attempt);
   }
 
-  /// Called when a new connection is active. Opens the queued tunnels, and reopens those that are
-  /// not on an active connection.
-  void onConnected() {
-    List<TunnelEntry> all = new ArrayList<>(queuedEntries);
-    queuedEntries.clear();
-    all.forEach(this::open);
-    for (TunnelEntry entry : List.copyOf(entries.values())) {
-      boolean needsConnection = entry.link.filter(connections::isActive).isEmpty();
-      if (needsConnection && !entry.isOpening && !queuedEntries.contains(entry)) {
-        open(entry);
-      }
-    }
+  /// Opens the tunnels that are not on an active connection, without waiting for their backoff.
+  void openAll() {
+    List.copyOf(queuedEntries).forEach(this::open);
+    List.copyOf(entries.values()).forEach(this::open);
   }
 
   /// Tries to open the first queued tunnel. When that tunnel has opened, the next one is tried.
@@ -106,11 +99,15 @@ final class TunnelOpener {
 
   private void retryLater(TunnelEntry entry, Backoff backoff) {
     entry.failureCount++;
+    entry.isBackingOff = true;
     var _ =
         connections
             .controlLoop()
             .schedule(
-                () -> open(entry),
+                () -> {
+                  entry.isBackingOff = false;
+                  open(entry);
+                },
                 backoff.pause(entry.failureCount).toNanos(),
                 TimeUnit.NANOSECONDS);
   }
@@ -118,7 +115,6 @@ final class TunnelOpener {
   /// Detaches a tunnel from its connection, which may free a stream for a queued tunnel.
   private void detach(TunnelEntry entry) {
     entry.detach();
-    connections.closeUnused();
     openNextQueued();
   }
 
@@ -151,6 +147,7 @@ final class TunnelOpener {
   private final class AttemptOutcome implements TunnelAttempt.Outcome {
     private final TunnelEntry entry;
     private final LinkState linkState;
+    private boolean hasOpened;
 
     private AttemptOutcome(TunnelEntry entry, LinkState linkState) {
       this.entry = entry;
@@ -166,12 +163,9 @@ final class TunnelOpener {
       runOnControlLoop(
           () -> {
             entry.isOpening = false;
+            hasOpened = true;
+            entry.link = Optional.of(linkState);
             entry.openedNs = System.nanoTime();
-            connections.closeUnused();
-            // If the connection was retired while the request was pending, migrate the tunnel.
-            if (!connections.isActive(linkState)) {
-              open(entry);
-            }
             openNextQueued();
           });
     }
@@ -181,7 +175,7 @@ final class TunnelOpener {
       runOnControlLoop(
           () -> {
             entry.isOpening = false;
-            detach(entry);
+            onNotOpened();
             if (entry.tunnel.activeFlow().isEmpty()) {
               entry.tunnel.state(new TunnelState.Refused(head.status(), head.proxyStatus()));
             }
@@ -195,12 +189,11 @@ final class TunnelOpener {
           () -> {
             entry.isOpening = false;
             if (failure.kind() == RequestFailure.Kind.NO_STREAM) {
-              entry.detach();
               linkState.isAtStreamLimit = true;
               open(entry);
               return;
             }
-            detach(entry);
+            onNotOpened();
             reopen(failure.toString(), failure.kind() == RequestFailure.Kind.CONNECTION);
           });
     }
@@ -210,13 +203,27 @@ final class TunnelOpener {
       runOnControlLoop(
           () -> {
             long lifetimeNs = System.nanoTime() - entry.openedNs;
-            if (lifetimeNs > options.timeouts().maxBackoff().toNanos()) {
+            if (lifetimeNs > timeouts.maxBackoff().toNanos()) {
               entry.failureCount = 0;
             }
-            entry.isOpening = false;
+            // After this attempt has opened, only its successor can be pending.
+            entry.isOpening &= hasOpened;
             detach(entry);
             reopen(ManagedTunnel.reason(end), end.kind() == FlowEnd.Kind.CONNECTION_LOST);
           });
+    }
+
+    @Override
+    public void move() {
+      if (!entry.isBackingOff) {
+        open(entry);
+      }
+    }
+
+    /// Offers the failed request's stream to a queued tunnel.
+    private void onNotOpened() {
+      linkState.isAtStreamLimit = false;
+      openNextQueued();
     }
 
     /// Opens the tunnel again, and reports it as lost unless an earlier flow still carries it.

@@ -14,6 +14,7 @@ import org.vexor.masque.http.ResponseExpectation;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.internal.TlsErrorHandler;
 
 /// The client side of an HTTP/1.1 connection: sends one request and awaits its response.
 final class ClientHandler extends TunnelHandler {
@@ -125,6 +126,10 @@ final class ClientHandler extends TunnelHandler {
     // A proxy that abandons a handshake closes the connection without a response. This is reported
     // as a connection failure, so that the request may be retried.
     expectation.ended(
-        stream, RequestFailure.Kind.CONNECTION, 0, "the connection closed without a response");
+        stream,
+        RequestFailure.Kind.CONNECTION,
+        0,
+        TlsErrorHandler.describeClose(
+            stream.channel(), "the connection closed without a response"));
   }
 }

@@ -1,5 +1,5 @@
-/// Isolates the clients from their users' listeners ([Listeners]), and defines the health probe
-/// ([ProbeRequest]). Not a public API.
+/// Classes that this module's packages share, such as Vexor's own header fields ([ProbeRequest],
+/// [TunnelId]). Not a public API.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.internal;

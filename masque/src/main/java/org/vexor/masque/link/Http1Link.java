@@ -111,10 +111,10 @@ final class Http1Link implements ProxyLink {
   }
 
   /// Sends no probe, because there is no shared connection to test. The proxy counts as alive until
-  /// the link closes, and then as silent, so that the remaining tunnels move to another link.
+  /// the link closes.
   @Override
   public long probe(long nowNs) {
-    return closed.isDone() ? Long.MAX_VALUE : 0;
+    return 0;
   }
 
   @Override

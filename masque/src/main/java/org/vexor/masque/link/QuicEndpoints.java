@@ -17,7 +17,7 @@ import org.vexor.quic.tls.TlsOptions;
 @API(status = API.Status.INTERNAL)
 public final class QuicEndpoints implements AutoCloseable {
   private final DatagramTransport transport;
-  private final TlsOptions tls;
+  private TlsOptions tls;
   private final EndpointOptions options;
   private Optional<QuicClient> ipv4 = Optional.empty();
   private Optional<QuicClient> ipv6 = Optional.empty();
@@ -29,8 +29,19 @@ public final class QuicEndpoints implements AutoCloseable {
   /// @param tls the TLS options, whose ALPN protocols are replaced by `h3`
   public QuicEndpoints(DatagramTransport transport, TlsOptions tls, EndpointOptions options) {
     this.transport = transport;
-    this.tls = tls.withApplicationProtocols(List.of(HttpVersion.HTTP_3.alpn()));
+    this.tls = forHttp3(tls);
     this.options = options;
+  }
+
+  private static TlsOptions forHttp3(TlsOptions tls) {
+    return tls.withApplicationProtocols(List.of(HttpVersion.HTTP_3.alpn()));
+  }
+
+  /// Replaces the TLS options of future connections.
+  public synchronized void updateTls(TlsOptions newTls) {
+    tls = forHttp3(newTls);
+    ipv4.ifPresent(client -> client.updateTls(tls));
+    ipv6.ifPresent(client -> client.updateTls(tls));
   }
 
   /// Returns the endpoint for the address family of `address`. The first call for a family blocks

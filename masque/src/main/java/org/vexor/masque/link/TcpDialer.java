@@ -5,8 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -16,7 +14,9 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +33,7 @@ import org.vexor.masque.dial.AddressRace;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
+import org.vexor.masque.internal.TlsErrorHandler;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
@@ -41,20 +42,20 @@ import org.vexor.quic.tls.TlsOptions;
 /// Extended CONNECT, the dialer reconnects with HTTP/1.1.
 @API(status = API.Status.INTERNAL)
 public final class TcpDialer implements Dialer, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(TcpDialer.class.getName());
-
   private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
   private final Destination destination;
   private final TcpTransport transport;
-  private final TlsOptions tls;
   private final List<HttpVersion> versions;
   private final Duration timeout;
 
   /// All open channels, including those of connection attempts that lost the Happy Eyeballs race.
   private final ChannelGroup channels;
 
-  private Optional<TcpTlsContext> defaultContext = Optional.empty();
+  /// The TLS contexts, by the HTTP versions that they offer.
+  private final Map<List<HttpVersion>, TcpTlsContext> contexts = new HashMap<>();
+
+  private TlsOptions tls;
 
   /// Creates a dialer.
   ///
@@ -75,17 +76,20 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     channels = new DefaultChannelGroup(transport.loops().next(), true);
   }
 
-  /// Returns the TLS context that offers all enabled versions. It is created lazily, because
-  /// creating the JDK's first TLS context is slow and is unnecessary while HTTP/3 works.
-  private synchronized TcpTlsContext defaultContext() {
-    TcpTlsContext created = defaultContext.orElseGet(() -> context(versions));
-    defaultContext = Optional.of(created);
-    return created;
+  /// Returns the TLS context that offers these versions. It is created lazily, because creating the
+  /// JDK's first TLS context is slow and is unnecessary while HTTP/3 works.
+  private synchronized TcpTlsContext context(List<HttpVersion> offeredVersions) {
+    return contexts.computeIfAbsent(
+        offeredVersions,
+        offered ->
+            TcpTlsContext.client(
+                tls.withApplicationProtocols(offered.stream().map(HttpVersion::alpn).toList())));
   }
 
-  private TcpTlsContext context(List<HttpVersion> offeredVersions) {
-    return TcpTlsContext.client(
-        tls.withApplicationProtocols(offeredVersions.stream().map(HttpVersion::alpn).toList()));
+  /// Replaces the TLS options of future connections, and discards the cached TLS sessions.
+  public synchronized void updateTls(TlsOptions newTls) {
+    tls = newTls;
+    contexts.clear();
   }
 
   @Override
@@ -95,7 +99,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   @Override
   public CompletionStage<ProxyLink> dial() {
-    return connect(this::defaultContext, this::link, TcpDialer::closeUnusedLink)
+    return connect(() -> context(versions), this::link, TcpDialer::closeUnusedLink)
         .thenCompose(Function.identity());
   }
 
@@ -107,8 +111,9 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   }
 
   /// Opens a connection for HTTP/1.1.
-  private CompletionStage<Channel> connectHttp1(TcpTlsContext context) {
-    return connect(() -> context, Function.identity(), TcpDialer::close);
+  private CompletionStage<Channel> connectHttp1() {
+    return connect(
+        () -> context(List.of(HttpVersion.HTTP_1_1)), Function.identity(), TcpDialer::close);
   }
 
   private static void close(Channel channel) {
@@ -251,16 +256,6 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
   }
 
-  /// Closes the channel on a TLS error. The error need not be propagated, because the dial fails
-  /// through the handshake future or through the closed channel.
-  private static final class TlsErrorHandler extends ChannelInboundHandlerAdapter {
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.log(System.Logger.Level.DEBUG, () -> "TLS to " + context.channel(), cause);
-      var _ = context.close();
-    }
-  }
-
   /// Creates the link for the HTTP version that ALPN selected. Called on the channel's event loop.
   private CompletionStage<ProxyLink> link(Channel channel) {
     String selectedProtocol = channel.pipeline().get(SslHandler.class).applicationProtocol();
@@ -268,9 +263,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
       return createHttp2Link(channel);
     }
     if (versions.contains(HttpVersion.HTTP_1_1)) {
-      TcpTlsContext http1Context = context(List.of(HttpVersion.HTTP_1_1));
-      return CompletableFuture.completedStage(
-          new Http1Link(channel, () -> connectHttp1(http1Context)));
+      return CompletableFuture.completedStage(new Http1Link(channel, this::connectHttp1));
     }
     var _ = channel.close();
     return CompletableFuture.failedStage(
@@ -308,7 +301,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                     result.completeExceptionally(
                         new DialException(
                             DialException.Stage.HANDSHAKE,
-                            "the connection closed before the proxy sent SETTINGS"));
+                            TlsErrorHandler.describeClose(
+                                channel, "the connection closed before the proxy sent SETTINGS")));
                   } else if (peerSettings.extendedConnect()) {
                     result.complete(new Http2Link(connection).startMonitoring());
                   } else {
@@ -327,13 +321,12 @@ public final class TcpDialer implements Dialer, AutoCloseable {
               "the proxy does not offer Extended CONNECT (0x08) over HTTP/2"));
       return;
     }
-    TcpTlsContext http1Context = context(List.of(HttpVersion.HTTP_1_1));
     var _ =
-        connectHttp1(http1Context)
+        connectHttp1()
             .whenComplete(
                 (channel, failure) -> {
                   if (failure == null) {
-                    result.complete(new Http1Link(channel, () -> connectHttp1(http1Context)));
+                    result.complete(new Http1Link(channel, this::connectHttp1));
                   } else {
                     result.completeExceptionally(failure);
                   }

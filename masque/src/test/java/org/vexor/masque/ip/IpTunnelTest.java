@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.TcpRelay;
@@ -153,6 +154,44 @@ final class IpTunnelTest {
           () ->
               lab.proxy.counters().openTunnels().stream()
                   .anyMatch(tunnel -> tunnel.version() == HttpVersion.HTTP_3));
+    }
+  }
+
+  /// With `isSilent`, the proxy never receives the reset of the old stream, which holds the
+  /// client's only address.
+  @ParameterizedTest
+  @CsvSource({"HTTP_2, false", "HTTP_1_1, false", "HTTP_2, true", "HTTP_1_1, true"})
+  void keepsItsOnlyAddressWhenItReturnsToHttp3(HttpVersion fallback, boolean isSilent)
+      throws Exception {
+    try (var lab = new IpLab(1, "10.9.0.0/24");
+        var udp = UdpRelay.start(FreePorts.reserve(), lab.proxy.localAddress().getPort());
+        var tcp =
+            TcpRelay.start(
+                lab.lab.loops(), udp.port(), lab.proxy.localAddress().getPort(), Duration.ZERO)) {
+      udp.outage(true);
+      var host =
+          new IpHost(lab.lab, udp.port(), List.of(HttpVersion.HTTP_3, fallback), IpScope.ALL);
+      assertEquals("10.9.0.2", host.nextAddress());
+      ByteBuf outbound = udp("10.9.0.2", "9.9.9.9", 53, 8);
+      host.port.inject(outbound.copy());
+      assertEquals(outbound, lab.egress.next());
+      host.configurations.clear();
+      tcp.setPaused(isSilent);
+      udp.outage(false);
+      assertEquals("10.9.0.2", host.nextAddress());
+      MasqueLab.await(
+          () -> "only a tunnel over HTTP/3: " + lab.proxy.counters().openTunnels(),
+          () ->
+              lab.proxy.counters().openTunnels().stream()
+                  .map(tunnel -> tunnel.version())
+                  .toList()
+                  .equals(List.of(HttpVersion.HTTP_3)));
+      host.port.inject(outbound.copy());
+      assertEquals(outbound, lab.egress.next());
+      ByteBuf inbound = udp("9.9.9.9", "10.9.0.2", 53, 8);
+      lab.egress.inject(inbound.copy());
+      assertEquals(inbound, host.port.next());
+      assertEquals(1, host.lossReasons.size(), "the proxy must not refuse: " + host.lossReasons);
     }
   }
 

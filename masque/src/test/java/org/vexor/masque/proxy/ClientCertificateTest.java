@@ -7,12 +7,16 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.client.MasqueClient;
+import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
@@ -56,6 +60,37 @@ final class ClientCertificateTest {
       assertTrue(request(proxy, version, certifiedByCa).isSuccess());
       assertTrue(request(proxy, version, listedByKey).isSuccess());
       assertEquals(407, request(proxy, version, identity()).status());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(HttpVersion.class)
+  void namesTheAlertAndConnectsWithARenewedCertificate(HttpVersion version) throws Exception {
+    TlsIdentity renewed = identity();
+    TlsOptions tls =
+        MasqueLab.serverTls()
+            .withTrust(new PeerTrust.Authorities(renewed.certificates()))
+            .withClientCertificate(ClientCertificate.REQUIRED);
+    try (var lab = new ProxyLab()) {
+      MasqueProxy proxy =
+          lab.startWithBoundUdp(
+              ProxyLab.settings(AccessList.parse(List.of(), true), ProxyLimits.DEFAULT),
+              tls,
+              Optional.empty(),
+              "127.0.0.1");
+      var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.localAddress().getPort());
+      try (ProxyClient proxyClient =
+          ProxyClient.start(
+              ClientOptions.of(template, MasqueLab.clientTls()).withVersions(version))) {
+        MasqueClient client = proxyClient.client();
+        UdpTunnel tunnel = client.bind((_, _) -> {});
+        // Over HTTP/1.1 the alert arrives only after the request was sent.
+        Supplier<String> errors = () -> client.status() + "; " + tunnel.state();
+        MasqueLab.await(errors, () -> errors.get().contains("certificate_required"));
+        client.updateCredentials(
+            MasqueLab.clientTls().withIdentity(renewed), client.options().credentials());
+        MasqueLab.await(errors, () -> tunnel.state() instanceof TunnelState.Open);
+      }
     }
   }
 

@@ -81,6 +81,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// Whether a configuration has been reported to the listener.
   private boolean isConfigured;
 
+  private volatile boolean isMoving;
+
   IpLink(IpTunnel tunnel, IpPort port, IpTunnelListener listener) {
     this.tunnel = tunnel;
     this.port = port;
@@ -321,7 +323,12 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   public void ended(FlowEnd end) {
     outboundQueue.ifPresent(PacketQueue::close);
     outboundQueue = Optional.empty();
-    tunnel.onLost(end.text().isEmpty() ? "the tunnel closed: " + end : end.text());
+    String reason = end.text().isEmpty() ? "the tunnel closed: " + end : end.text();
+    if (isMoving) {
+      tunnel.onMoving(reason);
+    } else {
+      tunnel.onLost(reason);
+    }
   }
 
   @Override
@@ -329,9 +336,12 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     return flow.isPresent() && flow.get().packets().isOpen();
   }
 
-  /// Aborts the stream, so that the tunnel is opened again on a new connection.
+  /// Aborts the stream, so that the tunnel is opened again on a new connection. Unlike a UDP
+  /// tunnel's, the old stream cannot stay open meanwhile: a proxy assigns an address to only one
+  /// stream.
   @Override
   public void move(String reason) {
+    isMoving = true;
     runOnEventLoop(packets -> packets.abort(StreamError.CANCELLED, reason));
   }
 

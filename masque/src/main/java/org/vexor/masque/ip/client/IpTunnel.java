@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.apiguardian.api.API;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.internal.Listeners;
+import org.vexor.masque.internal.TunnelId;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.masque.proxy.policy.Network;
@@ -28,7 +30,8 @@ public final class IpTunnel implements AutoCloseable {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   private final MasqueClient client;
-  private final RequestHead request;
+  private final String path;
+  private final TunnelId id = TunnelId.random();
   private final IpPort port;
   private final IpTunnelListener listener;
   private final Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, new SecureRandom());
@@ -40,10 +43,9 @@ public final class IpTunnel implements AutoCloseable {
   private volatile int consecutiveFailures;
   private volatile List<Network> previousAddresses = List.of();
 
-  private IpTunnel(
-      MasqueClient client, RequestHead request, IpPort port, IpTunnelListener listener) {
+  private IpTunnel(MasqueClient client, String path, IpPort port, IpTunnelListener listener) {
     this.client = client;
-    this.request = request;
+    this.path = path;
     this.port = port;
     this.listener = listener;
   }
@@ -84,12 +86,7 @@ public final class IpTunnel implements AutoCloseable {
       IpScope scope,
       IpPort port,
       IpTunnelListener listener) {
-    RequestHead request =
-        RequestHead.connectIp(
-            client.options().template().authority(),
-            template.expand(scope.values()),
-            client.options().credentials().fields(true));
-    var tunnel = new IpTunnel(client, request, port, listener);
+    var tunnel = new IpTunnel(client, template.expand(scope.values()), port, listener);
     port.start(tunnel::onHostPacket, engineThread);
     tunnel.connect();
     return tunnel;
@@ -113,6 +110,10 @@ public final class IpTunnel implements AutoCloseable {
     if (client.status().version().isEmpty()) {
       schedule(INITIAL_BACKOFF, this::connect);
     } else {
+      ClientOptions options = client.options();
+      RequestHead request =
+          RequestHead.connectIp(
+              options.template().authority(), path, id.addTo(options.credentials().fields(true)));
       client.request(request, new IpLink(this, port, listener));
     }
   }
@@ -142,6 +143,15 @@ public final class IpTunnel implements AutoCloseable {
     link = Optional.of(newLink);
     if (closed) {
       newLink.close();
+    }
+  }
+
+  /// Called when the stream was aborted in order to move; sends the request again at once.
+  void onMoving(String reason) {
+    link = Optional.empty();
+    if (!closed) {
+      Listeners.call(() -> listener.lost(reason));
+      connect();
     }
   }
 

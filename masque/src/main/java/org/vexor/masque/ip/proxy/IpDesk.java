@@ -13,6 +13,7 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.internal.TunnelId;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.packet.IpHeader;
 import org.vexor.masque.proxy.policy.Network;
@@ -94,7 +95,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
       return Unheard.STREAM;
     }
     session.target(scope.get().values().getOrDefault("target", "*"));
-    var ipSession = new IpSession(this, stream, session);
+    var ipSession = new IpSession(this, stream, session, TunnelId.of(head.fields()));
     // Run in a separate task, because the stream gets its listener only when this method returns.
     stream.eventLoop().execute(() -> openAndResolve(ipSession, stream, scope.get()));
     return ipSession.listener();
@@ -157,13 +158,29 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   /// Leases addresses to a session. Returns empty if the pool or the client's quota is exhausted.
   synchronized Optional<IpPool.Lease> assign(IpSession session) {
+    String owner = session.owner();
     Optional<IpPool.Lease> lease =
-        isAtQuota(session.owner()) ? Optional.empty() : service.pool().lease(session.owner());
+        takeOver(session)
+            .or(() -> isAtQuota(owner) ? Optional.empty() : service.pool().lease(owner));
     if (lease.isPresent()) {
       sessions.set(lease.get().number(), Optional.of(session));
-      leaseCountByClient.merge(session.owner(), 1, Integer::sum);
+      leaseCountByClient.merge(owner, 1, Integer::sum);
     }
     return lease;
+  }
+
+  /// Closes the session that `session` replaces, if there is one, and returns its lease.
+  private Optional<IpPool.Lease> takeOver(IpSession session) {
+    if (leaseCountByClient.containsKey(session.owner())) {
+      for (int number = 0; number < sessions.length(); number++) {
+        Optional<IpSession> holder = sessions.get(number);
+        if (holder.isPresent() && session.replaces(holder.get())) {
+          holder.get().onReplaced();
+          return Optional.of(service.pool().leaseAt(number));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /// Changes a session's lease to the address that the client requests. The address must either be

@@ -13,6 +13,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.internal.TunnelId;
 import org.vexor.masque.ip.AssignedAddress;
 import org.vexor.masque.ip.IpCapsule;
 import org.vexor.masque.ip.IpFlow;
@@ -44,6 +45,7 @@ final class IpSession implements IpFlowHandler {
   private final Session session;
 
   private final String owner;
+  private final Optional<TunnelId> tunnelId;
   private final AtomicLong lastReceivedNs = new AtomicLong(System.nanoTime());
   private final IpFlow flow;
   private final IpForwarder forwarder;
@@ -53,7 +55,8 @@ final class IpSession implements IpFlowHandler {
   private List<IpRange> routes = List.of();
   private boolean isClosed;
 
-  IpSession(IpDesk ipDesk, ServerStream stream, Session session) {
+  IpSession(IpDesk ipDesk, ServerStream stream, Session session, Optional<TunnelId> tunnelId) {
+    this.tunnelId = tunnelId;
     this.ipDesk = ipDesk;
     this.stream = stream;
     this.session = session;
@@ -235,6 +238,11 @@ final class IpSession implements IpFlowHandler {
   /// Thread-safe.
   String owner() {
     return owner;
+  }
+
+  /// Whether this request reopens the tunnel of `other`. Thread-safe.
+  boolean replaces(IpSession other) {
+    return tunnelId.isPresent() && tunnelId.equals(other.tunnelId) && owner.equals(other.owner);
   }
 
   /// Whether the client has sent no packet for [#TAKEOVER_IDLE_NS]. Thread-safe.

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.CredentialReload;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
-import org.vexor.masque.client.ClientOptions;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
@@ -36,10 +36,17 @@ final class UpstreamOptions implements Validated {
 
   /// Starts the client for the upstream proxy, if `--upstream` is set. The caller must close it.
   Optional<ProxyClient> start() throws ConfigException {
-    return clientOptions().map(ProxyClient::start);
+    Optional<ProxyAccess> access = access();
+    if (access.isEmpty()) {
+      return Optional.empty();
+    }
+    var reload = new CredentialReload(access.get());
+    ProxyClient client = ProxyClient.start(access.get().options());
+    reload.start(client.client());
+    return Optional.of(client);
   }
 
-  private Optional<ClientOptions> clientOptions() throws ConfigException {
+  private Optional<ProxyAccess> access() throws ConfigException {
     if (url == null) {
       if (caFile != null || credentials != null) {
         throw new ConfigException("--upstream-ca and --upstream-auth require --upstream URL");
@@ -47,7 +54,7 @@ final class UpstreamOptions implements Validated {
       return Optional.empty();
     }
     // The empty arguments mean: no pinned key, no client certificate or key, and any HTTP version.
-    var access =
+    return Optional.of(
         new ProxyAccess(
             url,
             Optional.ofNullable(caFile),
@@ -55,14 +62,14 @@ final class UpstreamOptions implements Validated {
             Optional.ofNullable(credentials),
             Optional.empty(),
             Optional.empty(),
-            List.of());
-    return Optional.of(access.options());
+            List.of()));
   }
 
   /// Checks the options for `vexor config check`, without connecting, and returns the parsed
   /// values.
   @Override
   public List<?> validate() throws ConfigException {
-    return List.of(clientOptions());
+    Optional<ProxyAccess> access = access();
+    return List.of(access.isEmpty() ? Optional.empty() : Optional.of(access.get().options()));
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.vexor.gateway.ip.BypassResolver;
+import org.vexor.gateway.masque.CredentialReload;
 import org.vexor.gateway.tunnel.TunnelEvents;
 import org.vexor.gateway.tunnel.TunnelMode;
 import org.vexor.gateway.tunnel.TunnelRunner;
@@ -94,12 +95,14 @@ final class TunnelSession {
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
+    var reload = new CredentialReload(accessOptions.access());
     try (ProxyClient proxyClient = clientFactory.apply(accessOptions.access().options());
         var tunnel =
             new TunnelRunner(
                 proxyClient,
                 new TunnelEvents(accessOptions.access().toString(), this::print),
                 modeFactory)) {
+      reload.start(proxyClient.client());
       serve(proxyClient, tunnel, stop);
     } catch (ConfigException | PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

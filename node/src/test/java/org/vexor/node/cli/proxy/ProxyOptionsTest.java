@@ -37,6 +37,7 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.net.UdpEcho;
 
@@ -124,6 +125,21 @@ final class ProxyOptionsTest {
       proxy.awaitMetric("connected_now");
       assertEquals(200, proxy.status(proxy.connect(""), target));
       assertEquals(1, upstream.metric("tunnels_udp"));
+    }
+  }
+
+  @Test
+  void reloadsTheUpstreamCredentials() throws Exception {
+    Path auth = Files.writeString(directory.resolve("upstream.auth"), "basic bob old\n");
+    try (var upstream = RunningProxy.selfSigned(directory, RunningProxy.authentication(directory));
+        var proxy =
+            startWithOptions(
+                "upstream = 'https://%s'\nupstream_ca = '%s'\nupstream_auth = '%s'"
+                    .formatted(upstream.address(), upstream.ca(), auth))) {
+      proxy.awaitMetric("connected_now");
+      MasqueClient client = proxy.connect("");
+      Files.writeString(auth, "basic bob secret\n");
+      Await.until("a tunnel", () -> proxy.status(client, target) == 200);
     }
   }
 

@@ -1,4 +1,4 @@
-package org.vexor.gateway.proxy;
+package org.vexor.gateway.config;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,22 +12,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.status.ConfigException;
 
 /// Detects changed or replaced files by their modification time, size and inode. Not thread-safe.
-final class FileWatcher {
+public final class FileWatcher {
   private record Version(FileTime modified, long size, @Nullable Object fileKey) {}
 
   private final Map<Path, Optional<Version>> reported;
   private Map<Path, Optional<Version>> last;
+  private boolean isStable;
 
   /// Create it before the files are read, or a change in between is missed.
-  FileWatcher(List<Path> files) {
+  public FileWatcher(List<Path> files) {
     reported = versions(files);
     last = Map.copyOf(reported);
   }
 
   /// Also watches `file`. Call it before the file is read.
-  void add(Path file) {
+  public void add(Path file) {
     reported.putIfAbsent(file, version(file));
   }
 
@@ -55,7 +57,7 @@ final class FileWatcher {
   /// Whether a file was modified or created since the last reported change.
   ///
   /// @param onDeleted called once for a file that two consecutive calls find missing
-  boolean changed(Consumer<Path> onDeleted) {
+  public boolean changed(Consumer<Path> onDeleted) {
     Map<Path, Optional<Version>> before = last;
     last = versions(reported.keySet());
     boolean changed = false;
@@ -73,16 +75,30 @@ final class FileWatcher {
 
   /// Like [#changed], but only once all files exist and two calls have seen the same versions: for
   /// related files that are written one after another.
-  boolean settled() {
+  public boolean settled() {
     Map<Path, Optional<Version>> before = last;
     last = versions(reported.keySet());
-    boolean settled =
-        last.equals(before)
-            && !last.equals(reported)
-            && last.values().stream().allMatch(Optional::isPresent);
+    isStable = last.equals(before) && last.values().stream().allMatch(Optional::isPresent);
+    boolean settled = isStable && !last.equals(reported);
     if (settled) {
       reported.putAll(last);
     }
     return settled;
+  }
+
+  /// Whether the last call of [#settled] found all files present, and unchanged since the call
+  /// before.
+  public boolean isStable() {
+    return isStable;
+  }
+
+  /// Checks that the files can be read again. Opening a FIFO would block until it has another
+  /// writer.
+  public static void requireRegularFiles(List<Path> files) throws ConfigException {
+    for (Path file : files) {
+      if (Files.exists(file) && !Files.isRegularFile(file)) {
+        throw new ConfigException(file + " is not a regular file; restart to read it");
+      }
+    }
   }
 }
