@@ -1,5 +1,6 @@
 package org.vexor.masque.client;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestStream;
@@ -51,7 +52,7 @@ final class TrackedRequest implements ResponseHandler {
   }
 
   boolean isOpen() {
-    return switch (state.get()) {
+    return switch (Objects.requireNonNull(state.get())) {
       case PENDING, RESPONDING -> true;
       case RESPONDED -> tunnel.isOpen();
       case FAILED -> false;
