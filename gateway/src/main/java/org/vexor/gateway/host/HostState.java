@@ -1,10 +1,10 @@
 package org.vexor.gateway.host;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -36,6 +36,7 @@ public final class HostState implements AutoCloseable {
   private final List<Entry> entries = new CopyOnWriteArrayList<>();
   private final JobHealth job = new JobHealth("no check of the host's settings", System::nanoTime);
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("host-state").unstarted(this::run);
 
@@ -128,6 +129,8 @@ public final class HostState implements AutoCloseable {
         job.succeeded();
         LockSupport.parkNanos(Math.min(TICK_NS, PAUSE_FACTOR * (System.nanoTime() - startNs)));
       }
+    } finally {
+      stopped.complete(true);
     }
   }
 
@@ -156,7 +159,9 @@ public final class HostState implements AutoCloseable {
     }
     wake();
     LockSupport.unpark(thread);
-    Uninterruptibles.joinUninterruptibly(thread); // every command and lock has a timeout
+    if (thread.isAlive()) {
+      var _ = stopped.join(); // every command and lock has a timeout
+    }
     synchronized (this) {
       wakeUp.close();
     }
