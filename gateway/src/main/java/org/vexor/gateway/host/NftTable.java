@@ -244,7 +244,6 @@ public final class NftTable implements HostState.Setting {
 
   @Override
   public void close() {
-
     owner.ifPresentOrElse(NftTable::stop, this::delete);
   }
 

@@ -227,7 +227,6 @@ final class TunnelRoutes implements AutoCloseable {
       List.copyOf(addresses).forEach(this::addAddress);
       families.values().forEach(this::installRoutes);
     }
-
     return isDamaged;
   }
 

@@ -231,7 +231,6 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
     @Override
     protected void initChannel(Channel channel) {
-
       SslHandler sslHandler =
           context.connect(channel.alloc(), destination.host(), destination.port());
       sslHandler.setHandshakeTimeoutMillis(timeout.toMillis());

@@ -108,4 +108,10 @@ abstract class ClientLab {
       proxy.tcp(Http2Options.SERVER, version);
     }
   }
+
+  static void awaitOpenOver(UdpTunnel tunnel, HttpVersion version) {
+    MasqueLab.await(
+        () -> tunnel + " to open over " + version + "; current state: " + tunnel.state(),
+        () -> tunnel.state() instanceof TunnelState.Open open && open.version() == version);
+  }
 }

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
-import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
 import org.vexor.masque.client.ClientStatus.Phase;
 import org.vexor.masque.http.EchoProxy;
@@ -30,11 +29,9 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.masque.http3.Http3Options;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.testkit.net.FreePorts;
 
 /// Tests [MasqueClient] against an in-process proxy that echoes payloads.
 final class MasqueClientTest extends ClientLab {
@@ -175,45 +172,6 @@ final class MasqueClientTest extends ClientLab {
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
     assertEcho(tunnel, recorder, 300);
     assertEquals(Phase.READY, client.status().phase());
-  }
-
-  @Test
-  void aTunnelWhoseMoveIsRefusedIsStillMonitored() throws Exception {
-    EchoProxy tcpProxy = proxy(echo, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
-    RequestHandler refuse =
-        (stream, _) -> {
-          stream.respond(new ResponseHead(503, FieldLines.EMPTY), true);
-          return Unheard.STREAM;
-        };
-    EchoProxy udpProxy = proxy(refuse, 0).http3(Http3Options.SERVER, 100);
-    UdpRelay udp =
-        lab.register(UdpRelay.start(FreePorts.reserve(), udpProxy.port()), UdpRelay::close);
-    TcpRelay tcp =
-        lab.register(
-            TcpRelay.start(lab.loops(), udp.port(), tcpProxy.port(), Duration.ZERO),
-            TcpRelay::close);
-    udp.outage(true);
-    var template = UriTemplate.ofProxy("https://127.0.0.1:" + udp.port());
-    MasqueClient client =
-        client(
-            tcpProxy,
-            _ -> ClientOptions.of(template, MasqueLab.clientTls()).withTimeouts(TIMEOUTS));
-    var recorder = new TunnelRecorder();
-    UdpTunnel tunnel = client.open(TARGET, recorder);
-    awaitOpenOver(tunnel, HttpVersion.HTTP_2);
-    udp.outage(false);
-    MasqueLab.await(
-        () -> client.status().toString(), () -> client.status().reason().contains("not moved"));
-    assertEquals(Optional.of(HttpVersion.HTTP_2), client.status().version());
-    assertEcho(tunnel, recorder, 100);
-    tcp.setPaused(true);
-    MasqueLab.await("the tunnel to be lost", () -> tunnel.state() instanceof TunnelState.Lost);
-  }
-
-  private static void awaitOpenOver(UdpTunnel tunnel, HttpVersion version) {
-    MasqueLab.await(
-        () -> tunnel + " to open over " + version + "; current state: " + tunnel.state(),
-        () -> tunnel.state() instanceof TunnelState.Open open && open.version() == version);
   }
 
   @Test
