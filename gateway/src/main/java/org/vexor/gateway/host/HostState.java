@@ -30,6 +30,10 @@ public final class HostState implements AutoCloseable {
   /// routes change constantly.
   private static final int PAUSE_FACTOR = 4;
 
+  /// The pause after a round that restored something. `wg-quick down` deletes rules like ours until
+  /// its own is gone, and would never finish if they came back at once.
+  private static final long BACKOFF_NS = Duration.ofMillis(200).toNanos();
+
   private final Consumer<String> warnings;
   private final ChangeEvents events = ChangeEvents.open();
   private final EventFd wakeUp = new EventFd();
@@ -116,6 +120,7 @@ public final class HostState implements AutoCloseable {
         tickNs = isTick ? startNs + TICK_NS : tickNs;
         boolean isWoken = wakeUp.drain();
         boolean hasChanged = (events.poll() & ~Change.NEIGHBOURS.bit()) != 0;
+        boolean hasRestored = false;
         // By index, because a setting may add others.
         for (int i = 0; i < entries.size() && !closed.get(); i++) {
           Entry entry = entries.get(i);
@@ -123,31 +128,36 @@ public final class HostState implements AutoCloseable {
               entry.failure.isPresent() || startNs - entry.checkedNs >= entry.interval.toNanos();
           if (isWoken || (isTick && isDue) || (hasChanged && entry.interval.equals(ON_CHANGE))) {
             entry.checkedNs = startNs;
-            restore(entry);
+            hasRestored |= restore(entry);
           }
         }
         job.succeeded();
-        LockSupport.parkNanos(Math.min(TICK_NS, PAUSE_FACTOR * (System.nanoTime() - startNs)));
+        long pauseNs = PAUSE_FACTOR * (System.nanoTime() - startNs);
+        LockSupport.parkNanos(Math.clamp(pauseNs, hasRestored ? BACKOFF_NS : 0, TICK_NS));
       }
     } finally {
       stopped.complete(true);
     }
   }
 
-  private void restore(Entry entry) {
+  /// Returns whether another program had changed the setting.
+  private boolean restore(Entry entry) {
     try {
-      if (entry.setting.restore()) {
+      boolean wasChanged = entry.setting.restore();
+      if (wasChanged) {
         warnings.accept("restored " + entry.name + ", which another program had changed");
       } else if (entry.failure.isPresent()) {
         warnings.accept("restored " + entry.name);
       }
       entry.failure = Optional.empty();
+      return wasChanged;
     } catch (IOException | KernelException | IllegalStateException e) {
       String why = "cannot maintain " + entry.name + ": " + e.getMessage();
       if (!entry.failure.equals(Optional.of(why))) {
         warnings.accept(why);
       }
       entry.failure = Optional.of(why);
+      return false;
     }
   }
 

@@ -80,7 +80,9 @@ final class InboundReplies implements HostState.Setting {
             + tunnelIndex
             + " ct direction original ct mark 0 ct mark set "
             + (BypassResolver.MARK + 1),
-        "add rule %s replies ct direction reply ct status dnat ct mark 0 meta mark 0 meta mark set "
+        "add rule %s replies iif != "
+            + tunnelIndex
+            + " ct direction reply ct status dnat ct mark 0 meta mark 0 meta mark set "
             + BypassResolver.MARK);
   }
 

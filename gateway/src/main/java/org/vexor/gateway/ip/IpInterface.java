@@ -22,10 +22,11 @@ import org.vexor.runtime.internal.Problem;
 /// and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
 public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RESOLVER_INTERVAL = Duration.ofSeconds(5);
   private static final String OUTAGE_ACTION =
       "check --auth and the proxy's --ip-pool, or run vexor doctor --proxy";
 
-  private final String tableSuffix;
+  private final String guardTable;
   private final RouteOptions options;
   private final HostState host;
   private final TunnelRoutes routes;
@@ -49,7 +50,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     this.options = options;
     this.logger = logger;
     this.warnings = warnings;
-    tableSuffix = name.replaceAll("\\W", "_");
+    String tableSuffix = name.replaceAll("\\W", "_");
+    guardTable = "inet vexor_guard_" + tableSuffix;
     nameServers = new NameServers(name, options.dns());
     routes = new TunnelRoutes(name, options);
     host = new HostState(warnings);
@@ -60,6 +62,9 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
         new InboundReplies(host, tableSuffix, routes.interfaceIndex(), warnings));
     host.keep("the link and routes", HostState.ON_CHANGE, this::restoreRoutes);
     host.keep("the DNS settings", POLL_INTERVAL, this::restoreNameServers);
+    if (!options.dns().isEmpty()) {
+      host.keep("the local resolver's queries", RESOLVER_INTERVAL, this::checkLocalResolver);
+    }
     host.start();
   }
 
@@ -114,12 +119,21 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     return nameServers.restore(guard.isPresent());
   }
 
+  private boolean checkLocalResolver() throws IOException {
+    if (guard.isPresent()
+        && NameServers.usesLocalResolver()
+        && LeakGuard.hasDroppedQueries(guardTable)) {
+      throw new IOException(
+          "they would bypass the tunnel, and are dropped; have it forward to the --dns server");
+    }
+    return false;
+  }
+
   /// Installs the guard with the first configuration, because the proxy's name is resolved before.
   private void updateGuard() {
     hostNameServers.addAll(NameServers.ofHost());
     options.dns().forEach(hostNameServers::remove);
-    List<String> rules =
-        LeakGuard.rules(routes.interfaceIndex(), routes.sources(), options.dns(), hostNameServers);
+    List<String> rules = LeakGuard.rules(routes.sources(), options.dns(), hostNameServers);
     if (isConfigured) {
       guard.ifPresent(table -> table.update(rules));
       return;
@@ -127,7 +141,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     isConfigured = true;
     String consequence = "no nftables rules guard against leaks: ";
     try {
-      switch (NftTable.openOwned(host, "inet vexor_guard_" + tableSuffix, rules)) {
+      switch (NftTable.openOwned(host, guardTable, rules)) {
         case NftTable.Attempt.Done(NftTable table) -> guard = Optional.of(table);
         case NftTable.Attempt.Refused(String reason) -> warnings.accept(consequence + reason);
       }

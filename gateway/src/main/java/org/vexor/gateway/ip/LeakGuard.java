@@ -8,6 +8,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.vexor.gateway.host.Nft;
 
 /// The nftables rules that keep an IP tunnel's connections and DNS queries off the other
 /// interfaces, whatever the host's routing and resolver are changed to.
@@ -17,6 +19,10 @@ final class LeakGuard {
 
   private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
 
+  private static final String PRIVATE_IPV4 =
+      "ip daddr { 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 }";
+  private static final List<String> FAMILIES = List.of("ip", "ip6");
+
   private LeakGuard() {}
 
   /// Returns the rules, each with `%s` for the table's name.
@@ -25,14 +31,12 @@ final class LeakGuard {
   /// @param dns the tunnel's name servers; if empty, queries are not restricted
   /// @param hostDns the host's current and former name servers, which containers inherit
   static List<String> rules(
-      int tunnelIndex,
-      Collection<InetAddress> sources,
-      List<InetAddress> dns,
-      Collection<InetAddress> hostDns) {
+      Collection<InetAddress> sources, List<InetAddress> dns, Collection<InetAddress> hostDns) {
+    List<InetAddress> allDns = Stream.concat(dns.stream(), hostDns.stream()).toList();
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
-    addExemptions(rules, "leave");
-    for (String family : List.of("ip", "ip6")) {
+    addExemptions(rules, "leave", allDns);
+    for (String family : FAMILIES) {
       set(family, sources)
           .ifPresent(set -> rules.add("add rule %s leave " + family + " saddr " + set + " drop"));
     }
@@ -42,40 +46,58 @@ final class LeakGuard {
     // After other programs' DNAT, so that a Kubernetes service or a published port keeps its
     // queries.
     rules.add("add chain %s queries { type nat hook output priority -90; }");
-    addExemptions(rules, "queries");
+    addExemptions(rules, "queries", allDns);
+    // A recursive server would not resolve an iterative query, whose RD bit is clear.
+    rules.add("add rule %s queries udp dport 53 @th,80,8 & 1 == 0 return");
     rules.add("add chain %s containers { type nat hook prerouting priority -90; }");
     rules.add("add chain %s sources { type nat hook postrouting priority 90; }");
-    for (String family : List.of("ip", "ip6")) {
+    for (String family : FAMILIES) {
       Optional<String> servers = set(family, dns);
+      String redirect =
+          TO_PORT
+              + "53 "
+              + (servers.isEmpty()
+                  ? "drop"
+                  : "dnat " + family + " to " + texts(family, dns).getFirst());
+      // Not the frames that are only bridged.
+      String routed = " fib daddr type unicast fib daddr . iif oif missing ";
+      set(family, hostDns)
+          .map(set -> "meta iifkind \"bridge\" " + family + " daddr " + set + routed + redirect)
+          .ifPresent(rule -> rules.add("add rule %s containers " + rule));
       if (servers.isPresent()) {
         String toServers = family + " daddr " + servers.get() + " " + TO_PORT + "53";
-        String redirect = TO_PORT + "53 dnat " + family + " to " + texts(family, dns).getFirst();
         rules.add("add rule %s queries " + redirect);
-        // Not the frames that are only bridged.
-        String routed = " fib daddr type unicast fib daddr . iif oif missing ";
-        set(family, hostDns)
-            .map(set -> "meta iifkind \"bridge\" " + family + " daddr " + set + routed + redirect)
-            .ifPresent(rule -> rules.add("add rule %s containers " + rule));
         rules.add(
-            "add rule %s sources oif "
-                + tunnelIndex
-                + " "
-                + toServers
-                + " ct status dnat masquerade");
+            "add rule %s sources " + TO_TUNNEL + " " + toServers + " ct status dnat masquerade");
         // A socket that is bound to an interface ignores the routes.
         rules.add("add rule %s leave " + toServers + " drop");
       }
     }
+    rules.add("add set %s dropped { type inet_service; flags dynamic; timeout 15s; }");
     rules.add("add rule %s leave ct status dnat return");
     rules.add("add rule %s leave ct direction reply return");
-    rules.add("add rule %s leave " + TO_PORT + "{ 53, 853 } fib saddr type local drop");
+    rules.add(
+        "add rule %s leave "
+            + TO_PORT
+            + "{ 53, 853 } fib saddr type local update @dropped { th dport } drop");
     return rules;
   }
 
-  private static void addExemptions(List<String> rules, String chain) {
-    for (String match : List.of(TO_TUNNEL, "oif lo", "meta mark != 0")) {
-      rules.add("add rule %s " + chain + " " + match + " return");
+  /// Whether the table has recently dropped a query of this host that it could not redirect.
+  static boolean hasDroppedQueries(String table) {
+    return Nft.run("list set " + table + " dropped").output().contains("elements");
+  }
+
+  private static void addExemptions(List<String> rules, String chain, List<InetAddress> dns) {
+    var matches = new ArrayList<>(List.of(TO_TUNNEL, "oif lo", "meta mark != 0"));
+    for (String family : FAMILIES) {
+      // Containers. The uplink may be a bridge too, so the name servers stay guarded.
+      matches.add(
+          "meta oifkind \"bridge\" "
+              + (family.equals("ip") ? PRIVATE_IPV4 : "ip6 daddr fc00::/7")
+              + set(family, dns).map(set -> " " + family + " daddr != " + set).orElse(""));
     }
+    matches.forEach(match -> rules.add("add rule %s " + chain + " " + match + " return"));
   }
 
   private static Optional<String> set(String family, Collection<InetAddress> addresses) {

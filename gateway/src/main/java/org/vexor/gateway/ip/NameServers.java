@@ -1,6 +1,7 @@
 package org.vexor.gateway.ip;
 
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +23,11 @@ public final class NameServers {
   /// The upstream servers of systemd-resolved.
   private static final Path UPSTREAM = Path.of("/run/systemd/resolve/resolv.conf");
 
+  /// The upstream servers of a local dnsmasq, from NetworkManager and from resolvconf.
+  private static final List<Path> FORWARDER_FILES =
+      List.of(
+          Path.of("/run/NetworkManager/no-stub-resolv.conf"), Path.of("/run/dnsmasq/resolv.conf"));
+
   private static final InetAddress RESOLVED_STUB = InetAddress.ofLiteral("127.0.0.53");
 
   private final String device;
@@ -39,11 +45,17 @@ public final class NameServers {
 
   /// The host's current name servers, without local stubs.
   public static List<InetAddress> ofHost() {
-    return Stream.of(UPSTREAM, RESOLV_CONF)
+    return Stream.concat(Stream.of(UPSTREAM, RESOLV_CONF), FORWARDER_FILES.stream())
         .flatMap(file -> read(file).stream())
         .filter(each -> !each.isLoopbackAddress())
         .distinct()
         .toList();
+  }
+
+  /// Whether the host's queries go to a local resolver other than systemd-resolved.
+  static boolean usesLocalResolver() {
+    return read(RESOLV_CONF).stream()
+        .anyMatch(each -> each.isLoopbackAddress() && !each.equals(RESOLVED_STUB));
   }
 
   private static List<InetAddress> read(Path file) {
@@ -94,16 +106,23 @@ public final class NameServers {
       wasConfigured = result.succeeded();
     }
     checkedMs = modifiedMs;
-    if (!isGuarded) {
-      for (InetAddress each : read(RESOLV_CONF)) {
-        if (!servers.contains(each) && !(wasConfigured && each.equals(RESOLVED_STUB))) {
-          throw new IOException(
-              "queries go to %s; list only the --dns servers in %s"
-                  .formatted(each.getHostAddress(), RESOLV_CONF));
-        }
+    List<InetAddress> listed = read(RESOLV_CONF);
+    boolean isRedirected = isGuarded && listed.stream().anyMatch(this::isRedirectable);
+    for (InetAddress each : isRedirected ? List.<InetAddress>of() : listed) {
+      if (!servers.contains(each) && !(wasConfigured && each.equals(RESOLVED_STUB))) {
+        throw new IOException(
+            "queries go to %s; list only the --dns servers in %s"
+                .formatted(each.getHostAddress(), RESOLV_CONF));
       }
     }
     return isRestored;
+  }
+
+  /// NAT cannot change the address family.
+  private boolean isRedirectable(InetAddress server) {
+    return server.isLoopbackAddress()
+        || servers.stream()
+            .anyMatch(each -> (each instanceof Inet4Address) == (server instanceof Inet4Address));
   }
 
   private CommandResult configureResolved() {

@@ -36,6 +36,7 @@ import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.ProxyFiles;
 
+@SuppressWarnings("NullAway.Init") // each test starts its own client
 final class CredentialReloadTest {
   @TempDir private Path directory;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();

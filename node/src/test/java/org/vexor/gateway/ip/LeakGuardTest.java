@@ -35,10 +35,11 @@ final class LeakGuardTest {
       sh(
           lab.router,
           "ip addr add %s dev lan; ip addr add %s dev lo".formatted(LAN_DNS, TUNNEL_DNS));
-      sh(lab.laptop, "sysctl -qw net.ipv4.conf.all.rp_filter=1");
+      sh(lab.laptop, "sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.conf.all.src_valid_mark=1");
       lab.startServer(lab.router, LAN_DNS, 53);
       lab.startServer(lab.router, LAN_DNS, 853);
       lab.startServer(lab.router, TUNNEL_DNS, 53);
+      lab.startServer(lab.container, "172.17.0.2", 53);
       Files.writeString(
           directory.resolve("etc/resolv.conf"), "nameserver " + LAN_DNS, StandardOpenOption.APPEND);
       var _ = lab.startProxy(PROXY, 99);
@@ -47,6 +48,16 @@ final class LeakGuardTest {
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53));
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.container, LAN_DNS, 53));
       assertTrue(lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853).contains("Timeout"));
+
+      assertEquals("172.17.0.1", lab.sourceSeenOverTcp(lab.laptop, "172.17.0.2", 53));
+
+      // Neither a local resolver's TLS nor another address family can be redirected.
+      Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 127.0.0.1\n");
+      var _ = lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853);
+      tunnel.await(
+          () -> (tunnel.out() + " " + tunnel.err()).contains("the local resolver's queries"));
+      Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 2001:db8:1::1\n");
+      tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("queries go to 2001:db8:1:"));
 
       assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
       await(
