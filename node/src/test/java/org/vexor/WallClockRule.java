@@ -57,6 +57,7 @@ final class WallClockRule {
           // Times in files, which outlive the process.
           entry("base.DurableFile", "the age of another process's temporary file"),
           entry("gateway.config.FileWatcher", "tests modification times for equality"),
+          entry("gateway.ip.NameServers", "tests modification times for equality"),
           entry("gateway.proxy.ProxyCertificate", "a certificate's validity period"),
           entry("node.cli.ledger.LedgerImportCommand", "a stored shred's timestamp"),
           entry("packet.probe.CapabilityRemedy", "whether a file is newer than the process"),

@@ -33,8 +33,8 @@ public final class NameServers {
   private final String device;
   private final List<InetAddress> servers;
 
-  /// The modification time of [#UPSTREAM] when it was last compared.
-  private long checkedMs;
+  /// The modification time of [#UPSTREAM] when it was last compared; 0 if it was missing.
+  private long checkedMs = -1;
 
   private boolean wasConfigured;
 

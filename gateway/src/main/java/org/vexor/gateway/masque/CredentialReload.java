@@ -3,7 +3,6 @@ package org.vexor.gateway.masque;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.vexor.base.text.UserFile;
 import org.vexor.gateway.config.FileWatcher;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientStatus;
@@ -75,9 +75,9 @@ public final class CredentialReload {
   private static void requireCompletePem(Path file) throws ConfigException {
     String text;
     try {
-      text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      text = UserFile.decodeLeniently(UserFile.PEM.bytes(file));
     } catch (IOException e) {
-      throw new ConfigException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new ConfigException("cannot read " + file + ": " + UserFile.reason(e), e);
     }
     if (text.lastIndexOf("-----BEGIN") > text.lastIndexOf("-----END")) {
       throw new ConfigException(file + " is truncated: its last PEM block has no END line");

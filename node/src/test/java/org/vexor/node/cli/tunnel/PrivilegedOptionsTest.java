@@ -27,6 +27,7 @@ import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.RunningCommand;
 import org.vexor.node.cli.proxy.PemIdentity;
 import org.vexor.node.status.StatusClient;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
@@ -205,7 +206,10 @@ final class PrivilegedOptionsTest {
       assertReportsItsState(tunnel);
       assertEquals(List.of("198.51.100.0/25"), routes("vpn7"));
       assertTrue(hosts.right().ip("link", "show", "vpn7").contains(" mtu 1290 "));
-      assertTrue(Files.readString(directory.resolve("dns")).contains("dns vpn7 192.0.2.53"));
+      Path calls = directory.resolve("dns");
+      Await.until(
+          "resolvectl",
+          () -> Files.exists(calls) && Files.readString(calls).contains("dns vpn7 192.0.2.53"));
       assertEquals(0, tunnel.terminate());
     }
   }
