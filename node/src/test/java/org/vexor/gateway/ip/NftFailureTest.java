@@ -98,6 +98,7 @@ final class NftFailureTest {
   void aTableIsRestoredWhenItsOwnerIsKilled() throws Exception {
     var _ = lab.startProxy(PROXY, 99);
     VexorProcess tunnel = lab.startTunnel("transparent --no-containers");
+    awaitLog(tunnel, "proxy ready"); // until then, connections are reset after two seconds
     ProcessHandle.of(tunnel.pid()).orElseThrow().children().forEach(ProcessHandle::destroyForcibly);
     awaitLog(tunnel, "restored nftables table inet vexor_transparent");
     assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, NetworkLab.SERVER, NetworkLab.PORT));
