@@ -14,7 +14,7 @@ import org.vexor.solana.rpc.RpcException;
 
 /// Runs the preflight check for a command, and turns its failures into errors for the user.
 final class PreflightErrors {
-  private static final int MAX_CONCURRENT_CHECKS = 32;
+  private static final int MAX_CONCURRENT_CHECKS = 100;
 
   /// Simulation errors that do not prevent sending. `BlockhashNotFound` can come from a lagging RPC
   /// node that does not know a new blockhash yet. `AlreadyProcessed` means that the transaction is
