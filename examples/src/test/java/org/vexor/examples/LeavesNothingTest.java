@@ -26,7 +26,7 @@ final class LeavesNothingTest {
     threads.removeAll(List.of(allowedThreads));
     assertEquals(List.of(), threads, "threads that the page does not name");
     assertEquals("threads left []", process.line(""));
-    assertEquals("files left 0", process.line(""));
+
     String memory = process.line("");
     assertTrue(Integer.parseInt(memory.replaceAll("[^0-9-]", "")) < MAX_LEAKED_KB, memory);
     process.assertEndsQuietly();

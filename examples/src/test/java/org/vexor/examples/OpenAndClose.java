@@ -13,13 +13,14 @@ import org.vexor.masque.ProxyClient;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.UdpPort;
 import org.vexor.solana.Pubkey;
+import org.vexor.testkit.Descriptors;
 import org.vexor.tpu.ClusterSender;
 import org.vexor.turbine.Blocks;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Repeatedly opens and closes a library entry point, then prints its threads and any leaked
-/// threads, descriptors and memory. Arguments: CLASS_NAME and, if it needs one, the address to
-/// connect to.
+/// Repeatedly opens and closes a library entry point, fails if it leaks a descriptor, and prints
+/// its threads and any leaked threads and memory. Arguments: CLASS_NAME and, if it needs one, the
+/// address to connect to.
 final class OpenAndClose {
   private static final int WARM_UP_ROUNDS = 3;
   private static final int ROUNDS = 8;
@@ -37,7 +38,7 @@ final class OpenAndClose {
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       opener.open().close();
     }
-    long files = files();
+    Set<String> files = Descriptors.open();
     // The JVM occasionally grows by megabytes, but a leak grows in every batch.
     long growthKb = Long.MAX_VALUE;
     for (int batch = 0; batch < BATCHES && growthKb > NEGLIGIBLE_KB; batch++) {
@@ -47,12 +48,12 @@ final class OpenAndClose {
       }
       growthKb = Math.min(growthKb, growthKb(memoryKb));
     }
-    long leakedFiles = files() - files;
+    Descriptors.assertNoneOpenedSince(files);
     try (var _ = opener.open()) {
       System.out.println("threads " + threadsSince(before));
     }
     System.out.println("threads left " + leakedThreads(before));
-    System.out.println("files left " + leakedFiles);
+
     System.out.println("KB left by each " + growthKb);
   }
 
@@ -95,12 +96,6 @@ final class OpenAndClose {
                     "Attach.*|Signal.*|Common-Cleaner|HttpClient.*|ForkJoinPool.*|VirtualThread.*|.*Poller"
                         + "|globalEventExecutor|Native reference cleanup thread"))
         .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private static long files() throws IOException {
-    try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
-      return open.count();
-    }
   }
 
   /// Returns the memory growth per round, once it has settled. Frames are freed by the garbage

@@ -3,10 +3,9 @@ package org.vexor.packet.socket;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
-import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -19,6 +18,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.testkit.Allocations;
+import org.vexor.testkit.Descriptors;
 
 /// The threading and resource contract of kernel socket engines: ownership can be transferred,
 /// frames and descriptors never leak, and the steady state does not allocate.
@@ -230,11 +230,11 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
   void leavesNoDescriptorOpen() {
     openAndClose();
-    int before = openDescriptorCount();
+    Set<String> before = Descriptors.open();
     for (int i = 0; i < 5; i++) {
       openAndClose();
     }
-    assertEquals(before, openDescriptorCount());
+    Descriptors.assertNoneOpenedSince(before);
   }
 
   private void openAndClose() {
@@ -251,10 +251,6 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     engine.close();
     engine.wakeup();
     assertEquals(0, engine.doWork());
-  }
-
-  private static int openDescriptorCount() {
-    return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
   }
 
   @Test

@@ -2,14 +2,12 @@ package org.vexor.packet.uring;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +15,7 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.Syscall;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
+import org.vexor.testkit.Descriptors;
 
 /// When io_uring is blocked, as in many containers, the error names the cause and a fix, and no
 /// descriptor leaks.
@@ -33,13 +32,9 @@ final class UringRefusalTest {
     PortException error = openWithSetupBlocked(errno).orElseThrow();
     assertTrue(error.outcome().contains(Errno.name(errno)), error::outcome);
     assertTrue(error.remedy().contains(remedy), error::remedy);
-    int before = openDescriptorCount();
+    Set<String> before = Descriptors.open();
     assertTrue(openWithSetupBlocked(errno).isPresent());
-    assertEquals(before, openDescriptorCount());
-  }
-
-  private static int openDescriptorCount() {
-    return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
+    Descriptors.assertNoneOpenedSince(before);
   }
 
   private static Optional<PortException> openWithSetupBlocked(int errno) {
