@@ -156,7 +156,7 @@ final class Failover {
         break;
       }
       try {
-        long slot = send(endpoint, request);
+        long slot = readSlot(endpoint, request);
         if (slots.isEmpty() || isSameCluster(slots.keySet().iterator().next(), endpoint)) {
           slots.put(endpoint, slot);
           if (slot >= expected) {
@@ -170,7 +170,8 @@ final class Failover {
     if (slots.isEmpty()) {
       throw mostInformative(List.copyOf(failures.values()));
     }
-    long highest = confirmHighest(slots, expected == Long.MAX_VALUE, request);
+    confirmLag(slots, expected == Long.MAX_VALUE, request);
+    long highest = highest(slots);
     failures.forEach(Failover::demoteIfUnhealthy);
     slots.forEach(
         (endpoint, slot) ->
@@ -186,34 +187,44 @@ final class Failover {
         .orElse(highest);
   }
 
-  /// Returns the highest current slot. If a node seems to lag, `slots` is read again after a pause:
-  /// a silent node may have delayed the later responses, and after a cluster restart, a node may
-  /// stand still at a higher slot.
-  ///
-  /// @param includesKnownLag whether a node that is already demoted also causes a second reading
-  private static long confirmHighest(
-      Map<RpcEndpoint, Long> slots, boolean includesKnownLag, Request<Long> request) {
+  /// Reads `slots` again if a node seems to lag, since a silent node may have delayed the later
+  /// responses. The periodic comparison pauses before that, to learn which nodes advance.
+  private static void confirmLag(
+      Map<RpcEndpoint, Long> slots, boolean isComparison, Request<Long> request) {
     long highest = Collections.max(slots.values());
     if (slots.entrySet().stream()
         .noneMatch(
             each ->
                 highest - each.getValue() > MAX_LAG_SLOTS
-                    && (includesKnownLag || !each.getKey().isLagging()))) {
-      return highest;
+                    && (isComparison || !each.getKey().isLagging()))) {
+      return;
     }
-    LockSupport.parkNanos(CONFIRMATION_PAUSE_NS);
-    List<Long> advanced = new ArrayList<>();
+    if (isComparison) {
+      LockSupport.parkNanos(CONFIRMATION_PAUSE_NS);
+    }
     for (Map.Entry<RpcEndpoint, Long> entry : slots.entrySet()) {
       try {
-        long slot = send(entry.getKey(), request);
-        if (slot > entry.setValue(slot)) {
-          advanced.add(slot);
-        }
+        entry.setValue(readSlot(entry.getKey(), request));
       } catch (RpcException _) {
         // The node has recorded its failure, and its first response stands.
       }
     }
-    return Collections.max(advanced.isEmpty() ? slots.values() : advanced);
+  }
+
+  /// Returns the highest slot of the nodes that advance, or of all nodes if none does. After a
+  /// cluster restart, a node may stand still at a higher slot.
+  private static long highest(Map<RpcEndpoint, Long> slots) {
+    return slots.entrySet().stream()
+        .filter(each -> each.getKey().isAdvancing())
+        .mapToLong(Map.Entry::getValue)
+        .max()
+        .orElse(Collections.max(slots.values()));
+  }
+
+  private static long readSlot(RpcEndpoint endpoint, Request<Long> request) throws RpcException {
+    long slot = send(endpoint, request);
+    endpoint.recordSlot(slot);
+    return slot;
   }
 
   /// Slots of different clusters are not comparable.

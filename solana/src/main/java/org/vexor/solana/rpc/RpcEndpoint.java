@@ -50,6 +50,9 @@ final class RpcEndpoint {
   /// Longer, because each attempt on a stalled node costs a whole timeout.
   private static final long DOWN_AFTER_TIMEOUT_NS = Duration.ofMinutes(1).toNanos();
 
+  /// Longer than a run of skipped leader windows.
+  private static final long ADVANCING_NS = Duration.ofSeconds(15).toNanos();
+
   /// Lets the HTTP client's own, more specific timeouts fire first.
   private static final long GRACE_MS = 100;
 
@@ -66,6 +69,8 @@ final class RpcEndpoint {
   private volatile Optional<String> genesis = Optional.empty();
   private volatile Optional<Duration> clockOffset = Optional.empty();
   private volatile long downUntilNs = System.nanoTime();
+  private volatile long latestSlot = Long.MAX_VALUE;
+  private volatile long advancingUntilNs = System.nanoTime();
   private volatile Optional<String> failureReason = Optional.empty();
 
   RpcEndpoint(
@@ -102,6 +107,18 @@ final class RpcEndpoint {
   /// Returns whether the node failed recently, so that others should be tried first.
   boolean isDown() {
     return downUntilNs - System.nanoTime() > 0 || (isProxy() && target.isFailing().get());
+  }
+
+  /// Whether a recent [#recordSlot] was higher than the one before it.
+  boolean isAdvancing() {
+    return advancingUntilNs - System.nanoTime() > 0;
+  }
+
+  void recordSlot(long slot) {
+    if (slot > latestSlot) {
+      advancingUntilNs = System.nanoTime() + ADVANCING_NS;
+    }
+    latestSlot = slot;
   }
 
   /// Whether the node is far behind another one. Shared by all clients of the URL.

@@ -132,7 +132,20 @@ final class FailoverTest {
     second.slot = 6_000;
     first.onRequest = () -> first.slot = 1_000L + first.requests.size();
     assertTrue(rpc.pollSlot(0) < 1_100);
+    first.onRequest = () -> {}; // a skipped leader window
+    assertEquals(first.slot, rpc.pollSlot(first.slot + 1));
     assertEquals(List.of(), rpc.client().problems());
+  }
+
+  @Test
+  void aSkippedLeaderWindowDoesNotPromoteALaggingNodeThatAdvances() throws RpcException {
+    second.onRequest = () -> second.slot++;
+    first.onRequest = () -> first.slot++;
+    second.slot = 4_000;
+    assertTrue(rpc.pollSlot(0) > 4_000);
+    second.onRequest = () -> {};
+    assertEquals(second.slot, rpc.pollSlot(second.slot + 1));
+    assertEquals(1, rpc.client().problems().size());
   }
 
   @Test
