@@ -227,9 +227,10 @@ public final class Localnet {
     return banks;
   }
 
-  /// An airdrop transaction, to be sent with [#submit].
+  /// An airdrop transaction, to be sent with [#submit]. It has a confirmed blockhash, since the
+  /// latest block may still be skipped.
   public Transaction gift(Pubkey to, long lamports) {
-    return treasury.airdrop(to, lamports, chain.latest().blockhash());
+    return treasury.airdrop(to, lamports, chain.at(view.confirmedSlot()).blockhash());
   }
 
   /// Sends a transaction to the upcoming leaders: over QUIC with [LocalnetOptions#byQuic],

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.vexor.localnet.Cluster;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
+import org.vexor.localnet.chain.ChainView;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.certificate.RankMap;
@@ -32,6 +34,8 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.rpc.RecordedExchange;
 
 /// Tests the RPC methods that SDKs and `vexor run --rpc` call on a localnet.
@@ -84,6 +88,21 @@ final class LocalnetRpcTest {
     // A block ID has 32 bytes, and an uncompressed BLS signature has 192.
     assertEquals(32, genesisCertificate.at("/block/blockId").size());
     assertEquals(192, genesisCertificate.at("/signature/signature").size());
+  }
+
+  @Test
+  void anAirdropDoesNotDependOnABlockThatCanBeSkipped() {
+    ChainView chain = cluster.localnet().view();
+    Await.drive(
+        () -> "an unconfirmed block",
+        () -> chain.blocks().latest().slot() > chain.confirmedSlot(),
+        Thread::yield);
+    byte[] airdrop = cluster.localnet().gift(Pubkey.ZERO, 1).toByteArray();
+    var view = new TransactionView();
+    var _ = view.parseExact(airdrop, 0, airdrop.length);
+    Hash blockhash = Hash.of(airdrop, view.blockhashOffset());
+    assertTrue(
+        chain.blocks().withBlockhash(blockhash).orElseThrow().slot() <= chain.confirmedSlot());
   }
 
   @Test
