@@ -33,12 +33,18 @@ public final class BypassResolver implements ProxyResolver {
   private static final long CACHE_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final MarkedSockets sockets;
+  private final List<InetAddress> fallbackServers;
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private volatile List<InetAddress> lastAddresses = List.of();
   private long resolvedNs;
 
-  public BypassResolver(MarkedSockets sockets) {
+  /// Creates a resolver.
+  ///
+  /// @param fallbackServers the name servers to query if the host lists only a local resolver,
+  ///   whose own queries enter the tunnel
+  public BypassResolver(MarkedSockets sockets, List<InetAddress> fallbackServers) {
     this.sockets = sockets;
+    this.fallbackServers = fallbackServers;
   }
 
   @Override
@@ -57,8 +63,10 @@ public final class BypassResolver implements ProxyResolver {
   }
 
   private boolean query(String host) {
+    List<InetAddress> hostServers = NameServers.ofHost();
     List<InetSocketAddress> servers =
-        NameServers.ofHost().stream().map(each -> new InetSocketAddress(each, DNS_PORT)).toList();
+        (hostServers.isEmpty() ? fallbackServers : hostServers)
+            .stream().map(each -> new InetSocketAddress(each, DNS_PORT)).toList();
     if (servers.isEmpty()) {
       return false;
     }

@@ -67,6 +67,26 @@ final class LeakGuardTest {
   }
 
   @Test
+  void aProxyThatMovesIsFoundBesideALocalResolver() throws Exception {
+    try (var lab = new NetworkLab(directory)) {
+      var _ =
+          lab.spawn(
+              lab.laptop,
+              "resolver",
+              "dnsmasq -d -C /dev/null -R -h -c 0 -z -a 127.0.0.1 -S 192.0.2.1");
+      await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.1:53"));
+      Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 127.0.0.1\n");
+      VexorProcess proxy = lab.startProxy(PROXY, 99);
+      var _ = lab.startTunnel("ip --dns " + NetworkLab.DNS);
+      assertEquals(0, proxy.terminate());
+      var _ = lab.startProxy("198.51.100.3", 99);
+      await(
+          "tunneled traffic",
+          () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).startsWith("198.51.100."));
+    }
+  }
+
+  @Test
   void anOpenConnectionWaitsUntilADeletedRuleIsRestored() throws Exception {
     try (var lab = new NetworkLab(directory)) {
       var _ = lab.startProxy(PROXY, 99);

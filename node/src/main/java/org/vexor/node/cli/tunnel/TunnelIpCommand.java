@@ -111,6 +111,7 @@ final class TunnelIpCommand implements Callable<Integer> {
         new RouteOptions(
             includedNetworks, nameServers.stream().map(InetAddress::ofLiteral).toList(), maxMtu);
     return session.runWithMarkedSockets(
+        options.dns(),
         (proxy, events) -> new IpMode(proxy, events, interfaceName, template, scope, options));
   }
 }

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -72,10 +74,14 @@ final class TunnelSession {
 
   /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic. Connections to
   /// the proxy carry a firewall mark (`SO_MARK`), so that they bypass the tunnel.
-  int runWithMarkedSockets(TunnelMode.Factory modeFactory) throws UserException {
+  ///
+  /// @param nameServers those of the tunnel; see [BypassResolver]
+  int runWithMarkedSockets(List<InetAddress> nameServers, TunnelMode.Factory modeFactory)
+      throws UserException {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
       return run(
-          modeFactory, options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
+          modeFactory,
+          options -> ProxyClient.start(options, sockets, new BypassResolver(sockets, nameServers)));
     } catch (IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

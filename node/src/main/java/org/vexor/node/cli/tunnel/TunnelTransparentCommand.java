@@ -71,6 +71,7 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     var rules = new RedirectRules(includedNetworks, excludedNetworks);
     session.checkOpenFileLimit(maxTunnels);
     return session.runWithMarkedSockets(
+        List.of(),
         (proxy, events) -> new TransparentMode(proxy, events, limits, rules, !noContainers));
   }
 }
