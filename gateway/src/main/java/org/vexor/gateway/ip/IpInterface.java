@@ -133,7 +133,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private void updateGuard() {
     hostNameServers.addAll(NameServers.ofHost());
     options.dns().forEach(hostNameServers::remove);
-    List<String> rules = LeakGuard.rules(routes.sources(), options.dns(), hostNameServers);
+    List<String> rules =
+        LeakGuard.rules(routes.interfaceIndex(), routes.sources(), options.dns(), hostNameServers);
     if (isConfigured) {
       guard.ifPresent(table -> table.update(rules));
       return;

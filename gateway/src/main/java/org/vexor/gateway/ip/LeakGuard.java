@@ -27,11 +27,15 @@ final class LeakGuard {
 
   /// Returns the rules, each with `%s` for the table's name.
   ///
+  /// @param deviceIndex the index of the tunnel interface
   /// @param sources the tunnel's current and former addresses
   /// @param dns the tunnel's name servers; if empty, queries are not restricted
   /// @param hostDns the host's current and former name servers, which containers inherit
   static List<String> rules(
-      Collection<InetAddress> sources, List<InetAddress> dns, Collection<InetAddress> hostDns) {
+      int deviceIndex,
+      Collection<InetAddress> sources,
+      List<InetAddress> dns,
+      Collection<InetAddress> hostDns) {
     List<InetAddress> allDns = Stream.concat(dns.stream(), hostDns.stream()).toList();
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
@@ -46,6 +50,13 @@ final class LeakGuard {
     // After other programs' DNAT, so that a Kubernetes service or a published port keeps its
     // queries.
     rules.add("add chain %s queries { type nat hook output priority -90; }");
+    for (String family : FAMILIES) {
+      // Also in the tunnel, since the proxy cannot reach a private name server of the host.
+      String tunneled = "add rule %s queries oif " + deviceIndex + " " + family + " daddr ";
+      set(family, hostDns)
+          .filter(_ -> set(family, dns).isPresent())
+          .ifPresent(set -> rules.add(tunneled + set + " " + redirect(family, dns)));
+    }
     addExemptions(rules, "queries", allDns);
     // A recursive server would not resolve an iterative query, whose RD bit is clear.
     rules.add("add rule %s queries udp dport 53 @th,80,8 & 1 == 0 return");
@@ -53,12 +64,7 @@ final class LeakGuard {
     rules.add("add chain %s sources { type nat hook postrouting priority 90; }");
     for (String family : FAMILIES) {
       Optional<String> servers = set(family, dns);
-      String redirect =
-          TO_PORT
-              + "53 "
-              + (servers.isEmpty()
-                  ? "drop"
-                  : "dnat " + family + " to " + texts(family, dns).getFirst());
+      String redirect = redirect(family, dns);
       // Not the frames that are only bridged.
       String routed = " fib daddr type unicast fib daddr . iif oif missing ";
       set(family, hostDns)
@@ -81,6 +87,14 @@ final class LeakGuard {
             + TO_PORT
             + "{ 53, 853 } fib saddr type local update @dropped { th dport } drop");
     return rules;
+  }
+
+  /// NAT cannot change the address family, so a query of another one is dropped.
+  private static String redirect(String family, List<InetAddress> dns) {
+    List<String> servers = texts(family, dns);
+    return TO_PORT
+        + "53 "
+        + (servers.isEmpty() ? "drop" : "dnat " + family + " to " + servers.getFirst());
   }
 
   /// Whether the table has recently dropped a query of this host that it could not redirect.

@@ -40,11 +40,11 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
             + " meta mark set "
             + MARK);
     // A connection whose SYN took a specific route stays direct. A captured one never leaves, even
-    // if its policy rule is deleted.
-    String leaving = "add rule %s guard meta mark " + MARK + " oif != lo tcp flags & (syn | ack) ";
+    // if its policy rule is deleted. kube-proxy may have changed the mark of the SYN.
+    String leaving = "add rule %s guard ct mark " + MARK + " oif != lo tcp flags & (syn | ack) ";
     rules.add("add chain %s guard { type filter hook postrouting priority mangle; }");
     rules.add(leaving + "== syn ct mark set 0");
-    rules.add(leaving + "!= syn drop");
+    rules.add(leaving + "!= syn meta mark " + MARK + " drop");
     rules.add("add chain %s arrive { type filter hook prerouting priority mangle; }");
     tcp.forEach(each -> rules.add(tproxyRule("tcp", each)));
     udp.forEach(each -> rules.add(tproxyRule("udp", each)));

@@ -7,11 +7,13 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.host.NftTable;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.IpPrefix;
 import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.linux.socket.NamespaceLock;
 import org.vexor.masque.front.TransparentFront;
@@ -25,6 +27,10 @@ public final class TransparentRules implements AutoCloseable {
   private static final int ROUTING_TABLE = 0x7678;
 
   private static final int IPV4_PREFIX_BITS = 96;
+
+  /// Addresses that take the default route; nothing is sent to them.
+  private static final List<Network> SAMPLE_DESTINATIONS =
+      List.of(Network.parse("192.88.99.1"), Network.parse("3fff::1"));
 
   private static final String TABLE = "inet vexor_transparent";
   private static final String ALREADY_RUNNING =
@@ -79,6 +85,10 @@ public final class TransparentRules implements AutoCloseable {
       if (NftTable.open(host, TABLE, traffic.tproxy(front.tcp(), front.udp()))
           instanceof NftTable.Attempt.Done) {
         host.keep("the policy routing", HostState.ON_CHANGE, () -> restore(routes));
+        host.keep(
+            "the capture of new connections",
+            HostState.ON_CHANGE,
+            () -> requireNoOverride(routes, traffic));
         return new TransparentRules(lock, host, Optional.of(routes));
       }
     } catch (IllegalStateException e) {
@@ -110,6 +120,20 @@ public final class TransparentRules implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// Another program's rule is left alone, because it may also select routes that must stay.
+  private static boolean requireNoOverride(MarkedRoutes routes, RedirectRules traffic) {
+    for (Network each : traffic.only().isEmpty() ? SAMPLE_DESTINATIONS : traffic.only()) {
+      OptionalInt table =
+          routes.overridingTable(new IpPrefix(each.high(), each.low(), each.prefixBits()));
+      if (table.isPresent()) {
+        throw new IllegalStateException(
+            "they take the default route of table %s; give its rule (`ip rule`) a priority above %d"
+                .formatted(Integer.toUnsignedString(table.getAsInt()), ROUTING_TABLE + 1));
+      }
+    }
+    return false;
   }
 
   /// The directly connected networks.

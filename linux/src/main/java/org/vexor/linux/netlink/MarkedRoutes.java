@@ -1,7 +1,9 @@
 package org.vexor.linux.netlink;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
@@ -17,9 +19,16 @@ import org.vexor.linux.socket.AddressFamily;
 /// CAP_NET_ADMIN. Not thread-safe.
 @API(status = API.Status.MAINTAINED)
 public final class MarkedRoutes implements AutoCloseable {
+  private static final int RTM_GETROUTE = NetworkReader.RTM_NEWROUTE + 2;
+  private static final int RTM_F_LOOKUP_TABLE = 0x1000;
+  private static final int RTM_F_FIB_MATCH = 0x2000;
+  private static final int RTMSG_BYTES = 12;
+  private static final int RTA_DST = 1;
+  private static final int RTA_SRC = 2;
   private static final int RTA_OIF = 4;
+  private static final int RTA_PREFSRC = 7;
   private static final int RTA_TABLE = 15;
-
+  private static final int RTA_MARK = 16;
   private static final int RT_SCOPE_HOST = 254;
   private static final int RTN_LOCAL = 2;
   private static final byte ANY_PROTOCOL = 0;
@@ -33,6 +42,10 @@ public final class MarkedRoutes implements AutoCloseable {
   /// The errors for a missing rule, route or address family.
   private static final Set<Integer> ABSENT =
       Set.of(Errno.ENOENT, Errno.ESRCH, Errno.EAFNOSUPPORT, Errno.EOPNOTSUPP);
+
+  /// The errors of a lookup without a route, or with one that refuses packets.
+  private static final Set<Integer> UNROUTABLE =
+      Set.of(Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.EACCES, Errno.EINVAL);
 
   /// Each RTM_DEL* is its RTM_NEW* plus one.
   private static final int DELETE = 1;
@@ -76,6 +89,42 @@ public final class MarkedRoutes implements AutoCloseable {
   public boolean restore() {
     boolean added = add(AddressFamily.INET);
     return (ipv6 && add(AddressFamily.INET6)) || added;
+  }
+
+  /// Returns the table of a default route that marked packets to `destination` take instead,
+  /// because of an earlier rule of another program.
+  ///
+  /// @throws KernelException if the kernel refuses
+  @API(status = API.Status.INTERNAL)
+  public OptionalInt overridingTable(IpPrefix destination) {
+    if (!destination.isIpv4() && !ipv6) {
+      return OptionalInt.empty();
+    }
+    try {
+      Bytes unmarked = socket.request(lookup(destination, 0)).getFirst().body();
+      Request request = lookup(destination, RTM_F_FIB_MATCH).attribute(RTA_MARK, mark);
+      unmarked
+          .after(RTMSG_BYTES)
+          .attribute(RTA_PREFSRC)
+          .ifPresent(source -> request.address(RTA_SRC, source.addressHigh(), source.addressLow()));
+      Bytes route = socket.request(request).getFirst().body();
+      return route.u8(1) == 0 && route.u8(7) != RTN_LOCAL
+          ? OptionalInt.of(route.after(RTMSG_BYTES).s32Attribute(RTA_TABLE, route.u8(4)))
+          : OptionalInt.empty();
+    } catch (KernelException e) {
+      if (UNROUTABLE.contains(e.errno())) {
+        return OptionalInt.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static Request lookup(IpPrefix destination, int flags) {
+    var header = ByteBuffer.allocate(RTMSG_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    header.put(0, (byte) destination.family().number()).putInt(8, flags | RTM_F_LOOKUP_TABLE);
+    return new Request("a route lookup", RTM_GETROUTE, NetlinkSocket.NLM_F_ACK)
+        .header(header.array())
+        .address(RTA_DST, destination.high(), destination.low());
   }
 
   private boolean add(AddressFamily family) {
@@ -126,7 +175,7 @@ public final class MarkedRoutes implements AutoCloseable {
   /// rtmsg: family 0, dst_len 1, src_len 2, tos 3, table 4, protocol 5, scope 6, type 7, flags 8:4.
   private Request route(AddressFamily family, int typeOffset, int flags, byte protocol) {
     byte[] header =
-        ByteBuffer.allocate(12)
+        ByteBuffer.allocate(RTMSG_BYTES)
             .put(0, (byte) family.number())
             .put(5, protocol)
             .put(6, (byte) (family == AddressFamily.INET ? RT_SCOPE_HOST : 0))

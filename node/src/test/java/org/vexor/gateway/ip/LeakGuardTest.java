@@ -1,6 +1,7 @@
 package org.vexor.gateway.ip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
@@ -15,6 +16,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
@@ -83,6 +85,45 @@ final class LeakGuardTest {
       await(
           "tunneled traffic",
           () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).startsWith("198.51.100."));
+    }
+  }
+
+  @Test
+  void queriesToAPrivateNameServerBehindTheGatewayAreRedirected() throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      sh(lab.router, "ip addr add %s dev lo".formatted(TUNNEL_DNS));
+      lab.startServer(lab.router, TUNNEL_DNS, 53);
+      Files.writeString(
+          directory.resolve("etc/resolv.conf"), "nameserver 10.0.0.2", StandardOpenOption.APPEND);
+      var _ = lab.startProxy(PROXY, 99);
+      var _ = lab.startTunnel("ip --dns " + TUNNEL_DNS);
+      assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53));
+    }
+  }
+
+  @Test
+  void transparentModeSparesAKubernetesServiceAndReportsAnEarlierRule() throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      lab.startServer(lab.container, "172.17.0.2", 80);
+      sh(
+          lab.laptop,
+          """
+          nft 'add table ip kube; add chain ip kube out { type nat hook output priority -100; }
+            add rule ip kube out ip daddr 10.96.0.2 meta mark set mark or 0x4000 dnat to 172.17.0.2'
+          ip route add default via 192.0.2.1 table 101; ip -6 route add default dev eth0 table 102
+          """);
+      var _ = lab.startProxy(PROXY, 99);
+      VexorProcess tunnel = lab.startTunnel("transparent");
+      assertEquals("192.0.2.2", lab.sourceSeenOverTcp(lab.laptop, "10.96.0.2", 80));
+      Supplier<String> output = () -> tunnel.out() + " " + tunnel.err();
+      assertFalse(output.get().contains("default route"), output);
+
+      sh(lab.laptop, "ip rule add pref 100 from 192.0.2.2 lookup 101");
+      tunnel.await(() -> output.get().contains("the default route of table 101"));
+      sh(lab.laptop, "ip rule del pref 100");
+      tunnel.await(() -> output.get().contains("restored the capture"));
+      sh(lab.laptop, "ip -6 rule add pref 100 from 2001:db8:1::/64 lookup 102");
+      tunnel.await(() -> output.get().contains("the default route of table 102"));
     }
   }
 
