@@ -40,6 +40,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   // Confined to the thread of `host`.
   private final Set<InetAddress> hostNameServers = new HashSet<>();
   private Optional<NftTable> guard = Optional.empty();
+  private Set<Integer> uplinks = Set.of();
   private boolean isConfigured;
 
   /// @param name of an existing interface
@@ -93,6 +94,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   }
 
   private boolean restoreRoutes() {
+    Set<Integer> current = routes.uplinks();
+    uplinks = current.isEmpty() ? uplinks : current;
     IpConfiguration next = pending.get();
     if (next == null) {
       return routes.restoreRoutes();
@@ -134,7 +137,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     hostNameServers.addAll(NameServers.ofHost());
     options.dns().forEach(hostNameServers::remove);
     List<String> rules =
-        LeakGuard.rules(routes.interfaceIndex(), routes.sources(), options.dns(), hostNameServers);
+        LeakGuard.rules(
+            routes.interfaceIndex(), uplinks, routes.sources(), options.dns(), hostNameServers);
     if (isConfigured) {
       guard.ifPresent(table -> table.update(rules));
       return;

@@ -28,18 +28,20 @@ final class LeakGuard {
   /// Returns the rules, each with `%s` for the table's name.
   ///
   /// @param deviceIndex the index of the tunnel interface
+  /// @param uplinks the indexes of the interfaces that have a default route
   /// @param sources the tunnel's current and former addresses
   /// @param dns the tunnel's name servers; if empty, queries are not restricted
   /// @param hostDns the host's current and former name servers, which containers inherit
   static List<String> rules(
       int deviceIndex,
+      Collection<Integer> uplinks,
       Collection<InetAddress> sources,
       List<InetAddress> dns,
       Collection<InetAddress> hostDns) {
     List<InetAddress> allDns = Stream.concat(dns.stream(), hostDns.stream()).toList();
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
-    addExemptions(rules, "leave", allDns);
+    addExemptions(rules, "leave", uplinks, allDns);
     for (String family : FAMILIES) {
       set(family, sources)
           .ifPresent(set -> rules.add("add rule %s leave " + family + " saddr " + set + " drop"));
@@ -57,7 +59,7 @@ final class LeakGuard {
           .filter(_ -> set(family, dns).isPresent())
           .ifPresent(set -> rules.add(tunneled + set + " " + redirect(family, dns)));
     }
-    addExemptions(rules, "queries", allDns);
+    addExemptions(rules, "queries", uplinks, allDns);
     // A recursive server would not resolve an iterative query, whose RD bit is clear.
     rules.add("add rule %s queries udp dport 53 @th,80,8 & 1 == 0 return");
     rules.add("add chain %s containers { type nat hook prerouting priority -90; }");
@@ -102,12 +104,19 @@ final class LeakGuard {
     return Nft.run("list set " + table + " dropped").output().contains("elements");
   }
 
-  private static void addExemptions(List<String> rules, String chain, List<InetAddress> dns) {
+  private static void addExemptions(
+      List<String> rules, String chain, Collection<Integer> uplinks, List<InetAddress> dns) {
+    String notUplink =
+        uplinks.stream()
+            .sorted()
+            .map(index -> "oif != " + index + " ")
+            .collect(Collectors.joining());
     var matches = new ArrayList<>(List.of(TO_TUNNEL, "oif lo", "meta mark != 0"));
     for (String family : FAMILIES) {
-      // Containers. The uplink may be a bridge too, so the name servers stay guarded.
+      // Containers. The LAN may be on a bridge too, so uplinks and name servers stay guarded.
       matches.add(
           "meta oifkind \"bridge\" "
+              + notUplink
               + (family.equals("ip") ? PRIVATE_IPV4 : "ip6 daddr fc00::/7")
               + set(family, dns).map(set -> " " + family + " daddr != " + set).orElse(""));
     }

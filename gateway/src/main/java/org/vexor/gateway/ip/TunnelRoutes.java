@@ -196,6 +196,11 @@ final class TunnelRoutes implements AutoCloseable {
     return sources.stream().map(each -> Endpoint.address(each.high(), each.low())).toList();
   }
 
+  /// The indexes of the interfaces that have a default route of the host.
+  Set<Integer> uplinks() {
+    return routing.uplinks();
+  }
+
   /// Updates the rules for the host's name servers.
   void followNameServers() {
     Set<IpPrefix> current = directNameServers();

@@ -33,7 +33,7 @@ public final class InterfaceSetup implements AutoCloseable {
   private static final int RTA_METRICS = 8;
   private static final int RTA_TABLE = 15;
   private static final short RTAX_MTU = 2;
-  private static final int RT_TABLE_MAIN = 254;
+
   private static final int RTPROT_STATIC = 4;
   private static final int RT_SCOPE_LINK = 253;
   private static final int RTN_UNICAST = 1;
@@ -217,7 +217,7 @@ public final class InterfaceSetup implements AutoCloseable {
         bytes(12)
             .put(0, (byte) (ipv4 ? AF_INET : AF_INET6))
             .put(1, (byte) (ipv4 ? prefixBits - MAPPED_BITS : prefixBits))
-            .put(4, (byte) RT_TABLE_MAIN)
+            .put(4, (byte) RuleRequest.RT_TABLE_MAIN)
             .put(5, (byte) RTPROT_STATIC)
             .put(6, (byte) (ipv4 ? RT_SCOPE_LINK : 0))
             .put(7, (byte) RTN_UNICAST)

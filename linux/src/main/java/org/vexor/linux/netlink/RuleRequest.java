@@ -32,7 +32,7 @@ final class RuleRequest {
   private static final byte FR_ACT_TO_TBL = 1;
   private static final byte FR_ACT_GOTO = 2;
   private static final byte FR_ACT_NOP = 3;
-  private static final int RT_TABLE_MAIN = 254;
+  static final int RT_TABLE_MAIN = 254;
   private static final int HEADER_BYTES = 12;
   private static final int ACTION = 7;
 

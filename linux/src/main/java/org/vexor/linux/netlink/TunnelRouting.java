@@ -170,6 +170,18 @@ public final class TunnelRouting implements AutoCloseable {
     return installed(socket, base).size() >= appliedCount;
   }
 
+  /// Returns the indexes of the interfaces that have a default route in the main table.
+  ///
+  /// @throws KernelException if the kernel refuses
+  @API(status = API.Status.INTERNAL)
+  public Set<Integer> uplinks() {
+    return NetworkReader.routes(socket).stream()
+        .filter(each -> each.table() == RuleRequest.RT_TABLE_MAIN)
+        .filter(each -> new IpPrefix(each.high(), each.low(), each.prefix()).length() == 0)
+        .map(each -> each.route().interfaceIndex())
+        .collect(Collectors.toSet());
+  }
+
   private void addRules(List<RuleRequest> rules, AddressFamily family, Selectors wanted) {
     IntFunction<RuleRequest> at =
         offset -> {

@@ -89,15 +89,23 @@ final class LeakGuardTest {
   }
 
   @Test
-  void queriesToAPrivateNameServerBehindTheGatewayAreRedirected() throws IOException {
+  void queriesBehindTheGatewayAndOverABridgedUplinkAreRedirected() throws IOException {
     try (var lab = new NetworkLab(directory)) {
       sh(lab.router, "ip addr add %s dev lo".formatted(TUNNEL_DNS));
       lab.startServer(lab.router, TUNNEL_DNS, 53);
       Files.writeString(
           directory.resolve("etc/resolv.conf"), "nameserver 10.0.0.2", StandardOpenOption.APPEND);
+      sh(lab.router, "ip addr add 192.168.1.1/24 dev lan");
+      sh(
+          lab.laptop,
+          """
+          ip link add br0 type bridge; ip addr flush dev eth0; ip link set eth0 master br0; ip link set br0 up
+          ip addr add 192.168.1.2/24 dev br0; ip route add default via 192.168.1.1
+          """);
       var _ = lab.startProxy(PROXY, 99);
       var _ = lab.startTunnel("ip --dns " + TUNNEL_DNS);
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53));
+      assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, "192.168.1.1", 53));
     }
   }
 
