@@ -30,21 +30,36 @@ final class PreflightErrors {
   ///   [#IGNORED_ERRORS]
   static void check(ClusterRpc rpc, List<byte[]> transactions) throws UserException {
     var eager = new ClusterRpc(rpc.client().failFastOnRateLimit());
-    var hasFailed = new AtomicBoolean();
-    List<Boolean> passed =
-        transactions.stream()
-            .gather(
-                Gatherers.mapConcurrent(
-                    MAX_CONCURRENT_CHECKS, (byte[] each) -> passes(eager, each, hasFailed)))
-            .toList();
-    // After a failure, such as a rate limit, the rest is checked one at a time.
-    for (int i = 0; i < transactions.size(); i++) {
-      Optional<UserException> error =
-          passed.get(i) ? Optional.empty() : errorOf(rpc, transactions.get(i));
+    int concurrency = MAX_CONCURRENT_CHECKS;
+    List<byte[]> pending = transactions;
+    while (true) {
+      List<byte[]> left = checkUntilFailure(eager, pending, concurrency);
+      if (left.isEmpty()) {
+        return;
+      }
+      // This call waits for the end of a rate limit, so its failure is final.
+      Optional<UserException> error = errorOf(rpc, left.getFirst());
       if (error.isPresent()) {
         throw error.get();
       }
+      if (pending.size() - left.size() < concurrency) {
+        concurrency = Math.ceilDiv(concurrency, 2);
+      }
+      pending = left.subList(1, left.size());
     }
+  }
+
+  /// Returns the transactions that have failed or were not checked, in order.
+  private static List<byte[]> checkUntilFailure(
+      ClusterRpc rpc, List<byte[]> transactions, int concurrency) {
+    var hasFailed = new AtomicBoolean();
+    return transactions.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                concurrency,
+                (byte[] each) -> Optional.of(each).filter(_ -> !passes(rpc, each, hasFailed))))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   private static boolean passes(ClusterRpc rpc, byte[] transaction, AtomicBoolean hasFailed) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 
 /// Tests the preflight check of many transactions.
 final class PreflightErrorsTest {
@@ -44,10 +46,12 @@ final class PreflightErrorsTest {
   }
 
   @Test
-  void aRateLimitDelaysTheCheckButSkipsNoTransaction() throws Exception {
+  void afterARateLimitEveryTransactionIsStillCheckedConcurrently() throws Exception {
     Set<String> simulated = ConcurrentHashMap.newKeySet();
     var requestCount = new AtomicInteger();
+    var acceptedCount = new AtomicInteger();
     var json = new JsonMapper();
+    var lastTwo = new CountDownLatch(2);
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
@@ -58,6 +62,13 @@ final class PreflightErrorsTest {
             exchange.sendResponseHeaders(429, -1);
           } else {
             simulated.add(request.path("params").path(0).asText());
+            if (acceptedCount.incrementAndGet() >= 299) {
+              lastTwo.countDown();
+              Await.until(
+                  Duration.ofSeconds(20),
+                  () -> "a concurrent request",
+                  () -> lastTwo.getCount() == 0);
+            }
             String body =
                 "{\"result\":{\"value\":{\"err\":null}},\"id\":%s}".formatted(request.get("id"));
             exchange.sendResponseHeaders(200, body.length());
@@ -65,16 +76,18 @@ final class PreflightErrorsTest {
           }
           exchange.close();
         });
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     try (var client = new RpcClient(url, Duration.ofSeconds(30))) {
       PreflightErrors.check(
           new ClusterRpc(client),
-          LongStream.range(0, 50).mapToObj(PreflightErrorsTest::transfer).toList());
+          LongStream.range(0, 300).mapToObj(PreflightErrorsTest::transfer).toList());
     } finally {
       server.stop(0);
     }
-    assertEquals(50, simulated.size());
+    assertEquals(300, simulated.size());
+    assertEquals(300, acceptedCount.get(), "no request may time out and be repeated");
   }
 
   @Test
