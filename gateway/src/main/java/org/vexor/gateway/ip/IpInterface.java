@@ -42,6 +42,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private Optional<NftTable> guard = Optional.empty();
   private Set<Integer> uplinks = Set.of();
   private boolean isConfigured;
+  private boolean isUnanswered;
 
   /// @param name of an existing interface
   /// @param logger receives state changes
@@ -122,12 +123,17 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     return nameServers.restore(guard.isPresent());
   }
 
+  /// Fails only at the second check in a row, because a response may be on its way.
   private boolean checkLocalResolver() throws IOException {
-    if (guard.isPresent()
-        && NameServers.usesLocalResolver()
-        && LeakGuard.hasDroppedQueries(guardTable)) {
+    boolean wasUnanswered = isUnanswered;
+    isUnanswered =
+        guard.isPresent()
+            && outage.isEmpty()
+            && NameServers.usesLocalResolver()
+            && LeakGuard.hasOnlyUnansweredQueries(guardTable);
+    if (wasUnanswered && isUnanswered) {
       throw new IOException(
-          "they would bypass the tunnel, and are dropped; have it forward to the --dns server");
+          "they get no response through the tunnel; have it forward to the --dns server");
     }
     return false;
   }

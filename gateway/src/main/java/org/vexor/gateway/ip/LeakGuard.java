@@ -19,6 +19,10 @@ final class LeakGuard {
 
   private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
 
+  /// Matches this host's queries, also over TLS, and records them.
+  private static final String OWN_QUERY =
+      TO_PORT + "{ 53, 853 } fib saddr type local update @asked { th dport }";
+
   private static final String PRIVATE_IPV4 =
       "ip daddr { 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 }";
   private static final List<String> FAMILIES = List.of("ip", "ip6");
@@ -41,6 +45,9 @@ final class LeakGuard {
     List<InetAddress> allDns = Stream.concat(dns.stream(), hostDns.stream()).toList();
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
+    if (!dns.isEmpty()) {
+      addQueryRecords(rules, deviceIndex);
+    }
     addExemptions(rules, "leave", uplinks, allDns);
     for (String family : FAMILIES) {
       set(family, sources)
@@ -77,17 +84,14 @@ final class LeakGuard {
         rules.add("add rule %s queries " + redirect);
         rules.add(
             "add rule %s sources " + TO_TUNNEL + " " + toServers + " ct status dnat masquerade");
-        // A socket that is bound to an interface ignores the routes.
-        rules.add("add rule %s leave " + toServers + " drop");
+        // A socket that is bound to an interface ignores the routes. Bridged frames are not ours.
+        rules.add("add rule %s leave " + toServers + " fib saddr type local drop");
       }
     }
-    rules.add("add set %s dropped { type inet_service; flags dynamic; timeout 15s; }");
+
     rules.add("add rule %s leave ct status dnat return");
     rules.add("add rule %s leave ct direction reply return");
-    rules.add(
-        "add rule %s leave "
-            + TO_PORT
-            + "{ 53, 853 } fib saddr type local update @dropped { th dport } drop");
+    rules.add("add rule %s leave " + OWN_QUERY + " drop");
     return rules;
   }
 
@@ -99,9 +103,25 @@ final class LeakGuard {
         + (servers.isEmpty() ? "drop" : "dnat " + family + " to " + servers.getFirst());
   }
 
-  /// Whether the table has recently dropped a query of this host that it could not redirect.
-  static boolean hasDroppedQueries(String table) {
-    return Nft.run("list set " + table + " dropped").output().contains("elements");
+  private static void addQueryRecords(List<String> rules, int deviceIndex) {
+    for (String name : List.of("asked", "answered")) {
+      rules.add("add set %s " + name + " { type inet_service; flags dynamic; timeout 15s; }");
+    }
+    rules.add("add rule %s leave oif " + deviceIndex + " " + OWN_QUERY);
+    rules.add("add chain %s responses { type filter hook input priority filter; }");
+    rules.add(
+        "add rule %s responses meta iiftype 65534 meta l4proto { tcp, udp } th sport { 53, 853 }"
+            + " update @answered { th sport }");
+  }
+
+  /// Whether this host has recently sent queries that were tunneled or dropped, and none was
+  /// answered.
+  static boolean hasOnlyUnansweredQueries(String table) {
+    return hasElements(table + " asked") && !hasElements(table + " answered");
+  }
+
+  private static boolean hasElements(String set) {
+    return Nft.run("list set " + set).output().contains("elements");
   }
 
   private static void addExemptions(

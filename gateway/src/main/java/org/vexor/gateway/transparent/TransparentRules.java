@@ -26,6 +26,9 @@ public final class TransparentRules implements AutoCloseable {
   /// The number of the routing table, and the priority of the first rule.
   private static final int ROUTING_TABLE = 0x7678;
 
+  /// kube-proxy adds this bit to the mark of a connection's first packet.
+  private static final int KUBE_PROXY_BIT = 0x4000;
+
   private static final int IPV4_PREFIX_BITS = 96;
 
   /// Addresses that take the default route; nothing is sent to them.
@@ -77,7 +80,12 @@ public final class TransparentRules implements AutoCloseable {
     MarkedRoutes routes;
     try {
       routes =
-          MarkedRoutes.open(RedirectRules.MARK, ROUTING_TABLE, ownRoutes, front.udp().size() > 1);
+          MarkedRoutes.open(
+              RedirectRules.MARK,
+              ~KUBE_PROXY_BIT,
+              ROUTING_TABLE,
+              ownRoutes,
+              front.udp().size() > 1);
     } catch (KernelException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
@@ -124,7 +132,14 @@ public final class TransparentRules implements AutoCloseable {
 
   /// Another program's rule is left alone, because it may also select routes that must stay.
   private static boolean requireNoOverride(MarkedRoutes routes, RedirectRules traffic) {
-    for (Network each : traffic.only().isEmpty() ? SAMPLE_DESTINATIONS : traffic.only()) {
+    var destinations = new ArrayList<>(SAMPLE_DESTINATIONS);
+    destinations.removeIf(
+        sample ->
+            !traffic.only().isEmpty()
+                && traffic.only().stream()
+                    .noneMatch(each -> each.contains(sample.high(), sample.low())));
+    destinations.addAll(traffic.only());
+    for (Network each : destinations) {
       OptionalInt table =
           routes.overridingTable(new IpPrefix(each.high(), each.low(), each.prefixBits()));
       if (table.isPresent()) {

@@ -52,15 +52,17 @@ public final class MarkedRoutes implements AutoCloseable {
 
   private final NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0);
   private final int mark;
+  private final int mask;
   private final int number;
 
   private final boolean ownRoutes;
   private final boolean ipv6;
 
-  private MarkedRoutes(int mark, int number, boolean ownRoutes, boolean ipv6) {
+  private MarkedRoutes(int mark, int mask, int number, boolean ownRoutes, boolean ipv6) {
     this.ownRoutes = ownRoutes;
     this.ipv6 = ipv6;
     this.mark = mark;
+    this.mask = mask;
     this.number = number;
   }
 
@@ -71,7 +73,13 @@ public final class MarkedRoutes implements AutoCloseable {
   /// @param ipv6 whether to route IPv6 too
   /// @throws KernelException if a request fails; nothing remains installed
   public static MarkedRoutes open(int mark, int number, boolean ownRoutes, boolean ipv6) {
-    var routes = new MarkedRoutes(mark, number, ownRoutes, ipv6);
+    return open(mark, -1, number, ownRoutes, ipv6);
+  }
+
+  /// Like [#open(int, int, boolean, boolean)], but compares only the bits of `mask` in a mark.
+  @API(status = API.Status.INTERNAL)
+  public static MarkedRoutes open(int mark, int mask, int number, boolean ownRoutes, boolean ipv6) {
+    var routes = new MarkedRoutes(mark, mask, number, ownRoutes, ipv6);
     try {
       routes.remove();
       boolean _ = routes.restore();
@@ -134,11 +142,11 @@ public final class MarkedRoutes implements AutoCloseable {
   }
 
   private RuleRequest mainRule(AddressFamily family) {
-    return new RuleRequest(family, number).mark(mark).lookupMain(1);
+    return new RuleRequest(family, number).mark(mark, mask).lookupMain(1);
   }
 
   private RuleRequest localRule(AddressFamily family) {
-    return new RuleRequest(family, number + 1).mark(mark).lookup(number);
+    return new RuleRequest(family, number + 1).mark(mark, mask).lookup(number);
   }
 
   private boolean addIfAbsent(Request request) {

@@ -27,6 +27,7 @@ final class RuleRequest {
   private static final int FRA_FWMARK = 10;
   private static final int FRA_SUPPRESS_PREFIXLEN = 14;
   private static final int FRA_TABLE = 15;
+  private static final int FRA_FWMASK = 16;
   private static final int FRA_PROTOCOL = 21;
   private static final int FRA_DPORT_RANGE = 24;
   private static final byte FR_ACT_TO_TBL = 1;
@@ -98,6 +99,11 @@ final class RuleRequest {
 
   RuleRequest mark(int mark) {
     return with(request -> request.attribute(FRA_FWMARK, mark));
+  }
+
+  /// Compares only the bits of `mask`.
+  RuleRequest mark(int mark, int mask) {
+    return mark(mark).with(request -> request.attribute(FRA_FWMASK, mask));
   }
 
   /// Matches packets that this host originates.

@@ -53,11 +53,22 @@ final class LeakGuardTest {
 
       assertEquals("172.17.0.1", lab.sourceSeenOverTcp(lab.laptop, "172.17.0.2", 53));
 
-      // Neither a local resolver's TLS nor another address family can be redirected.
+      // Neither a local resolver's private upstream server nor another address family is
+      // redirected.
       Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 127.0.0.1\n");
-      var _ = lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853);
-      tunnel.await(
-          () -> (tunnel.out() + " " + tunnel.err()).contains("the local resolver's queries"));
+      await(
+          "a report of the unanswered queries",
+          () -> {
+            var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
+            return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
+          });
+      await(
+          "readiness while some queries are answered",
+          () -> {
+            var _ = lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853);
+            assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53));
+            return (tunnel.out() + " " + tunnel.err()).contains("restored the local resolver's");
+          });
       Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 2001:db8:1::1\n");
       tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("queries go to 2001:db8:1:"));
 
@@ -117,12 +128,16 @@ final class LeakGuardTest {
           lab.laptop,
           """
           nft 'add table ip kube; add chain ip kube out { type nat hook output priority -100; }
-            add rule ip kube out ip daddr 10.96.0.2 meta mark set mark or 0x4000 dnat to 172.17.0.2'
+            add rule ip kube out ip daddr 10.96.0.2 meta mark set mark or 0x4000 dnat to 172.17.0.2
+            add rule ip kube out ip daddr 10.96.0.3 meta mark set mark or 0x4000 dnat to 203.0.113.80
+            add chain ip kube post { type nat hook postrouting priority 100; }
+            add rule ip kube post meta mark and 0x4000 != 0 meta mark set mark xor 0x4000 masquerade'
           ip route add default via 192.0.2.1 table 101; ip -6 route add default dev eth0 table 102
           """);
       var _ = lab.startProxy(PROXY, 99);
       VexorProcess tunnel = lab.startTunnel("transparent");
-      assertEquals("192.0.2.2", lab.sourceSeenOverTcp(lab.laptop, "10.96.0.2", 80));
+      assertEquals("172.17.0.1", lab.sourceSeenOverTcp(lab.laptop, "10.96.0.2", 80));
+      assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, "10.96.0.3", PORT));
       Supplier<String> output = () -> tunnel.out() + " " + tunnel.err();
       assertFalse(output.get().contains("default route"), output);
 
