@@ -139,9 +139,8 @@ final class FailoverTest {
 
   @Test
   void aSkippedLeaderWindowDoesNotPromoteALaggingNodeThatAdvances() throws RpcException {
-    second.onRequest = () -> second.slot++;
-    first.onRequest = () -> first.slot++;
-    second.slot = 4_000;
+    second.onRequest = () -> second.slot = 4_000L + second.requests.size();
+    first.onRequest = () -> first.slot = 1_000L + first.requests.size();
     assertTrue(rpc.pollSlot(0) > 4_000);
     second.onRequest = () -> {};
     assertEquals(second.slot, rpc.pollSlot(second.slot + 1));
