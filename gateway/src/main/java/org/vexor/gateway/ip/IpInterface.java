@@ -42,7 +42,6 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private Optional<NftTable> guard = Optional.empty();
   private Set<Integer> uplinks = Set.of();
   private boolean isConfigured;
-  private boolean isUnanswered;
 
   /// @param name of an existing interface
   /// @param logger receives state changes
@@ -65,7 +64,12 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     host.keep("the link and routes", HostState.ON_CHANGE, this::restoreRoutes);
     host.keep("the DNS settings", POLL_INTERVAL, this::restoreNameServers);
     if (!options.dns().isEmpty()) {
-      host.keep("the local resolver's queries", RESOLVER_INTERVAL, this::checkLocalResolver);
+      host.keep(
+          "the local resolver's queries",
+          RESOLVER_INTERVAL,
+          new LocalResolverCheck(
+              () -> guard.isPresent() && outage.isEmpty(),
+              () -> LeakGuard.hasOnlyUnansweredQueries(guardTable)));
     }
     host.start();
   }
@@ -121,21 +125,6 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     }
     updateGuard();
     return nameServers.restore(guard.isPresent());
-  }
-
-  /// Fails only at the second check in a row, because a response may be on its way.
-  private boolean checkLocalResolver() throws IOException {
-    boolean wasUnanswered = isUnanswered;
-    isUnanswered =
-        guard.isPresent()
-            && outage.isEmpty()
-            && NameServers.usesLocalResolver()
-            && LeakGuard.hasOnlyUnansweredQueries(guardTable);
-    if (wasUnanswered && isUnanswered) {
-      throw new IOException(
-          "they get no response through the tunnel; have it forward to the --dns server");
-    }
-    return false;
   }
 
   /// Installs the guard with the first configuration, because the proxy's name is resolved before.

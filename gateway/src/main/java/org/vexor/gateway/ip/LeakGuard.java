@@ -84,8 +84,10 @@ final class LeakGuard {
         rules.add("add rule %s queries " + redirect);
         rules.add(
             "add rule %s sources " + TO_TUNNEL + " " + toServers + " ct status dnat masquerade");
-        // A socket that is bound to an interface ignores the routes. Bridged frames are not ours.
+        // A bound socket or another program's policy rule avoids our routes. Frames that are only
+        // bridged have neither a local source nor an input interface.
         rules.add("add rule %s leave " + toServers + " fib saddr type local drop");
+        rules.add("add rule %s leave " + toServers + " iif != 0 drop");
       }
     }
 

@@ -52,10 +52,11 @@ public final class NameServers {
         .toList();
   }
 
-  /// Whether the host's queries go to a local resolver other than systemd-resolved.
-  static boolean usesLocalResolver() {
+  /// The local resolver to which the host's queries go, unless it is systemd-resolved.
+  static Optional<InetAddress> localResolver() {
     return read(RESOLV_CONF).stream()
-        .anyMatch(each -> each.isLoopbackAddress() && !each.equals(RESOLVED_STUB));
+        .filter(each -> each.isLoopbackAddress() && !each.equals(RESOLVED_STUB))
+        .findFirst();
   }
 
   private static List<InetAddress> read(Path file) {

@@ -51,6 +51,9 @@ final class LeakGuardTest {
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.container, LAN_DNS, 53));
       assertTrue(lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853).contains("Timeout"));
 
+      sh(lab.laptop, "ip rule add pref 100 from 172.17.0.2 lookup main");
+      assertTrue(lab.sourceSeenOverTcp(lab.container, TUNNEL_DNS, 53).contains("Timeout"));
+      sh(lab.laptop, "ip rule del pref 100");
       assertEquals("172.17.0.1", lab.sourceSeenOverTcp(lab.laptop, "172.17.0.2", 53));
 
       // Neither a local resolver's private upstream server nor another address family is
@@ -62,13 +65,13 @@ final class LeakGuardTest {
             var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
             return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
           });
-      await(
-          "readiness while some queries are answered",
-          () -> {
-            var _ = lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853);
-            assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53));
-            return (tunnel.out() + " " + tunnel.err()).contains("restored the local resolver's");
-          });
+      var _ =
+          lab.spawn(
+              lab.laptop,
+              "resolver",
+              "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.1 --local=/com/");
+      tunnel.await(
+          () -> (tunnel.out() + " " + tunnel.err()).contains("restored the local resolver's"));
       Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 2001:db8:1::1\n");
       tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("queries go to 2001:db8:1:"));
 

@@ -1,0 +1,89 @@
+package org.vexor.gateway.ip;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import org.vexor.gateway.host.HostState;
+
+/// Fails while the host's local resolver, such as dnsmasq or unbound, cannot reach its upstream
+/// servers. Unanswered queries alone do not show that: they may be another program's, and a
+/// resolver backs off. So they start probes, which continue until one succeeds. Not thread-safe.
+final class LocalResolverCheck implements HostState.Setting {
+  private static final int DNS_PORT = 53;
+  private static final int HEADER_BYTES = 12;
+  private static final int NAME_ERROR = 3;
+
+  private final BooleanSupplier isConnected;
+  private final BooleanSupplier hasOnlyUnansweredQueries;
+
+  /// Open while probes are being sent.
+  private Optional<DatagramSocket> socket = Optional.empty();
+
+  LocalResolverCheck(BooleanSupplier isConnected, BooleanSupplier hasOnlyUnansweredQueries) {
+    this.isConnected = isConnected;
+    this.hasOnlyUnansweredQueries = hasOnlyUnansweredQueries;
+  }
+
+  @Override
+  public boolean restore() throws IOException {
+    Optional<InetAddress> resolver = NameServers.localResolver();
+    if (resolver.isEmpty() || !isConnected.getAsBoolean() || hasSucceeded()) {
+      close();
+    } else if (socket.isPresent()) {
+      probe(resolver.get());
+      throw new IOException(
+          "they get no response through the tunnel; have it forward to the --dns server");
+    } else if (hasOnlyUnansweredQueries.getAsBoolean()) {
+      socket = Optional.of(new DatagramSocket(0, resolver.get()));
+      socket.get().setSoTimeout(1);
+      probe(resolver.get());
+    }
+    return false;
+  }
+
+  /// Asks for the address of a name that no cache has (RFC 1035 §4.1).
+  private void probe(InetAddress resolver) throws IOException {
+    int random = ThreadLocalRandom.current().nextInt();
+    ByteBuffer query = ByteBuffer.allocate(64);
+    query.putShort((short) random).putShort((short) 0x0100).putShort((short) 1); // RD, one question
+    query.position(HEADER_BYTES);
+    for (String label : List.of("vexor-" + Integer.toHexString(random), "example", "com", "")) {
+      query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
+    }
+    query.putShort((short) 1).putShort((short) 1); // type A, class IN
+    socket
+        .orElseThrow()
+        .send(new DatagramPacket(query.array(), query.position(), resolver, DNS_PORT));
+  }
+
+  /// Reads the responses so far, and returns whether any has a conclusive RCODE.
+  private boolean hasSucceeded() throws IOException {
+    var response = new DatagramPacket(new byte[HEADER_BYTES], HEADER_BYTES);
+    try {
+      while (socket.isPresent()) {
+        socket.get().receive(response);
+        int code = response.getData()[3] & 0xf;
+        if (code == 0 || code == NAME_ERROR) {
+          return true;
+        }
+      }
+    } catch (SocketTimeoutException _) {
+      // No more responses.
+    }
+    return false;
+  }
+
+  @Override
+  public void close() {
+    socket.ifPresent(DatagramSocket::close);
+    socket = Optional.empty();
+  }
+}
