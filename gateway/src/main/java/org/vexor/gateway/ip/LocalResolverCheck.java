@@ -15,11 +15,13 @@ import org.vexor.gateway.host.HostState;
 
 /// Fails while the host's local resolver, such as dnsmasq or unbound, cannot reach its upstream
 /// servers. Unanswered queries alone do not show that: they may be another program's, and a
-/// resolver backs off. So they start probes, which continue until one succeeds. Not thread-safe.
+/// resolver backs off. So they start probes of all listed servers, which continue until one
+/// succeeds. Not thread-safe.
 final class LocalResolverCheck implements HostState.Setting {
   private static final int DNS_PORT = 53;
   private static final int HEADER_BYTES = 12;
   private static final int NAME_ERROR = 3;
+  private static final int MAX_RESPONSES = 64;
 
   private final BooleanSupplier isConnected;
   private final BooleanSupplier hasOnlyUnansweredQueries;
@@ -34,23 +36,22 @@ final class LocalResolverCheck implements HostState.Setting {
 
   @Override
   public boolean restore() throws IOException {
-    Optional<InetAddress> resolver = NameServers.localResolver();
-    if (resolver.isEmpty() || !isConnected.getAsBoolean() || hasSucceeded()) {
+    if (!NameServers.usesLocalResolver() || !isConnected.getAsBoolean() || hasSucceeded()) {
       close();
     } else if (socket.isPresent()) {
-      probe(resolver.get());
+      NameServers.listed().forEach(this::probe);
       throw new IOException(
           "they get no response through the tunnel; have it forward to the --dns server");
     } else if (hasOnlyUnansweredQueries.getAsBoolean()) {
-      socket = Optional.of(new DatagramSocket(0, resolver.get()));
+      socket = Optional.of(new DatagramSocket());
       socket.get().setSoTimeout(1);
-      probe(resolver.get());
+      NameServers.listed().forEach(this::probe);
     }
     return false;
   }
 
   /// Asks for the address of a name that no cache has (RFC 1035 §4.1).
-  private void probe(InetAddress resolver) throws IOException {
+  private void probe(InetAddress server) {
     int random = ThreadLocalRandom.current().nextInt();
     ByteBuffer query = ByteBuffer.allocate(64);
     query.putShort((short) random).putShort((short) 0x0100).putShort((short) 1); // RD, one question
@@ -59,19 +60,23 @@ final class LocalResolverCheck implements HostState.Setting {
       query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
     }
     query.putShort((short) 1).putShort((short) 1); // type A, class IN
-    socket
-        .orElseThrow()
-        .send(new DatagramPacket(query.array(), query.position(), resolver, DNS_PORT));
+    try {
+      socket
+          .orElseThrow()
+          .send(new DatagramPacket(query.array(), query.position(), server, DNS_PORT));
+    } catch (IOException _) {
+      // An unreachable server gives no response, which the next check reports.
+    }
   }
 
   /// Reads the responses so far, and returns whether any has a conclusive RCODE.
   private boolean hasSucceeded() throws IOException {
     var response = new DatagramPacket(new byte[HEADER_BYTES], HEADER_BYTES);
     try {
-      while (socket.isPresent()) {
+      for (int i = 0; i < MAX_RESPONSES && socket.isPresent(); i++) {
         socket.get().receive(response);
         int code = response.getData()[3] & 0xf;
-        if (code == 0 || code == NAME_ERROR) {
+        if (response.getPort() == DNS_PORT && (code == 0 || code == NAME_ERROR)) {
           return true;
         }
       }

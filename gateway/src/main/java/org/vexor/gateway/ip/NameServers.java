@@ -52,11 +52,15 @@ public final class NameServers {
         .toList();
   }
 
-  /// The local resolver to which the host's queries go, unless it is systemd-resolved.
-  static Optional<InetAddress> localResolver() {
-    return read(RESOLV_CONF).stream()
-        .filter(each -> each.isLoopbackAddress() && !each.equals(RESOLVED_STUB))
-        .findFirst();
+  /// Whether the host's queries go to a local resolver other than systemd-resolved.
+  static boolean usesLocalResolver() {
+    return listed().stream()
+        .anyMatch(each -> each.isLoopbackAddress() && !each.equals(RESOLVED_STUB));
+  }
+
+  /// The name servers that the host's programs query.
+  static List<InetAddress> listed() {
+    return read(RESOLV_CONF);
   }
 
   private static List<InetAddress> read(Path file) {
