@@ -6,6 +6,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class LocalResolverCheck implements HostState.Setting {
       socket
           .orElseThrow()
           .send(new DatagramPacket(query.array(), query.position(), server, DNS_PORT));
-    } catch (IOException _) {
+    } catch (IOException | UnsupportedAddressTypeException _) {
       // An unreachable server gives no response, which the next check reports.
     }
   }
