@@ -193,8 +193,10 @@ final class FastRestartTest {
     assertFalse(advertises(restart(node)));
   }
 
+  /// On another port, the earlier contact info stays active for 15 s from its arrival. The pull
+  /// filter that covers it depends on the key, so it may arrive until the entrypoint drops it.
   @ParameterizedTest
-  @CsvSource({"9001, 11", "9101, 19"})
+  @CsvSource({"9001, 11", "9101, 30"})
   void anEarlierRunWithAnotherIdentityDelaysAStartOnlyBriefly(int port, int seconds)
       throws Exception {
     Membership earlier = open(Keypair.generate(), GOSSIP.withPort(port), Optional.empty());
