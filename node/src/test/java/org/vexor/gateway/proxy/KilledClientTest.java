@@ -82,10 +82,10 @@ final class KilledClientTest {
                 "--status-socket",
                 "none")) {
       awaitEcho(awaitListenPort(client), target);
-      // The proxy's admission control counts the open tunnels.
-      assertEquals(1, proxy.gate().ledger().tunnels());
+      // The proxy's admission control counts the open tunnels, and briefly a readiness probe.
+      Await.until(() -> proxy.gate().ledger().tunnels() == 1);
       // The dashboard's totals count open tunnels, and the datagrams in both directions.
-      assertEquals(1, ProxyFigures.totals(proxy).tunnels());
+      Await.until(() -> ProxyFigures.totals(proxy).tunnels() == 1);
       Await.until(
           () ->
               ProxyFigures.totals(proxy).bytesIn() > 0
