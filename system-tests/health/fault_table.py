@@ -86,7 +86,8 @@ LANES = [
     ]),
     (Tunnels, [
         clients("proxy-silent", lambda lane: lane.clients_filtered("drop"), SILENT, NOT_NETWORK + "|Connection refused", quick=True),
-        clients("proxy-refused", lambda lane: lane.clients_filtered("meta l4proto tcp " + RESET, "reject"), REFUSED, NOT_NETWORK),
+        # The proxy's own packets still arrive, so a QUIC connection can outlast the first 30 s.
+        clients("proxy-refused", lambda lane: lane.clients_filtered("meta l4proto tcp " + RESET, "reject"), REFUSED + "|not responded to a probe", NOT_NETWORK),
         Fault("proxy-lossy", lambda lane: lane.clients_filtered("numgen random mod 100 < 5 drop")),
         Fault("proxy-udp-blocked", lambda lane: lane.clients_filtered("meta l4proto udp drop")),
         Fault("roaming-after-fallback", lambda lane: lane.roaming_after_fallback(), (), SILENT + "|no .*tunnel", NOT_NETWORK, may_break=Tunnels.CLIENTS),
