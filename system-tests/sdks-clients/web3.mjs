@@ -22,6 +22,9 @@ async function transfer(lamports) {
 
 // web3.js does not catch the failure of the status request that it makes during a confirmation.
 process.on("unhandledRejection", console.error);
+// While its WebSocket is closing, web3.js retries a call for ever without yielding (solana-web3.js#3761). This makes it wait for the next connection.
+const call = connection._rpcWebSocket.call.bind(connection._rpcWebSocket);
+connection._rpcWebSocket.call = (...request) => call(...request).catch(async (error) => Promise.reject(await sleep(100, error)));
 connection.onSlotChange(({ slot }) => console.log("web3,slots update", `${slot}`));
 console.log("web3,transfers payer", payer.publicKey.toBase58());
 for (let lamports = 10 ** 6; ; await sleep(300)) transfer(lamports++);
