@@ -83,6 +83,23 @@ final class LeakGuardTest {
   }
 
   @Test
+  void aLocalResolverIsProbedAlthoughAnIpv6ServerIsListedAndIpv6IsDisabled() throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      sh(lab.laptop, "sysctl -qw net.ipv6.conf.all.disable_ipv6=1");
+      var _ = lab.startProxy(PROXY, 99);
+      VexorProcess tunnel = lab.startTunnel("ip --dns " + TUNNEL_DNS);
+      Files.writeString(
+          directory.resolve("etc/resolv.conf"), "nameserver ::1\nnameserver 127.0.0.1\n");
+      await(
+          "a report of the unanswered queries",
+          () -> {
+            var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
+            return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
+          });
+    }
+  }
+
+  @Test
   void aProxyThatMovesIsFoundBesideALocalResolver() throws Exception {
     try (var lab = new NetworkLab(directory)) {
       var _ =
