@@ -18,6 +18,7 @@ public final class SilentPeer {
   /// this process was paused.
   private static final int MAX_UNREACHABLE_ERRORS = 9;
 
+  /// A multiple of the poll interval of [SilenceWatch], to which it is rounded up.
   private static final long UNREACHABLE_RETRY_NS = 250_000_000;
 
   /// This peer's index in the list of [SilenceWatch], or a negative value after its removal.
