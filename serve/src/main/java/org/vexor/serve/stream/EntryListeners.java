@@ -15,6 +15,14 @@ record EntryListeners(List<EntryListener> listeners) implements EntryListener {
   }
 
   @Override
+  public void piece(
+      long slot, int firstIndex, int lastIndex, int precedingEntries, byte[] bytes, int length) {
+    for (EntryListener listener : listeners) {
+      listener.piece(slot, firstIndex, lastIndex, precedingEntries, bytes, length);
+    }
+  }
+
+  @Override
   public void voided(long slot, int beforeIndex) {
     listeners.forEach(listener -> listener.voided(slot, beforeIndex));
   }

@@ -18,10 +18,10 @@ import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// Serves `SubscribeEntries` of Jito's ShredStream gRPC protocol. Each batch of entries is sent as
-/// soon as it is complete, even before earlier batches of its block. The protocol has no message
-/// for a retracted batch or the end of a slot, so these are not reported. It has none for a gap
-/// either, so by default a gap ends the calls that it affects.
+/// Serves `SubscribeEntries` of Jito's ShredStream gRPC protocol. Each entry is sent as soon as it
+/// can be read, even before earlier batches of its block. The protocol has no message for a
+/// retracted batch or the end of a slot, so these are not reported. It has none for a gap either,
+/// so by default a gap ends the calls that it affects.
 final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   private final Feed<Call> feed;
   private final boolean ignoresGaps;
@@ -75,6 +75,11 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   @Override
   public boolean isOrdered() {
     return false;
+  }
+
+  @Override
+  public boolean takesPieces() {
+    return true;
   }
 
   @Override

@@ -50,6 +50,19 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
   ///   a block without that marker
   public static TestBlock of(
       long slot, long parent, List<List<Transaction>> voided, List<List<Transaction>> batches) {
+    return ofEntries(slot, parent, voided, batches.stream().map(List::of).toList());
+  }
+
+  /// A block whose parent is the previous slot, with one batch of these entries.
+  static TestBlock withOneBatch(long slot, List<List<Transaction>> entries) {
+    return ofEntries(slot, slot - 1, List.of(), List.of(entries));
+  }
+
+  private static TestBlock ofEntries(
+      long slot,
+      long parent,
+      List<List<Transaction>> voided,
+      List<List<List<Transaction>>> batches) {
     List<byte[]> shreds = new ArrayList<>();
     ShredSink sink = dataShredsTo(shreds);
     var shredder = new BlockShredder(new Ed25519Signer(PAYER)::sign, SHRED_VERSION);
@@ -64,7 +77,9 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
       shredder.update(new UpdateParent(parent, Hash.ZERO), sink::accept);
     }
     var chain = new EntryChain(Hash.ZERO);
-    batches.forEach(batch -> shredder.entries(List.of(chain.record(1, batch)), sink::accept));
+    for (List<List<Transaction>> batch : batches) {
+      shredder.entries(batch.stream().map(entry -> chain.record(1, entry)).toList(), sink::accept);
+    }
     var votes =
         new BlsAggregate(
             Octets.of(new byte[BlsAggregate.COMPRESSED_BYTES]), Octets.of(new byte[] {0, 1, 0, 1}));
@@ -81,6 +96,7 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
         new ChainEntry.Block(new BlockRef(slot, id), parent),
         shreds,
         batches.stream()
+            .flatMap(List::stream)
             .flatMap(List::stream)
             .map(each -> each.signatures().getFirst().toString())
             .toList());

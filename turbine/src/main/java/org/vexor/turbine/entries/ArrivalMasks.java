@@ -6,7 +6,7 @@ import org.vexor.turbine.shred.ShredView;
 /// Not thread-safe.
 ///
 /// It divides each slot into groups of 32 consecutive data shreds, and keeps bit masks for recent
-/// groups in a direct-mapped table. A collision in the table only delays a batch until the next
+/// groups in a direct-mapped table. A collision in the table only delays entries until the next
 /// wake-up.
 final class ArrivalMasks {
   private static final int TABLE_SIZE = 8_192;
@@ -15,13 +15,10 @@ final class ArrivalMasks {
   /// larger than the number of groups in a typical block.
   private static final int GROUPS_PER_SLOT = 67;
 
-  /// The thread also wakes when a group lacks only its last three shreds. It buffers the others
-  /// while those arrive, which leaves less to do once the batch is complete.
-  private static final int NEARLY_COMPLETE = -1 >>> 3;
-
   private final long[] keys = new long[TABLE_SIZE];
   private final int[] present = new int[TABLE_SIZE];
   private final int[] batchEnds = new int[TABLE_SIZE];
+  private final boolean[] hasProvedEnd = new boolean[TABLE_SIZE];
   private long newestSlot = -1;
 
   /// Records the arrival of a data shred, and returns whether to wake the thread.
@@ -33,6 +30,7 @@ final class ArrivalMasks {
       keys[tableIndex] = key;
       present[tableIndex] = 0;
       batchEnds[tableIndex] = 0;
+      hasProvedEnd[tableIndex] = false;
     }
     int bit = 1 << (shred.index() % Integer.SIZE);
     present[tableIndex] |= bit;
@@ -40,13 +38,18 @@ final class ArrivalMasks {
     boolean isNewSlot = shred.slot() > newestSlot;
     newestSlot = Math.max(newestSlot, shred.slot());
 
+    boolean isFirstProofOfEnd = !hasProvedEnd[tableIndex] && BatchPrefixes.provesEnd(shred);
+    hasProvedEnd[tableIndex] |= isFirstProofOfEnd;
+
     // Compute the mask of the shreds in this group that belong to the same batch as this shred.
     int upToEnd = (Integer.lowestOneBit(batchEnds[tableIndex] & -bit) << 1) - 1;
     int previousEnd = Integer.highestOneBit(batchEnds[tableIndex] & (bit - 1));
     int batchMask = previousEnd == 0 ? upToEnd : upToEnd & -(previousEnd << 1);
+    // A shred without a payload adds no entry, so it matters only if it completes the batch.
+    int needed = shred.payloadBytes() == 0 ? batchMask : batchMask & (bit - 1);
     return isNewSlot
+        || isFirstProofOfEnd
         || shred.isDataComplete()
-        || (present[tableIndex] & batchMask) == batchMask
-        || present[tableIndex] == NEARLY_COMPLETE;
+        || (present[tableIndex] & needed) == needed;
   }
 }

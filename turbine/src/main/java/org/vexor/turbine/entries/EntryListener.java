@@ -31,6 +31,17 @@ public interface EntryListener {
   /// @param length the number of bytes, without padding
   void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length);
 
+  /// Called with the next entries of an incomplete batch, as soon as the batch's shreds up to them
+  /// are present. The pieces of a batch are consecutive, beginning with its first entry. Once the
+  /// batch is complete, [#entries] delivers all of it, including these entries.
+  ///
+  /// @param firstIndex the index of the batch's first data shred
+  /// @param lastIndex the index of the last data shred of the FEC set in which the piece ends
+  /// @param precedingEntries the number of entries in the batch's earlier pieces
+  /// @param bytes the piece, in the format of a batch; valid until this method returns
+  default void piece(
+      long slot, int firstIndex, int lastIndex, int precedingEntries, byte[] bytes, int length) {}
+
   /// Called when the leader switches to another parent. The batches before data shred `beforeIndex`
   /// must be discarded, and no more of them follow. Later batches may repeat their transactions.
   void voided(long slot, int beforeIndex);

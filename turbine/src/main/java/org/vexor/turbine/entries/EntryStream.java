@@ -26,7 +26,8 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Passes each batch of entries to a listener as soon as all its shreds have arrived.
+/// Passes each batch of entries to a listener as soon as all its shreds have arrived, and pieces of
+/// it before that.
 ///
 /// The thread that verifies shreds supplies them ([ShredSink]) and the outcome of their blocks
 /// ([BlockListener]). It only copies records into a ring buffer, and never blocks. The listener's
@@ -252,7 +253,8 @@ public final class EntryStream implements ShredSink, BlockListener {
     }
   }
 
-  /// Processes a bounded number of records and finality events, and calls the listener.
+  /// Processes a bounded number of records and finality events, and calls the listener. Pieces are
+  /// emitted last, so that a burst of shreds yields one piece, or none if it completes its batch.
   ///
   /// @return the number processed; 0 if there are none, or while a block is read from the [Store]
   public int doWork() {
@@ -267,6 +269,9 @@ public final class EntryStream implements ShredSink, BlockListener {
         break;
       }
       workCount++;
+    }
+    if (!slots.isWaiting()) {
+      slots.emitPieces();
     }
     return workCount;
   }

@@ -1,5 +1,6 @@
 package org.vexor.turbine.entries;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -16,7 +17,7 @@ import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Buffers the data shreds of one slot, and passes each entry batch to an [EntryListener] as soon
-/// as all its shreds are present. Not thread-safe.
+/// as all its shreds are present. [BatchPrefixes] reads the incomplete ones. Not thread-safe.
 final class SlotBatches {
   /// How the slot was closed, as reported to the listener.
   sealed interface Outcome {
@@ -37,6 +38,7 @@ final class SlotBatches {
 
   private final long slot;
   private final EntryListener listener;
+  private final BatchPrefixes prefixes;
 
   /// A stack of free shred buffers. The most recently used one is likely still in the CPU cache.
   private final ArrayDeque<byte[]> bufferPool;
@@ -69,6 +71,7 @@ final class SlotBatches {
     this.slot = slot;
     this.listener = listener;
     this.bufferPool = bufferPool;
+    prefixes = new BatchPrefixes(slot, listener);
   }
 
   /// Adds a shred, and emits the batches that it completes.
@@ -85,11 +88,12 @@ final class SlotBatches {
     shreds[index] = buffer;
     heldBytes += buffer.length;
     received.set(index);
+    prefixes.add(shred);
     if (shred.isDataComplete()) {
       batchEnds.set(index);
     }
     emitIfComplete(index, deshredder, reader);
-    if (shred.isDataComplete() && received.get(index + 1)) {
+    if (outcome == null && shred.isDataComplete() && received.get(index + 1)) {
       emitIfComplete(index + 1, deshredder, reader); // only now is the next batch's start known
     }
     closeIfComplete();
@@ -111,9 +115,20 @@ final class SlotBatches {
       shreds[shredIndex] = null;
     }
     emittedShreds += last - first + 1;
-    if (first >= firstValidIndex) {
-      emit(first, last, deshredder.bytes(), deshredder.length(), reader);
+    boolean arePiecesValid = prefixes.remove(first, last);
+    if (first < firstValidIndex) {
+      return;
     }
+    if (arePiecesValid) {
+      emit(first, last, deshredder.bytes(), deshredder.length(), reader);
+    } else {
+      closeAsGap(ChainEntry.Reason.UNREADABLE);
+    }
+  }
+
+  /// Emits the entries of incomplete batches that have become readable since the last call.
+  void emitPieces(ByteBuffer buffer) {
+    prefixes.read(shreds, firstValidIndex, buffer);
   }
 
   private void emit(int first, int last, byte[] bytes, int length, EntryBatchReader reader) {
@@ -199,9 +214,9 @@ final class SlotBatches {
   }
 
   /// Closes the slot because the block with ID `replacementId` replaces it. The listener is
-  /// notified only if a batch has been completed.
+  /// notified only if a batch has been completed, or a piece of one emitted.
   void replace(Hash replacementId) {
-    if (emittedShreds > 0) {
+    if (emittedShreds > 0 || prefixes.hasDelivered()) {
       listener.replaced(slot, replacementId);
     }
     close(new Outcome.Abandoned());

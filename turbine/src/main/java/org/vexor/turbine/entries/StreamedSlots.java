@@ -1,5 +1,6 @@
 package org.vexor.turbine.entries;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ final class StreamedSlots {
   private final long maxHeldBytes;
   private final Deshredder deshredder = new Deshredder();
   private final EntryBatchReader reader = new EntryBatchReader();
+  private final ByteBuffer pieceBuffer = BatchPrefixes.newBuffer();
   private final ArrayDeque<byte[]> bufferPool = new ArrayDeque<>();
   private final LinkedHashMap<Long, SlotBatches> open = new LinkedHashMap<>();
   private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();
@@ -86,6 +88,13 @@ final class StreamedSlots {
     }
     if (heldBytes > maxHeldBytes) {
       freeMemory(isStored ? slotNumber : -1);
+    }
+  }
+
+  /// Emits the entries of incomplete batches that have become readable since the last call.
+  void emitPieces() {
+    for (SlotBatches slot : open.values()) {
+      slot.emitPieces(pieceBuffer);
     }
   }
 

@@ -1,5 +1,5 @@
 /// Emits each batch of entries as soon as all its shreds have arrived, without waiting for the rest
-/// of the block. Start with [EntryStream].
+/// of the block, and its first entries even earlier. Start with [EntryStream].
 ///
 /// ```
 /// verifying thread                          listener's thread

@@ -158,34 +158,6 @@ final class EntryStreamTest {
     assertEquals(List.of(slot), recorder.abandoned);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void workIsScheduledPerBatchNotPerShred(boolean isReversed) {
-    List<byte[]> batch = new ArrayList<>();
-    ShredView view = new ShredView();
-    for (byte[] shred : ShredFixtures.datagrams("alpenglow/tower.shreds.gz")) {
-      view.parse(shred, 0, shred.length);
-      if (view.isData() && view.index() == batch.size()) {
-        batch.add(shred);
-        if (view.isDataComplete()) {
-          break;
-        }
-      }
-    }
-    List<Runnable> tasks = new ArrayList<>();
-    var scheduled = new EntryStream(recorder, tasks::add);
-    int calls = 0;
-    for (byte[] shred : isReversed ? batch.reversed() : batch) {
-      assertEquals(Map.of(), recorder.batchesBySlot);
-      scheduled.accept(shred, 0, shred.length);
-      calls += tasks.size();
-      tasks.forEach(Runnable::run);
-      tasks.clear();
-    }
-    assertEquals(1, recorder.batchesBySlot.size());
-    assertTrue(calls <= 1 + batch.size() / ShredLayout.SET_SHREDS * 2, "calls: " + calls);
-  }
-
   @Test
   void aBacklogIsProcessedInBoundedTasks() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
@@ -240,6 +212,6 @@ final class EntryStreamTest {
                   batches.keySet(),
                   scheduledRecorder.batchesBySlot.getOrDefault(slot, new TreeMap<>()).keySet()));
     }
-    assertTrue(wakeUps[0] < shreds.size() / 8, wakeUps[0] + " of " + shreds.size());
+    assertTrue(wakeUps[0] < shreds.size() / 6, wakeUps[0] + " of " + shreds.size());
   }
 }

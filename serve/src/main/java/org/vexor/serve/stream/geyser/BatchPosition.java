@@ -7,9 +7,16 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// @param bankId identifies the version of the slot's block, since a block can be replaced or
 ///   change its parent
 /// @param firstShred the index of the batch's first data shred
-/// @param lastShred the index of the batch's last data shred, inclusive
-record BatchPosition(long slot, long bankId, int firstShred, int lastShred) {
+/// @param lastShred the index of the batch's last data shred, inclusive; for a piece, that of the
+///   FEC set in which it ends
+/// @param precedingEntries distinguishes the pieces of a batch
+record BatchPosition(long slot, long bankId, int firstShred, int lastShred, int precedingEntries) {
   static BatchPosition of(StreamEvent.Batch batch) {
-    return new BatchPosition(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
+    return new BatchPosition(
+        batch.slot(),
+        batch.bankId(),
+        batch.firstShred(),
+        batch.lastShred(),
+        batch.precedingEntries());
   }
 }

@@ -15,8 +15,8 @@ import org.vexor.serve.stream.grpc.Subscription;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// Serves Yellowstone's `SubscribeDeshred` call. The transactions of each entry batch are sent as
-/// soon as the batch is complete, even before those of an earlier batch.
+/// Serves Yellowstone's `SubscribeDeshred` call. The transactions of each entry are sent as soon as
+/// the entry can be read, even before those of an earlier batch.
 final class DeshredFeed extends SubscriberFeed {
   DeshredFeed(History history) {
     var writer = new TransactionWriter();
@@ -93,6 +93,11 @@ final class DeshredFeed extends SubscriberFeed {
   @Override
   public boolean isOrdered() {
     return false;
+  }
+
+  @Override
+  public boolean takesPieces() {
+    return true;
   }
 
   @Override

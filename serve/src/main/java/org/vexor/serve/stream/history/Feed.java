@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,8 +36,9 @@ public final class Feed<S> {
   private final Optional<Replays<S>> replays;
   private final LinkedHashMap<S, Position<S>> positions = new LinkedHashMap<>();
 
-  /// The consumers of the event that is being delivered; empty between deliveries.
-  private final List<S> recipients = new ArrayList<>();
+  /// The consumers of the event that is being delivered, by the part of it that they have already
+  /// received in pieces; empty between deliveries.
+  private final Map<SentPieces.Prefix, List<S>> recipients = new LinkedHashMap<>();
 
   private final AtomicBoolean isTurnScheduled = new AtomicBoolean();
 
@@ -164,8 +166,7 @@ public final class Feed<S> {
           wake();
         } else if (output.hasRoom(position.consumer)) {
           position.advance(event);
-          position.coverage.record(event);
-          recipients.add(position.consumer);
+          addRecipient(position, event);
         }
       }
       shouldPrefetch |= position.sequence != log.end() && output.needsTables(position.consumer);
@@ -178,11 +179,35 @@ public final class Feed<S> {
     replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
   }
 
-  private void deliverToRecipients(StreamEvent event) {
-    if (!recipients.isEmpty()) {
-      output.deliver(recipients, event);
-      recipients.clear();
+  /// Delivers a piece of an incomplete batch to the consumers that are up to date and have room for
+  /// it. The others receive its entries with the batch.
+  void offerPiece(StreamEvent.Batch piece) {
+    if (!output.takesPieces()) {
+      return;
     }
+    List<S> consumers = new ArrayList<>();
+    for (Position<S> position : positions.values()) {
+      if (output.hasRoom(position.consumer) && position.take(piece, log)) {
+        consumers.add(position.consumer);
+      }
+    }
+    if (!consumers.isEmpty()) {
+      output.deliver(consumers, piece);
+    }
+  }
+
+  private void addRecipient(Position<S> position, StreamEvent event) {
+    position.coverage.record(event);
+    recipients
+        .computeIfAbsent(position.pieces.remove(event), _ -> new ArrayList<>())
+        .add(position.consumer);
+  }
+
+  private void deliverToRecipients(StreamEvent event) {
+    recipients.forEach(
+        (sent, consumers) ->
+            sent.removeFrom(event).ifPresent(rest -> output.deliver(consumers, rest)));
+    recipients.clear();
   }
 
   /// Runs one turn, which ends after one batch or [#MAX_EVENTS_PER_TURN] events, and then schedules
@@ -228,8 +253,7 @@ public final class Feed<S> {
       }
       if (event != null) {
         advance(position, next);
-        position.coverage.record(event);
-        recipients.add(position.consumer);
+        addRecipient(position, event);
         positions.putLast(position.consumer, position);
       }
     }
@@ -316,8 +340,8 @@ public final class Feed<S> {
   private void reportLostBatch(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     advance(position, evicted);
-    recipients.add(position.consumer);
-    deliverToRecipients(
+    output.deliver(
+        List.of(position.consumer),
         new StreamEvent.Dead(
             slot, evicted.header().bankId(), LiveBlocks.ABANDONED, Optional.empty()));
     reportLostBlock(position.consumer, slot);

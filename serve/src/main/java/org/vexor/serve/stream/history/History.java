@@ -56,7 +56,7 @@ public final class History {
     this.tables = tables;
     this.streamThread = streamThread;
     log = new EventLog(memoryBytes);
-    live = new LiveBlocks(this::append, clusterSlot, memoryBytes / 2);
+    live = new LiveBlocks(this::append, this::offerPiece, clusterSlot, memoryBytes / 2);
     this.canVerifyFinality = canVerifyFinality;
     settledSlots = stored.map(blocks -> new SettledSlots(live, blocks));
   }
@@ -102,6 +102,16 @@ public final class History {
     }
     if (stored.isEmpty() && log.isHalfFull()) {
       feeds.forEach(Feed::deliverBeforeEviction);
+    }
+  }
+
+  /// Offers a piece of an incomplete batch to the feeds. Pieces are not logged: a consumer that
+  /// misses one receives its entries with the batch.
+  private void offerPiece(StreamEvent.Batch piece) {
+    if (settledSlots.isEmpty() || settledSlots.get().admit(piece)) {
+      for (Feed<?> feed : feeds) {
+        feed.offerPiece(piece);
+      }
     }
   }
 

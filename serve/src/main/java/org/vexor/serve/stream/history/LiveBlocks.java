@@ -51,6 +51,7 @@ public final class LiveBlocks implements EntryListener {
   private static final int WARNING_INTERVAL_SLOTS = 10_000;
 
   private final Consumer<StreamEvent> eventSink;
+  private final Consumer<StreamEvent.Batch> pieceSink;
   private final LongSupplier clusterSlot;
   private final long maxBytes;
   private final AtomicLong unknownFormats = new AtomicLong();
@@ -72,13 +73,19 @@ public final class LiveBlocks implements EntryListener {
   /// Creates an instance without blocks.
   ///
   /// @param eventSink receives each event
+  /// @param pieceSink receives each piece of an incomplete batch
   /// @param clusterSlot supplies the upper bound for [#newestSlot]
   /// @param maxBytes the memory limit for complete blocks; it should be large enough to hold a
   ///   block until it is finalized
-  LiveBlocks(Consumer<StreamEvent> eventSink, LongSupplier clusterSlot, long maxBytes) {
+  LiveBlocks(
+      Consumer<StreamEvent> eventSink,
+      Consumer<StreamEvent.Batch> pieceSink,
+      LongSupplier clusterSlot,
+      long maxBytes) {
     this.clusterSlot = clusterSlot;
     this.maxBytes = maxBytes;
     this.eventSink = eventSink;
+    this.pieceSink = pieceSink;
   }
 
   /// Records that the slot's block failed verification. Call it before [#finished]. Thread-safe.
@@ -107,6 +114,22 @@ public final class LiveBlocks implements EntryListener {
       eventSink.accept(batchEvent(block, batch, true));
     }
     emitOrderedBatches(block, emittedCount, firstIndex);
+  }
+
+  @Override
+  public void piece(
+      long slot, int firstIndex, int lastIndex, int precedingEntries, byte[] bytes, int length) {
+    pieceSink.accept(
+        new StreamEvent.Batch(
+            slot,
+            bankId(slot),
+            firstIndex,
+            lastIndex,
+            true,
+            -1,
+            -1,
+            precedingEntries,
+            Arrays.copyOf(bytes, length)));
   }
 
   @Override
@@ -160,6 +183,7 @@ public final class LiveBlocks implements EntryListener {
         isFirstEvent,
         batch.firstEntry(),
         batch.firstTransaction(),
+        0,
         batch.bytes());
   }
 

@@ -9,6 +9,13 @@ public interface Output<S> {
   /// soon as it is complete.
   boolean isOrdered();
 
+  /// Whether entries are delivered before their batch is complete; only if not [#isOrdered]. A
+  /// batch can then arrive as several [StreamEvent.Batch] events, which have each of its entries
+  /// once.
+  default boolean takesPieces() {
+    return false;
+  }
+
   /// Whether the consumer can take another event. After returning false, the output must call
   /// [Feed#wake] when the consumer has room again.
   boolean hasRoom(S consumer);

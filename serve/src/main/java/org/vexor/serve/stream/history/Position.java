@@ -27,6 +27,7 @@ final class Position<S> {
   final S consumer;
   final Coverage coverage;
   final FutureSlotCheck startCheck;
+  final SentPieces pieces = new SentPieces();
 
   /// The events to deliver before those of the live log: the events of replayed blocks, gaps and
   /// retractions.
@@ -101,6 +102,7 @@ final class Position<S> {
       slots.accept(event instanceof StreamEvent.Gap gap ? gap.gap().firstSlot() : event.slot());
       slots.accept(event.slot());
       withholdSlot(event.slot());
+      pieces.clear(event.slot());
     }
     return slots;
   }
@@ -179,9 +181,22 @@ final class Position<S> {
       case StreamEvent.Dead dead -> {
         withheldSlots.remove(dead.slot());
         incompleteBankIds.remove(dead.bankId());
+        pieces.clear(dead.slot());
       }
+      case StreamEvent.Completed _ -> pieces.clear(event.slot());
       default -> {}
     }
+  }
+
+  /// Records a piece as sent if the consumer has received all earlier events and pieces, and
+  /// returns whether it has.
+  boolean take(StreamEvent.Batch piece, EventLog log) {
+    boolean isTaken =
+        sequence == log.end() && backlog.isEmpty() && accepts(piece, false) && pieces.add(piece);
+    if (isTaken) {
+      joinedSlot = Math.min(joinedSlot, piece.slot());
+    }
+    return isTaken;
   }
 
   /// Whether a later event retracts the batch.

@@ -25,6 +25,8 @@ public sealed interface StreamEvent {
   ///   known yet
   /// @param firstTransaction the index of its first transaction in the block; negative if it is not
   ///   known yet
+  /// @param precedingEntries the number of the batch's entries before those in `bytes`; 0 unless
+  ///   the output [takes pieces][Output#takesPieces]
   /// @param bytes the serialized batch, a u64 entry count followed by the entries; never modified
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Batch(
@@ -35,9 +37,14 @@ public sealed interface StreamEvent {
       boolean isFirstEvent,
       int firstEntry,
       int firstTransaction,
+      int precedingEntries,
       byte[] bytes)
       implements StreamEvent {
     Batch withBytes(byte[] contents) {
+      return withEntriesFrom(precedingEntries, contents);
+    }
+
+    Batch withEntriesFrom(int entry, byte[] contents) {
       return new Batch(
           slot,
           bankId,
@@ -46,6 +53,7 @@ public sealed interface StreamEvent {
           isFirstEvent,
           firstEntry,
           firstTransaction,
+          entry,
           contents);
     }
 

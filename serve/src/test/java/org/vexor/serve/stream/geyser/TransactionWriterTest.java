@@ -38,7 +38,7 @@ import org.vexor.solana.transaction.TransactionView;
 
 /// Tests the hand-written serializer by parsing its output with the generated protobuf classes.
 final class TransactionWriterTest {
-  private static final BatchPosition POSITION = new BatchPosition(9, 3, 32, 63);
+  private static final BatchPosition POSITION = new BatchPosition(9, 3, 32, 63, 0);
   private static final List<Pubkey> KEYS =
       List.of(
           TestBlock.key(1),
