@@ -17,11 +17,11 @@ import org.vexor.solana.entry.EntryChain;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.turbine.shredder.BlockShredder;
 
-/// Blocks with mainnet's transaction mix, one FEC set per batch, the same in every run.
+/// Blocks with mainnet's transaction mix, the same in every run.
 final class MixedBlocks {
   static final int TRANSACTIONS = 450;
   static final int SET_SHREDS = 64;
-  private static final int BATCH_BYTES = 30_800;
+  private static final int SET_BYTES = 30_800;
   private static final int ENTRY_BYTES = 48;
 
   /// Data and coding shreds, one FEC set after another.
@@ -35,7 +35,23 @@ final class MixedBlocks {
   private final EntryChain chain = new EntryChain(Hash.ZERO);
   private final SplittableRandom random = new SplittableRandom(1);
   private Hash parentId = Hash.ZERO;
+  private final boolean hasLongBatches;
   private long slot = SyntheticSlots.FIRST_SLOT;
+
+  private MixedBlocks(boolean hasLongBatches) {
+    this.hasLongBatches = hasLongBatches;
+  }
+
+  /// Blocks with one FEC set per batch.
+  static MixedBlocks withShortBatches() {
+    return new MixedBlocks(false);
+  }
+
+  /// Blocks in which a third of the batches have two FEC sets, as on mainnet. They have no version
+  /// 1 transactions, which Jito's ShredStream proxy cannot parse.
+  static MixedBlocks withLongBatches() {
+    return new MixedBlocks(true);
+  }
 
   /// Adds blocks with at least `count` shreds in total, and returns the next slot.
   long extend(int count) {
@@ -43,15 +59,15 @@ final class MixedBlocks {
       shredder.begin(
           slot, new BlockComponent.Header(slot - 1, parentId), Hash.ZERO.bytes(), this::keep);
       List<Entry> batch = new ArrayList<>();
-      int bytes = 0;
+      int room = nextBatchBytes();
       for (int index = 0; index < TRANSACTIONS; index++) {
-        Transaction transaction = TransactionMix.next(slot, index, random);
-        if (bytes + ENTRY_BYTES + transaction.lengthBytes() > BATCH_BYTES) {
+        Transaction transaction = nextTransaction(index);
+        if (ENTRY_BYTES + transaction.lengthBytes() > room) {
           shredder.entries(batch, this::keep);
           batch.clear();
-          bytes = 0;
+          room = nextBatchBytes();
         }
-        bytes += ENTRY_BYTES + transaction.lengthBytes();
+        room -= ENTRY_BYTES + transaction.lengthBytes();
         batch.add(chain.record(1, List.of(transaction)));
         feePayers.add(transaction.message().accounts().getFirst());
       }
@@ -59,6 +75,17 @@ final class MixedBlocks {
       parentId = shredder.end(new Footer(Hash.ZERO, 0, "bench"), chain.tick(1), this::keep);
     }
     return slot;
+  }
+
+  private int nextBatchBytes() {
+    return hasLongBatches && random.nextInt(3) == 0 ? 2 * SET_BYTES : SET_BYTES;
+  }
+
+  private Transaction nextTransaction(int index) {
+    Transaction transaction = TransactionMix.next(slot, index, random);
+    return hasLongBatches && transaction.message().version() == 1
+        ? nextTransaction(index)
+        : transaction;
   }
 
   /// Mixes the data and coding shreds within each set, as turbine does, so that it needs recovery.

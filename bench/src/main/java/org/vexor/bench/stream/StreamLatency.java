@@ -43,7 +43,7 @@ public final class StreamLatency {
   private static final int FORWARD_PORT = 9104;
   private static final int TIMEOUT_SECONDS = 30;
 
-  private final MixedBlocks blocks = new MixedBlocks();
+  private final MixedBlocks blocks = MixedBlocks.withShortBatches();
   private final int rate;
   private final long firstMeasuredSlot;
   private final int warmUpShreds;
@@ -256,8 +256,11 @@ public final class StreamLatency {
     var one = update.getDeshredTransaction();
     if (one.getSlot() >= firstMeasuredSlot) {
       int lastShred = one.getTransaction().getCompletedDataSetEndingShredIndexExclusive() - 1;
+      long recoverableNs = sentNs.get(place(one.getSlot(), lastShred));
+      // A transaction that arrives before its set is recoverable has no latency, and is not
+      // counted.
       latencyNs[latencyNs.length - (int) outstanding.getCount()] =
-          System.nanoTime() - sentNs.get(place(one.getSlot(), lastShred));
+          recoverableNs == 0 ? 0 : System.nanoTime() - recoverableNs;
       outstanding.countDown();
     }
   }

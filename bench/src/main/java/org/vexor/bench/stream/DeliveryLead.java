@@ -1,0 +1,204 @@
+package org.vexor.bench.stream;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.vexor.packet.Endpoint;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.serve.stream.grpc.GrpcClient;
+import org.vexor.solana.Signature;
+import org.vexor.solana.entry.EntryBatchReader;
+
+/// Sends the same shreds to a node on core 0 and a proxy on core 1, and compares when
+/// `SubscribeEntries` of each delivers a transaction: `COLUMN WARM-UP SECONDS NODE-UDP NODE-GRPC
+/// PROXY-UDP PROXY-GRPC`. Prints lines for `bench/table.py`.
+public final class DeliveryLead {
+  private static final List<String> CORE_OWNERS = List.of("node", "proxy");
+
+  /// How long the servers have for the last shreds of a period.
+  private static final Duration DRAIN = Duration.ofMillis(500);
+
+  /// The packets of one warm-up or measurement.
+  private record Period(Arrival arrival, List<Arrival.Packet> packets, int transactions) {}
+
+  private record Message(long receivedNs, ByteString entries) {}
+
+  /// A server's shred port and its subscription, whose messages are parsed after each period.
+  private static final class Server implements AutoCloseable {
+    final DatagramChannel shreds;
+    private final GrpcClient client;
+    private final Queue<Message> messages = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Status> end;
+
+    Server(int udpPort, int grpcPort) throws IOException {
+      shreds = DatagramChannel.open().connect(Endpoint.loopback(udpPort).toSocketAddress());
+      client = new GrpcClient(Endpoint.loopback(grpcPort).toSocketAddress());
+      end =
+          client.subscribe(
+              ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+              ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance(),
+              entry -> messages.add(new Message(System.nanoTime(), entry.getEntries())));
+    }
+
+    /// Returns when each transaction first arrived since the last call.
+    Map<Signature, Long> takeArrivals() throws IOException {
+      if (end.isDone()) {
+        throw new IOException("a subscription ended: " + GrpcClient.describe(end.join()));
+      }
+      Map<Signature, Long> arrivals = new HashMap<>();
+      var reader = new EntryBatchReader();
+      for (Message message = messages.poll(); message != null; message = messages.poll()) {
+        byte[] bytes = message.entries().toByteArray();
+        var _ = reader.wrap(bytes, 0, bytes.length);
+        while (reader.nextEntry()) {
+          while (reader.nextTransaction()) {
+            arrivals.putIfAbsent(
+                Signature.of(bytes, reader.transaction().signatureOffset(0)), message.receivedNs());
+          }
+        }
+      }
+      return arrivals;
+    }
+
+    @Override
+    public void close() throws IOException {
+      client.close();
+      shreds.close();
+    }
+  }
+
+  private final MixedBlocks blocks = MixedBlocks.withLongBatches();
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  private DeliveryLead() {}
+
+  /// Runs once.
+  public static void main(String[] arguments)
+      throws IOException, InterruptedException, ExecutionException {
+    int[] given = Stream.of(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
+    var bench = new DeliveryLead();
+    List<Period> warmUps = new ArrayList<>();
+    for (Arrival arrival : Arrival.values()) {
+      warmUps.add(bench.period(arrival, (double) given[0] / Arrival.values().length));
+    }
+    List<Period> periods = new ArrayList<>();
+    for (Arrival arrival : Arrival.values()) {
+      CORE_OWNERS.forEach(_ -> periods.add(bench.period(arrival, given[1])));
+    }
+    // The subscribers' threads inherit the idle policy, so that they take no core from a server
+    // that has yet to deliver. The sender keeps the normal one.
+    var servers =
+        new FutureTask<>(
+            () -> {
+              applyToThread("chrt", "--idle", "--pid", "0");
+              return List.of(new Server(given[2], given[3]), new Server(given[4], given[5]));
+            });
+    Thread.ofPlatform().start(servers);
+    try (Server node = servers.get().getFirst();
+        Server proxy = servers.get().getLast()) {
+      for (Period period : warmUps) {
+        var _ = bench.leadsNs(period, node, proxy);
+      }
+      for (int i = 0; i < periods.size(); i++) {
+        int core = i % CORE_OWNERS.size();
+        applyToThread("taskset", "--pid", "--cpu-list", Integer.toString(core));
+        Period period = periods.get(i);
+        print(arguments[0], period, CORE_OWNERS.get(core), bench.leadsNs(period, node, proxy));
+      }
+    }
+  }
+
+  private Period period(Arrival arrival, double seconds) {
+    int firstShred = blocks.shreds.size();
+    int firstTransaction = blocks.feePayers.size();
+    long _ = blocks.extend((int) (seconds * 1e9 / Arrival.SET_NS * MixedBlocks.SET_SHREDS));
+    return new Period(
+        arrival,
+        arrival.schedule(blocks.shreds.subList(firstShred, blocks.shreds.size()), random),
+        blocks.feePayers.size() - firstTransaction);
+  }
+
+  /// Runs a command with the ID of the calling thread as its last argument.
+  private static void applyToThread(String... command) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>(List.of(command));
+    words.add(Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString());
+    Process process =
+        new ProcessBuilder(words)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    if (!process.waitFor(1, TimeUnit.MINUTES) || process.exitValue() != 0) {
+      throw new IOException("failed: " + String.join(" ", words));
+    }
+  }
+
+  /// Sends a period's packets, and returns the node's lead for each transaction that both servers
+  /// delivered, in ascending order.
+  private long[] leadsNs(Period period, Server node, Server proxy)
+      throws IOException, InterruptedException {
+    long startNs = System.nanoTime();
+    for (Arrival.Packet packet : period.packets()) {
+      while (System.nanoTime() - startNs < packet.dueNs()) {
+        LockSupport.parkNanos(startNs + packet.dueNs() - System.nanoTime());
+      }
+      // Alternating would always give the last data shred of a set to the same server first.
+      boolean isNodeFirst = random.nextBoolean();
+      int _ = (isNodeFirst ? node : proxy).shreds.write(ByteBuffer.wrap(packet.shred()));
+      int _ = (isNodeFirst ? proxy : node).shreds.write(ByteBuffer.wrap(packet.shred()));
+    }
+    Thread.sleep(DRAIN);
+    Map<Signature, Long> ours = node.takeArrivals();
+    Map<Signature, Long> theirs = proxy.takeArrivals();
+    System.err.printf(
+        Locale.ROOT,
+        "%s: of %d transactions, the node delivered %d and the proxy %d%n",
+        period.arrival().label,
+        period.transactions(),
+        ours.size(),
+        theirs.size());
+    return ours.keySet().stream()
+        .filter(theirs::containsKey)
+        .mapToLong(signature -> theirs.get(signature) - ours.get(signature))
+        .sorted()
+        .toArray();
+  }
+
+  private static void print(String column, Period period, String coreOwner, long[] leadsNs)
+      throws IOException {
+    if (leadsNs.length < 0.99 * period.transactions()) {
+      throw new IOException("over 1 % of the transactions are missing; use an idle machine");
+    }
+    String format =
+        "%s; sender on the %s's core"
+                .formatted(period.arrival().label, coreOwner)
+                .replace("%", "%%")
+            + ": %s\t%s\t%.3f%n";
+    double first = 100.0 * LongStream.of(leadsNs).filter(lead -> lead > 0).count() / leadsNs.length;
+    double meanMs = LongStream.of(leadsNs).average().orElseThrow() / 1e6;
+    double p99Ms = leadsNs[(int) (0.99 * (leadsNs.length - 1))] / 1e6;
+    System.out.printf(Locale.ROOT, format, "first, %", column, first);
+    System.out.printf(Locale.ROOT, format, "mean lead, ms", column, meanMs);
+    System.out.printf(Locale.ROOT, format, "p99 lead, ms", column, p99Ms);
+  }
+}
