@@ -10,6 +10,8 @@ import org.vexor.runtime.cluster.ConsensusWatch;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.LeadersRow;
+import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
@@ -57,20 +59,23 @@ final class ClusterService extends ReportingService {
     }
   }
 
-  @Override
-  public void start(NodeContext node) {
-    TvuReceiver receiver = node.receiver();
+  /// Passes the cluster's consensus protocol and slot time on to gossip and the TVU, and adds the
+  /// status rows.
+  void watch(
+      NodeContext node,
+      TvuReceiver receiver,
+      FinalityTracker finality,
+      Optional<Membership> membership) {
     var consensus =
         new ConsensusWatch(
-            follower, node.finality().metrics()::newestSlot, receiver::finishedBlocks, node.log());
+            follower, finality.metrics()::newestSlot, receiver::finishedBlocks, node.log());
     rows.add(consensus);
     follower.ifPresent(epochs -> rows.add(new LeadersRow(epochs, receiver::newestSlot)));
     node.supervisor()
         .everySecond(
             () -> {
               consensus.tick();
-              node.membership.ifPresent(
-                  gossip -> gossip.setTowerEnabled(!consensus.isAlpenglowEpoch()));
+              membership.ifPresent(gossip -> gossip.setTowerEnabled(!consensus.isAlpenglowEpoch()));
               follower.ifPresent(
                   epochs -> epochs.clusterParameters().slotMs().ifPresent(receiver::slotTime));
             });

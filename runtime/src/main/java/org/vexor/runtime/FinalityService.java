@@ -1,38 +1,91 @@
 package org.vexor.runtime;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.finality.ChainListener;
 import org.vexor.runtime.finality.FinalityRow;
 import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Runs the finalized chain. Its progress controls the receiver's slot window, repair, and which
 /// epochs are retained.
 final class FinalityService extends ReportingService {
-  private volatile Optional<FinalityRow> row = Optional.empty();
-  private boolean isEnabled;
+  private final FinalityRow row;
+  private final boolean isEnabled;
   private boolean hadFailure;
 
-  /// Creates the chain, once all services have subscribed and before the TVU opens.
-  void open(NodeContext node) {
+  /// Connects the chain to the parts that follow its progress.
+  ///
+  /// @param listeners those of `tracker`
+  FinalityService(
+      NodeContext node,
+      FinalityTracker tracker,
+      List<ChainListener> listeners,
+      TvuService tvu,
+      Optional<Ledger> ledger) {
+    TvuReceiver receiver = tvu.receiver();
+    tracker.onProgress(
+        progress -> {
+          receiver.follow(progress);
+          if (node.config.isRepairEnabled()) {
+            ledger.ifPresent(opened -> opened.content().repairsFrom(progress.nextSlot()));
+          }
+          // Supplied shreds are forwarded like repaired ones, so none may be private.
+          if (node.config.servesRepair()) {
+            ledger.ifPresent(opened -> opened.supplyMissingBlocks(progress));
+          }
+          if (progress.finalizedSlot() >= 0) {
+            node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
+          }
+        });
+    tracker.followUnverified(
+        ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
+        receiver::newestSlot,
+        entry -> {
+          ledger.ifPresent(opened -> opened.unverified(entry.lastSlot()));
+          node.subscriptions().unverifiedChain.forEach(consumer -> consumer.accept(entry));
+          if (entry instanceof ChainEntry.Gap gap) {
+            tracker.metrics().gap(gap);
+            node.log().warn("without verified finality: " + gap.describe());
+            listeners.forEach(listener -> listener.unverifiedGap(gap));
+          }
+        });
+    node.epochs().ifPresent(epochs -> epochs.compareWith(receiver::newestSlot));
+    isEnabled = node.config.verifiesFinality();
+    tracker.metrics().compareWith(tvu.watch().receiveHealth()::clusterSlot);
+    row =
+        new FinalityRow(
+            tracker.metrics(),
+            node.ranks(),
+            receiver::newestSlot,
+            tvu.watch().receiveHealth()::shredProblem);
+    rows.add(row);
+    node.supervisor().everySecond(() -> logFailure(node));
+  }
+
+  /// Creates the chain. The TVU needs it, so it precedes this service.
+  static FinalityTracker openTracker(
+      NodeContext node, Optional<Ledger> ledger, List<ChainListener> listeners) {
     var tracker =
         new FinalityTracker(
             node.ranks(),
             node.shredVersion(),
             node.config.isRepairEnabled() ? node.config.repair : ChainLimits.WITHOUT_REPAIR,
-            node.ledger.map(Ledger::resumeAfter).orElse(-1L),
+            ledger.map(Ledger::resumeAfter).orElse(-1L),
             node.environment()::nanoTime,
-            node.subscriptions().chain);
-    node.ledger.ifPresent(
-        ledger ->
+            listeners);
+    ledger.ifPresent(
+        opened ->
             tracker.resumeFrom(
-                ledger.content().finality(), () -> rpcSlot(node), ledger::moveAside));
-    node.finality = tracker;
+                opened.content().finality(), () -> rpcSlot(node), opened::moveAside));
     node.supervisor().add(Worker.parking(tracker, tracker::await).with(Worker.Policy.CRITICAL));
+    return tracker;
   }
 
   private static OptionalLong rpcSlot(NodeContext node) {
@@ -43,45 +96,9 @@ final class FinalityService extends ReportingService {
         .orElse(OptionalLong.empty());
   }
 
-  @Override
-  public void start(NodeContext node) {
-    node.finality()
-        .onProgress(
-            progress -> {
-              node.receiver().follow(progress);
-              if (node.config.isRepairEnabled()) {
-                node.ledger.ifPresent(ledger -> ledger.content().repairsFrom(progress.nextSlot()));
-              }
-              // Supplied shreds are forwarded like repaired ones, so none may be private.
-              if (node.config.servesRepair()) {
-                node.ledger.ifPresent(ledger -> ledger.supplyMissingBlocks(progress));
-              }
-              if (progress.finalizedSlot() >= 0) {
-                node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
-              }
-            });
-    node.finality()
-        .followUnverified(
-            node.ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
-            node.receiver()::newestSlot,
-            entry -> onClaimedEntry(node, entry));
-    node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
-    isEnabled = node.config.verifiesFinality();
-    node.finality().metrics().compareWith(node.watch().receiveHealth()::clusterSlot);
-    var status =
-        new FinalityRow(
-            node.finality().metrics(),
-            node.ranks(),
-            node.receiver()::newestSlot,
-            node.watch().receiveHealth()::shredProblem);
-    rows.add(status);
-    row = Optional.of(status);
-    node.supervisor().everySecond(() -> logFailure(node));
-  }
-
   /// Why the node cannot finalize the blocks that it receives; see [FinalityRow#failure].
   Optional<String> failure() {
-    return row.flatMap(FinalityRow::failure);
+    return row.failure();
   }
 
   private void logFailure(NodeContext node) {
@@ -92,18 +109,8 @@ final class FinalityService extends ReportingService {
     hadFailure = failure.isPresent();
   }
 
-  private static void onClaimedEntry(NodeContext node, ChainEntry entry) {
-    node.ledger.ifPresent(ledger -> ledger.unverified(entry.lastSlot()));
-    node.subscriptions().unverifiedChain.forEach(consumer -> consumer.accept(entry));
-    if (entry instanceof ChainEntry.Gap gap) {
-      node.finality().metrics().gap(gap);
-      node.log().warn("without verified finality: " + gap.describe());
-      node.subscriptions().chain.forEach(listener -> listener.unverifiedGap(gap));
-    }
-  }
-
   @Override
   public Optional<String> notReadyReason() {
-    return row.filter(_ -> isEnabled).flatMap(FinalityRow::notReadyReason);
+    return isEnabled ? row.notReadyReason() : Optional.empty();
   }
 }

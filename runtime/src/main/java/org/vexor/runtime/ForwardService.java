@@ -16,6 +16,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Sends a copy of every shred, received or recovered, to a list of UDP destinations. Shreds that
 /// do not fit its queue are dropped and counted.
@@ -29,25 +30,20 @@ final class ForwardService implements Service {
 
   private static final int MAX_BATCH = 64;
 
+  /// Each `HOST:PORT`.
   private final List<String> names;
-  private volatile List<ForwardTarget> targets = List.of();
-  private final RetransmitQueue queue = new RetransmitQueue();
+
+  private final List<ForwardTarget> targets;
+  private final RetransmitQueue queue;
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final MemorySegment segment = MemorySegment.ofArray(shred);
-  private final RecentDrops queueDrops = new RecentDrops(this::queueDrops, this::sent);
+  private final RecentDrops queueDrops;
 
-  /// @param names each `HOST:PORT`
-  ForwardService(List<String> names) {
-    this.names = names;
-  }
-
-  @Override
-  public void prepare(NodeContext node) {
-    node.subscriptions().forward = node.senders.sink(queue);
-  }
-
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  ForwardService(
+      NodeContext node, RetransmitQueue queue, ShredSenders senders, TvuReceiver receiver)
+      throws ConfigException {
+    this.queue = queue;
+    names = node.config.forward;
     List<Optional<Endpoint>> addresses = names.stream().map(node.environment()::resolve).toList();
     boolean isLocal =
         addresses.stream()
@@ -55,9 +51,10 @@ final class ForwardService implements Service {
     PacketEngine engine =
         isLocal
             ? node.environment().engine("forward", EngineOptions.DEFAULT)
-            : node.senders.engine(node, "forward");
-    node.senders.schedule(
+            : senders.engine(node, receiver, "forward");
+    senders.schedule(
         node,
+        receiver,
         new SenderAgent(engine, this::forwardShred),
         engine,
         queue,
@@ -70,7 +67,7 @@ final class ForwardService implements Service {
     } catch (PortException e) {
       throw new ConfigException("--forward: " + e.getMessage(), e);
     }
-
+    queueDrops = new RecentDrops(this::queueDrops, this::sent);
     node.supervisor().everySecond(queueDrops::sample);
     targets.forEach(target -> node.supervisor().everySecond(target::everySecond));
   }
@@ -107,16 +104,14 @@ final class ForwardService implements Service {
 
   private void forwardShred(int at, int length) {
     queue.copy(at, length, shred);
-    List<ForwardTarget> all = targets;
-    for (int i = 0; i < all.size(); i++) {
-      all.get(i).send(segment, length);
+    for (int i = 0; i < targets.size(); i++) {
+      targets.get(i).send(segment, length);
     }
   }
 
   private void flush() {
-    List<ForwardTarget> all = targets;
-    for (int i = 0; i < all.size(); i++) {
-      all.get(i).flush();
+    for (int i = 0; i < targets.size(); i++) {
+      targets.get(i).flush();
     }
   }
 

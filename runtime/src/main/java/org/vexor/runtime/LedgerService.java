@@ -12,18 +12,29 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Stores data shreds and the finalized chain.
 final class LedgerService extends ReportingService {
-  private final Path directory;
-  private volatile Optional<Ledger> opened = Optional.empty();
+  private final Ledger ledger;
 
-  LedgerService(Path directory) {
-    this.directory = directory;
+  /// Monitors an open ledger, and repairs its damaged blocks.
+  LedgerService(
+      NodeContext node, Ledger ledger, TvuReceiver receiver, Optional<RepairDesk> repair) {
+    this.ledger = ledger;
+    rows.add(ledger);
+    node.supervisor().add(ledger.repairWorker(repair));
+    node.supervisor().everySecond(ledger::check);
+    node.supervisor().everySecond(() -> ledger.sampleHealth(receiver.finishedBlocks()));
   }
 
-  @Override
-  public void prepare(NodeContext node) throws ConfigException {
+  /// Opens the configured ledger, if there is one. The supervisor closes it.
+  static Optional<Ledger> open(NodeContext node) throws ConfigException {
+    if (node.config.ledger.isEmpty()) {
+      return Optional.empty();
+    }
+    Path directory = node.config.ledger.get();
     Ledger ledger;
     try {
       ledger =
@@ -39,15 +50,8 @@ final class LedgerService extends ReportingService {
     } catch (IllegalArgumentException e) {
       throw new ConfigException("--ledger " + directory + ": " + e.getMessage(), e);
     }
-    node.ledger = Optional.of(ledger);
     node.supervisor().add(ledger.worker());
-    node.subscriptions().shreds(ledger.sink());
-    node.subscriptions().chain(ledger::finalized);
-    node.subscriptions().backPressure(ledger::isCongested);
-    rows.add(ledger);
-    node.supervisor().everySecond(ledger::check);
-    node.supervisor().everySecond(() -> ledger.sampleHealth(node.receiver().finishedBlocks()));
-    opened = node.ledger;
+    return Optional.of(ledger);
   }
 
   private static Optional<Hash> genesisHash(RpcClient rpc, NodeContext node) {
@@ -61,12 +65,7 @@ final class LedgerService extends ReportingService {
   }
 
   @Override
-  public void start(NodeContext node) {
-    opened.ifPresent(ledger -> node.supervisor().add(ledger.repairWorker(node.repair)));
-  }
-
-  @Override
   public Optional<String> notReadyReason() {
-    return opened.flatMap(Ledger::problem).map(Problem::reason);
+    return ledger.problem().map(Problem::reason);
   }
 }

@@ -2,7 +2,6 @@ package org.vexor.runtime;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
@@ -14,21 +13,21 @@ import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Joins gossip, and keeps the node's ports advertised.
 final class MembershipService extends ReportingService {
-  private Optional<Membership> membership = Optional.empty();
+  private final Membership gossip;
 
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  MembershipService(NodeContext node, TvuService tvu) throws ConfigException {
     NodeEnvironment host = node.environment();
     Map<SocketKey, Endpoint> localAddresses = new EnumMap<>(SocketKey.class);
     node.sockets.forEach((key, local) -> localAddresses.put(key, local.get()));
     JoinPlan plan = node.cluster.joinPlan().orElseThrow();
-    Membership gossip =
+    gossip =
         Membership.open(
             plan.withSharedAddress(node.config.ports.advertiseSharedTvu())
-                .withAdvertised(reached -> advertised(node, plan, reached)),
+                .withAdvertised(reached -> advertised(node, plan, tvu.receiver(), reached)),
             new Membership.Host(
                 host.engine("gossip", EngineOptions.DEFAULT),
                 host::currentTimeMillis,
@@ -43,8 +42,6 @@ final class MembershipService extends ReportingService {
     if (host.proxyUsage().equals(ProxyUsage.NONE)) {
       gossip.enableFastRestart();
     }
-    membership = Optional.of(gossip);
-    node.membership = membership;
     gossip.workers().forEach(node.supervisor()::add);
     node.supervisor()
         .everySecond(
@@ -52,28 +49,33 @@ final class MembershipService extends ReportingService {
               node.sockets.forEach((key, local) -> gossip.updateAddress(key, local.get()));
               gossip.tick(host.nanoTime());
             });
-    node.watch().receiveHealth().joined(new GossipVisibility(gossip));
+    tvu.watch().receiveHealth().joined(new GossipVisibility(gossip));
     rows.add(new GossipRow(gossip));
   }
 
+  Membership membership() {
+    return gossip;
+  }
+
   private boolean isRestartable() {
-    return membership.filter(Membership::hasDuplicateInstance).isEmpty();
+    return !gossip.hasDuplicateInstance();
   }
 
   /// Returns the address to advertise for a socket. If a proxy is required, its address replaces a
   /// configured bind address, which must stay hidden.
-  private static Endpoint advertised(NodeContext node, JoinPlan plan, Endpoint reached) {
+  private static Endpoint advertised(
+      NodeContext node, JoinPlan plan, TvuReceiver receiver, Endpoint reached) {
     boolean isHidden =
         node.environment().proxyUsage().isRequired()
             && Stream.concat(Stream.of(node.bindAddress(), plan.bind()), node.config.votor.stream())
                 .anyMatch(own -> own.withPort(reached.port()).equals(reached));
     return node.config.ports.advertised(
         isHidden ? plan.publicAddress().withPort(reached.port()) : reached,
-        node.receiver().port().localEndpoint().port());
+        receiver.port().localEndpoint().port());
   }
 
   @Override
   public void close() {
-    membership.ifPresent(Membership::close);
+    gossip.close();
   }
 }

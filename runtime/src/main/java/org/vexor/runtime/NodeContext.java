@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.report.EngineStatus;
@@ -32,35 +31,44 @@ import org.vexor.runtime.tvu.TvuWatch;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.turbine.repair.RepairClient;
-import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// The shared parts of a node, as its services see them. Thread-safe once the node has started.
+/// The parts of a node, as its services see them. Thread-safe once the node has started.
 @API(status = API.Status.MAINTAINED)
 public final class NodeContext {
+  /// The parts that are available from [Service#start] on.
+  record Parts(
+      TvuReceiver receiver,
+      TvuWatch watch,
+      FinalityTracker finality,
+      Optional<Membership> membership,
+      Optional<RepairClient> repairClient) {}
+
   final NodeConfig config;
   final ClusterService cluster = new ClusterService();
   final Map<SocketKey, Supplier<Endpoint>> sockets = new EnumMap<>(SocketKey.class);
   final List<Service> services = new CopyOnWriteArrayList<>();
-  final ShredSenders senders = new ShredSenders();
-  Optional<Ledger> ledger = Optional.empty();
-  Optional<RepairDesk> repair = Optional.empty();
-  Optional<RepairClient> repairClient = Optional.empty();
-  Optional<Membership> membership = Optional.empty();
-  @Nullable FinalityTracker finality;
-  @Nullable TvuReceiver receiver;
-  @Nullable TvuWatch watch;
   volatile boolean isRunning;
   private final Keypair identity;
   private final Supervisor supervisor;
   final List<Consumer<BooleanSupplier>> warmUps = new CopyOnWriteArrayList<>();
   private final Subscriptions subscriptions = new Subscriptions();
+  private Optional<Ledger> ledger = Optional.empty();
+  private volatile Optional<Parts> parts = Optional.empty();
 
   NodeContext(NodeConfig config) {
     this.config = config;
     identity = config.identity.orElseGet(Keypair::generate);
     supervisor = new Supervisor(config.environment::nanoTime, config.log);
+  }
+
+  void setLedger(Optional<Ledger> opened) {
+    ledger = opened;
+  }
+
+  void setParts(Parts opened) {
+    parts = Optional.of(opened);
   }
 
   public NodeConfig config() {
@@ -185,19 +193,19 @@ public final class NodeContext {
   /// The repair client; empty if the node does not repair, and before [Service#start].
   @API(status = API.Status.INTERNAL)
   public Optional<RepairClient> repairClient() {
-    return repairClient;
+    return parts.flatMap(Parts::repairClient);
   }
 
   /// Gossip; empty without entrypoints, and before [Service#start].
   @API(status = API.Status.INTERNAL)
   public Optional<Membership> membership() {
-    return membership;
+    return parts.flatMap(Parts::membership);
   }
 
   /// The TVU's receiver. Available from [Service#start] on.
   @API(status = API.Status.INTERNAL)
   public TvuReceiver receiver() {
-    return requireStarted(receiver);
+    return startedParts().receiver();
   }
 
   /// The TVU's backend and rates. Available from [Service#start] on.
@@ -206,20 +214,17 @@ public final class NodeContext {
   }
 
   TvuWatch watch() {
-    return requireStarted(watch);
+    return startedParts().watch();
   }
 
   /// The tracker of the finalized chain. Available from [Service#start] on.
   @API(status = API.Status.INTERNAL)
   public FinalityTracker finality() {
-    return requireStarted(finality);
+    return startedParts().finality();
   }
 
-  private static <T> T requireStarted(@Nullable T part) {
-    if (part == null) {
-      throw new IllegalStateException("not available before Service.start");
-    }
-    return part;
+  private Parts startedParts() {
+    return parts.orElseThrow(() -> new IllegalStateException("not available before Service.start"));
   }
 
   /// The first of the node's services that is an instance of `type`, if any.

@@ -19,6 +19,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairClient;
 import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Requests the shreds that turbine did not deliver from gossip peers.
@@ -29,28 +30,21 @@ final class RepairService extends ReportingService {
   private static final String STALL_ADVICE =
       "these slots become a gap after --repair-timeout; fetch their blocks from an RPC node if you need them";
 
-  private final RepairDesk desk = new RepairDesk();
+  private final RepairClient client;
 
-  @Override
-  public void prepare(NodeContext node) {
-    node.repair = Optional.of(desk);
-    desk.pauseBacklogWhile(node.subscriptions()::isCongested);
-  }
-
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  RepairService(NodeContext node, RepairDesk desk, TvuReceiver receiver, Membership gossip)
+      throws ConfigException {
     NodeEnvironment host = node.environment();
-    Membership gossip = node.membership.orElseThrow();
     PacketEngine engine = host.engine("repair", EngineOptions.DEFAULT);
     try {
-      var client =
+      client =
           node.openDynamicPort(
               "repair",
               port ->
                   new RepairClient(
                       new RepairClient.Wiring(
                           engine,
-                          PortOptions.bind(node.receiver().port().localEndpoint().withPort(port)),
+                          PortOptions.bind(receiver.port().localEndpoint().withPort(port)),
                           new Ed25519Signer(node.identity()),
                           host.verifier(),
                           desk,
@@ -62,14 +56,17 @@ final class RepairService extends ReportingService {
           .ifPresent(
               schedule ->
                   client.avoidLeaders(
-                      urgentSlot -> leaders(schedule, node.receiver().newestSlot(), urgentSlot)));
-      node.repairClient = Optional.of(client);
+                      urgentSlot -> leaders(schedule, receiver.newestSlot(), urgentSlot)));
       node.supervisor().add(Worker.onEngine(client, engine, client::idleNs));
       rows.add(() -> List.of(row(client)));
     } catch (PortException e) {
       engine.close();
       throw new ConfigException("cannot open the repair port: " + e.getMessage(), e);
     }
+  }
+
+  RepairClient client() {
+    return client;
   }
 
   /// Returns the nodes that may be the leader when a request sent now arrives.

@@ -26,13 +26,11 @@ import org.vexor.turbine.retransmit.Retransmitter;
 import org.vexor.turbine.retransmit.Topology;
 import org.vexor.turbine.tree.TreeNode;
 import org.vexor.turbine.tree.TurbineTree;
+import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Retransmits shreds to this node's children in the turbine tree.
 final class RetransmitService extends ReportingService {
-  private final RetransmitQueue queue = new RetransmitQueue();
-  private final long bytesPerSecond;
-
   /// The cluster according to gossip.
   ///
   /// @param bound the local TVU address
@@ -85,27 +83,18 @@ final class RetransmitService extends ReportingService {
     }
   }
 
-  RetransmitService(long bytesPerSecond) {
-    this.bytesPerSecond = bytesPerSecond;
-  }
-
-  @Override
-  public void prepare(NodeContext node) {
-    node.subscriptions().retransmit = node.senders.sink(queue);
-  }
-
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  RetransmitService(
+      NodeContext node,
+      RetransmitQueue queue,
+      ShredSenders senders,
+      TvuReceiver receiver,
+      Membership gossip)
+      throws ConfigException {
     NodeEnvironment host = node.environment();
-    Endpoint tvu = node.receiver().port().localEndpoint();
+    Endpoint tvu = receiver.port().localEndpoint();
     var cluster =
-        new Cluster(
-            node.identity(),
-            tvu,
-            node.membership.orElseThrow(),
-            node.stakes(),
-            node.leaders().orElseThrow());
-    PacketEngine engine = node.senders.engine(node, "retransmit");
+        new Cluster(node.identity(), tvu, gossip, node.stakes(), node.leaders().orElseThrow());
+    PacketEngine engine = senders.engine(node, receiver, "retransmit");
     try {
       var retransmitter =
           node.openDynamicPort(
@@ -119,10 +108,10 @@ final class RetransmitService extends ReportingService {
                           queue,
                           cluster.leaders(),
                           cluster,
-                          bytesPerSecond,
+                          node.config.retransmit.orElseThrow(),
                           host::nanoTime,
                           host.random().nextLong())));
-      node.senders.schedule(node, retransmitter, engine, queue, /* isLight= */ false);
+      senders.schedule(node, receiver, retransmitter, engine, queue, /* isLight= */ false);
       var unsent = new RecentDrops(retransmitter::unsent, retransmitter::packets);
       node.supervisor().everySecond(unsent::sample);
       rows.add(

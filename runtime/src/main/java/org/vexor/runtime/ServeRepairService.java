@@ -15,15 +15,20 @@ import org.vexor.runtime.status.RejectedSources;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairServer;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Answers peers' repair requests from the ledger.
 final class ServeRepairService extends ReportingService {
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  private final StoreContent ledger;
+
+  ServeRepairService(NodeContext node, StoreContent ledger, TvuReceiver receiver)
+      throws ConfigException {
+    this.ledger = ledger;
     PacketEngine engine = node.environment().engine("serve-repair", EngineOptions.DEFAULT);
     RepairServer server;
     try {
-      server = bind(node, engine);
+      server = bind(node, engine, receiver.port().localEndpoint());
     } catch (PortException e) {
       engine.close();
       throw new ConfigException(
@@ -43,8 +48,7 @@ final class ServeRepairService extends ReportingService {
                         + " --no-serve-repair turns the service off")));
   }
 
-  private static RepairServer bind(NodeContext node, PacketEngine engine) {
-    Endpoint tvu = node.receiver().port().localEndpoint();
+  private RepairServer bind(NodeContext node, PacketEngine engine, Endpoint tvu) {
     IntFunction<RepairServer> onPort = port -> open(node, engine, tvu.withPort(port));
     if (node.config.serveRepairPort.isEmpty() && node.config.ports.range().isPresent()) {
       return node.openDynamicPort("serve_repair", onPort);
@@ -62,7 +66,7 @@ final class ServeRepairService extends ReportingService {
     }
   }
 
-  private static RepairServer open(NodeContext node, PacketEngine engine, Endpoint bind) {
+  private RepairServer open(NodeContext node, PacketEngine engine, Endpoint bind) {
     NodeEnvironment host = node.environment();
     return new RepairServer(
         new RepairServer.Wiring(
@@ -70,7 +74,7 @@ final class ServeRepairService extends ReportingService {
             PortOptions.bind(bind),
             new Ed25519Signer(node.identity()),
             host.verifier(),
-            node.ledger.orElseThrow().content(),
+            ledger,
             node.stakes()::current,
             host::nanoTime,
             host::currentTimeMillis));

@@ -12,6 +12,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.retransmit.RetransmitQueue;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Decides on which thread and engine the retransmit and forward senders run. A NIC queue has one
 /// AF_XDP socket, which a single thread owns, so with AF_XDP they run on the first receive thread.
@@ -44,8 +45,8 @@ final class ShredSenders {
   }
 
   /// The engine for a role; pass it to [#schedule].
-  PacketEngine engine(NodeContext node, String role) throws ConfigException {
-    PacketEngine tvu = node.receiver().engine();
+  PacketEngine engine(NodeContext node, TvuReceiver receiver, String role) throws ConfigException {
+    PacketEngine tvu = receiver.engine();
     return tvu.report().backend() == Backend.AF_XDP && node.environment().isDirect(role)
         ? new BorrowedEngine(tvu)
         : node.environment().engine(role, EngineOptions.DEFAULT);
@@ -56,8 +57,13 @@ final class ShredSenders {
   /// @param isLight whether sending a shred costs less than waking another thread for it; such a
   ///   sender runs on the TVU's thread if there is only one
   void schedule(
-      NodeContext node, Agent sender, PacketEngine engine, RetransmitQueue queue, boolean isLight) {
-    boolean isSingleThreaded = node.receiver().stages().size() == 1;
+      NodeContext node,
+      TvuReceiver receiver,
+      Agent sender,
+      PacketEngine engine,
+      RetransmitQueue queue,
+      boolean isLight) {
+    boolean isSingleThreaded = receiver.stages().size() == 1;
     if (engine instanceof BorrowedEngine || (isLight && isSingleThreaded)) {
       hosted.add(sender);
       engineToWake = isSingleThreaded ? Optional.empty() : Optional.of(engine);

@@ -27,8 +27,7 @@ public final class Subscriptions {
   private static final int FORMAT_SAMPLE_INTERVAL = 16;
 
   ShredSink shreds = ShredSink.NONE;
-  ShredSink forward = ShredSink.NONE;
-  ShredSink retransmit = ShredSink.NONE;
+  ShredSink turbine = ShredSink.NONE;
   Optional<TransactionVisitor> visitor = Optional.empty();
   final List<ShredSource> sources = new ArrayList<>();
   final List<Consumer<ChainEntry>> unverifiedChain = new ArrayList<>();
@@ -47,7 +46,7 @@ public final class Subscriptions {
 
   /// The verified shreds that may be retransmitted: those from turbine, and those recovered.
   public void turbineShreds(ShredSink sink) {
-    retransmit = sink.and(retransmit);
+    turbine = sink.and(turbine);
   }
 
   /// The outcome of every slot, before the finalized chain sees it. The last subscriber is called

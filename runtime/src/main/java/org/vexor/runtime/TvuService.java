@@ -16,7 +16,6 @@ import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.BackendRows;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.FormatWatch;
-import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.TvuRow;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.runtime.tvu.TvuWatch;
@@ -26,6 +25,8 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.DecodeQueue;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.Parallelism;
@@ -40,25 +41,55 @@ final class TvuService extends ReportingService {
 
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
-  private Optional<FormatWatch> formats = Optional.empty();
-  private Optional<ReceiveHealth> health = Optional.empty();
+  /// Where the verifying thread passes shreds.
+  ///
+  /// @param verified every new shred, received or recovered, including private ones
+  /// @param turbine the shreds to retransmit: those from turbine, and those recovered
+  /// @param forward every shred that is not private
+  record Sinks(ShredSink verified, ShredSink turbine, ShredSink forward) {}
 
-  @Override
-  public void prepare(NodeContext node) {
-    var watch =
+  private final TvuReceiver receiver;
+  private final TvuWatch watch;
+
+  /// Opens the TVU port.
+  ///
+  /// @param finality receives the outcome of every slot, after the node's subscribers
+  /// @param senders some of them may run on the first receive thread
+  TvuService(
+      NodeContext node,
+      Sinks sinks,
+      BlockListener finality,
+      Optional<RepairDesk> repair,
+      ShredSenders senders)
+      throws ConfigException {
+    List<PacketEngine> engines = engines(node);
+    var formats =
         new FormatWatch(
-            () -> node.receiver().counters().refused(ShredRefusal.UNKNOWN_VARIANT), node.log());
-    formats = Optional.of(watch);
-    node.supervisor().everySecond(watch::tick);
-    rows.add(watch);
+            () -> receiver().counters().refused(ShredRefusal.UNKNOWN_VARIANT), node.log());
+    receiver = open(node, engines, sinks, formats, finality, repair);
+    addWorkers(node, engines, senders);
+    node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
+    watch =
+        new TvuWatch(
+            receiver,
+            node.environment()::nanoTime,
+            node.log().named("tvu"),
+            report -> node.config.listeners.forEach(listener -> listener.backend(report)));
+    node.supervisor().everySecond(formats::tick);
+    rows.add(formats);
+    addRows(node);
   }
 
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  TvuReceiver receiver() {
+    return receiver;
+  }
+
+  TvuWatch watch() {
+    return watch;
+  }
+
+  private void addWorkers(NodeContext node, List<PacketEngine> engines, ShredSenders senders) {
     NodeConfig config = node.config;
-    List<PacketEngine> engines = engines(node);
-    TvuReceiver receiver = open(node, engines);
-    node.receiver = receiver;
     List<Agent> stages = receiver.stages();
     List<StageIdle> downstream = new ArrayList<>();
     // Stages are added in reverse, so that they stop in pipeline order.
@@ -74,18 +105,12 @@ final class TvuService extends ReportingService {
       }
       Runnable wakeup = isReceiveStage ? engines.get(i)::wakeup : () -> {};
       Agent stage =
-          i == 0 ? node.senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
+          i == 0 ? senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
       node.supervisor().add(new Worker(stage, idle, wakeup, Worker.Policy.CRITICAL));
     }
-    node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
+  }
 
-    var watch =
-        new TvuWatch(
-            receiver,
-            node.environment()::nanoTime,
-            node.log().named("tvu"),
-            report -> config.listeners.forEach(listener -> listener.backend(report)));
-    node.watch = watch;
+  private void addRows(NodeContext node) {
     var row = new TvuRow(receiver, watch::status, watch.receiveHealth()::diagnosis);
     watch.logStartup();
     if (node.leaders().isEmpty()) {
@@ -108,7 +133,6 @@ final class TvuService extends ReportingService {
                 watch
                     .receiveHealth()
                     .compareWith(() -> epochs.latestPoll().slot(), epochs::standstill));
-    health = Optional.of(watch.receiveHealth());
   }
 
   private static List<PacketEngine> engines(NodeContext node) throws ConfigException {
@@ -129,7 +153,13 @@ final class TvuService extends ReportingService {
     return engines;
   }
 
-  private TvuReceiver open(NodeContext node, List<PacketEngine> engines) {
+  private TvuReceiver open(
+      NodeContext node,
+      List<PacketEngine> engines,
+      Sinks sinks,
+      BlockListener formats,
+      BlockListener finality,
+      Optional<RepairDesk> repair) {
     NodeConfig config = node.config;
     Subscriptions outputs = node.subscriptions();
     var checks =
@@ -141,11 +171,11 @@ final class TvuService extends ReportingService {
             config.checkTransactions
                 ? Optional.of(node.environment().verifier())
                 : Optional.empty());
-    BlockListener blocks = outputs.blockListener(checks, formats.orElseThrow(), node.finality());
+    BlockListener blocks = outputs.blockListener(checks, formats, finality);
     if (blocks instanceof DecodeQueue queue) {
-      node.supervisor().add(decoder(node, queue));
+      node.supervisor().add(decoder(queue));
     }
-    var sources = new ShredSources(outputs.sources, outputs.forward, outputs.retransmit);
+    var sources = new ShredSources(outputs.sources, sinks.forward(), sinks.turbine());
     int workers = Math.max(config.tvuThreads.verify(), engines.size() > 1 ? 1 : 0);
     var parallelism =
         new Parallelism(
@@ -167,10 +197,10 @@ final class TvuService extends ReportingService {
               AssemblerOptions.live(checks),
               node.environment()::nanoTime,
               blocks,
-              outputs.shreds.and(sources.recoveredShredSink()),
-              outputs.shreds,
-              node.repair,
-              outputs.retransmit,
+              sinks.verified().and(sources.recoveredShredSink()),
+              sinks.verified(),
+              repair,
+              sinks.turbine(),
               sources),
           config.threading,
           parallelism);
@@ -180,14 +210,14 @@ final class TvuService extends ReportingService {
     }
   }
 
-  private static Worker decoder(NodeContext node, DecodeQueue queue) {
+  private Worker decoder(DecodeQueue queue) {
     Agent agent =
         Worker.agent(
             "tvu-decode",
             () -> {
               int work = queue.doWork();
               if (work > 0) {
-                node.receiver().wakeup();
+                receiver.wakeup();
               }
               return work;
             });
@@ -197,6 +227,6 @@ final class TvuService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return health.flatMap(ReceiveHealth::problem).map(Problem::reason);
+    return watch.receiveHealth().problem().map(Problem::reason);
   }
 }

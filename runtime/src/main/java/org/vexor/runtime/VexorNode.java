@@ -49,7 +49,7 @@ public final class VexorNode implements AutoCloseable {
       throws ConfigException, InterruptedException {
     var node = new VexorNode(config, hasThreads);
     try {
-      node.assemble(config);
+      node.assemble();
       return node;
     } catch (PortException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
@@ -60,43 +60,8 @@ public final class VexorNode implements AutoCloseable {
     }
   }
 
-  private void assemble(NodeConfig config) throws ConfigException, InterruptedException {
-    var finality = new FinalityService();
-    var tvu = new TvuService();
-    List<Service> services = context.services;
-    services.addAll(List.of(tvu, context.cluster, finality));
-    config.ledger.map(LedgerService::new).ifPresent(services::add);
-    config.votor.map(VotorService::new).ifPresent(services::add);
-    if (config.servesRepair()) {
-      services.add(new ServeRepairService());
-    }
-    if (config.joinsGossip()) {
-      services.add(new MembershipService());
-    }
-    if (config.isRepairEnabled()) {
-      services.add(new RepairService());
-    }
-    config.retransmit.map(RetransmitService::new).ifPresent(services::add);
-    if (!config.forward.isEmpty()) {
-      services.add(new ForwardService(config.forward));
-    }
-    services.addAll(config.services);
-    // Last, so that the other services have registered their warm-ups when it starts.
-    if (hasThreads) {
-      config.warmUp.ifPresent(delay -> services.add(new WarmUpService(context, delay)));
-    }
-
-    context.cluster.connect(context);
-    config.listeners.forEach(context.subscriptions()::decodedBlocks);
-    // Listeners come before the ledger, so that a crash repeats an event instead of losing it.
-    context.subscriptions().chain.addAll(config.listeners);
-    for (Service service : services) {
-      service.prepare(context);
-    }
-    finality.open(context);
-    for (Service service : services) {
-      service.start(context);
-    }
+  private void assemble() throws ConfigException, InterruptedException {
+    new NodeAssembly(context).assemble(hasThreads);
     context.isRunning = true;
     if (hasThreads) {
       context.supervisor().start();

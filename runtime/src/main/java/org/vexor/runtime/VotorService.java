@@ -14,25 +14,20 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.votor.VotorRow;
 import org.vexor.runtime.votor.VotorWatch;
 import org.vexor.solana.bls.BlsLibrary;
+import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.votor.VotorNode;
 import org.vexor.votor.VotorSetup;
 
 /// Receives votes and certificates directly from validators.
 final class VotorService extends ReportingService {
-  private final Endpoint bind;
   private final ArrayDeque<Runnable> cleanup = new ArrayDeque<>();
 
-  VotorService(Endpoint bind) {
-    this.bind = bind;
-  }
-
-  @Override
-  public void start(NodeContext node) throws ConfigException {
+  VotorService(NodeContext node, Endpoint bind, FinalityTracker finality, TvuReceiver receiver)
+      throws ConfigException {
     Optional<String> fault = BlsLibrary.fault();
     if (fault.isPresent()) {
       throw new ConfigException("--votor-bind: cannot load the BLS library: " + fault.get());
     }
-    FinalityTracker finality = node.finality();
     RankSource ranks = node.ranks();
     var voters = new VotorWatch(finality);
     try {
@@ -55,10 +50,9 @@ final class VotorService extends ReportingService {
                       proved.proof().forEach(each -> agent.certificate(each, System.nanoTime()))));
       node.supervisor().watch("votor", task -> votor.submit(_ -> task.run()));
       node.advertise(SocketKey.ALPENGLOW, () -> Endpoint.of(votor.server().localAddress()));
-      rows.add(
-          new VotorRow(
-              votor, voters, () -> ranks.apply(Math.max(0, node.receiver().newestSlot()))));
+      rows.add(new VotorRow(votor, voters, () -> ranks.apply(Math.max(0, receiver.newestSlot()))));
     } catch (PortException | IllegalStateException e) {
+      close();
       throw new ConfigException("--votor-bind " + bind + ": " + e.getMessage(), e);
     }
   }

@@ -3,28 +3,33 @@ package org.vexor.runtime;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.Await;
 import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shredder.Shredder;
 
 final class ForwardServiceTest {
   private static final int TIMEOUT_MS = 120_000;
-  private static final int SHREDS = 50;
+
+  private long nextSlot = 1;
 
   @Test
   void everyDestinationGetsEveryShredUnchanged() throws Exception {
-    var random = new Random(1);
     try (var one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         var other = new DatagramSocket(0, InetAddress.ofLiteral("::1"));
         var node =
@@ -35,10 +40,9 @@ final class ForwardServiceTest {
                             Endpoint.parse("127.0.0.1:" + one.getLocalPort()),
                             Endpoint.parse("[::1]:" + other.getLocalPort())))
                     .build())) {
-      for (int i = 0; i < SHREDS; i++) {
-        byte[] bytes = new byte[i % 2 == 0 ? 1203 : 1228];
-        random.nextBytes(bytes);
-        node.context().subscriptions().forward.accept(bytes, 0, bytes.length);
+      // Data and coding shreds, too few to recover the others.
+      for (byte[] bytes : fecSet(1).subList(20, 44)) {
+        send(node, bytes);
         assertArrayEquals(bytes, receive(one));
         assertArrayEquals(bytes, receive(other));
       }
@@ -78,13 +82,36 @@ final class ForwardServiceTest {
     }
   }
 
-  private static void sendUntil(VexorNode node, String status) throws InterruptedException {
+  private void sendUntil(VexorNode node, String status) throws InterruptedException {
     Await.until(
         () -> VexorNodeTest.row(node, "forward").reason(),
         () -> {
-          node.context().subscriptions().forward.accept(new byte[1203], 0, 1203);
+          send(node, fecSet(nextSlot++).getFirst());
           return VexorNodeTest.row(node, "forward").reason().contains(status);
         });
+  }
+
+  private static List<byte[]> fecSet(long slot) {
+    List<byte[]> shreds = new ArrayList<>();
+    var shredder = new Shredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 7);
+    shredder.startSlot(slot, slot - 1, new byte[32]);
+    shredder.shred(
+        new byte[1_000],
+        0,
+        1_000,
+        0,
+        false,
+        (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
+    return shreds;
+  }
+
+  private static void send(VexorNode node, byte[] shred) {
+    var tvu = node.context().receiver().port().localEndpoint().toSocketAddress();
+    try (var socket = new DatagramSocket()) {
+      socket.send(new DatagramPacket(shred, shred.length, tvu));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static byte[] receive(DatagramSocket socket) throws Exception {
