@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
@@ -25,6 +26,9 @@ import org.vexor.solana.rpc.ClusterRpc;
 public final class StreamService implements Service {
   private final StreamConfig config;
   private volatile Optional<Streams> streams = Optional.empty();
+
+  /// Whether the node's parts are available. Clients can connect before that.
+  private volatile boolean isStarted;
 
   public StreamService(StreamConfig config) {
     this.config = config;
@@ -59,11 +63,16 @@ public final class StreamService implements Service {
     }
   }
 
+  @Override
+  public void start(NodeContext node) {
+    isStarted = true;
+  }
+
   private Streams open(NodeContext node) throws ConfigException {
     try {
       return new Streams(
           config,
-          inputs(node, config.lookupTableBytes()),
+          inputs(node, config.lookupTableBytes(), () -> isStarted),
           node.shredVersion(),
           e -> node.supervisor().fail(new NodeFailure("streams failed: " + e, e)));
     } catch (IOException e) {
@@ -73,7 +82,7 @@ public final class StreamService implements Service {
 
   /// Collects the parts of the node that the outputs read from, and creates the address lookup
   /// table cache.
-  static Outputs.Inputs inputs(NodeContext node, long lookupTableBytes) {
+  static Outputs.Inputs inputs(NodeContext node, long lookupTableBytes, BooleanSupplier isStarted) {
     Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
     return new Outputs.Inputs(
         node.ledger().map(Ledger::content),
@@ -84,7 +93,10 @@ public final class StreamService implements Service {
             node.environment()::nanoTime),
         new FinalitySource(
             node.config().verifiesFinality(),
-            slot -> missingValidatorSet(node, slot).or(node::finalityFailure)),
+            slot ->
+                isStarted.getAsBoolean()
+                    ? missingValidatorSet(node, slot).or(node::finalityFailure)
+                    : Optional.empty()),
         () -> node.receiver().newestSlot(),
         node.config().joinsGossip() ? Optional.of(() -> contacts(node)) : Optional.empty());
   }

@@ -69,7 +69,7 @@ public final class SimulatedStreams implements Service {
             StreamLimits.DEFAULT,
             1 << 20,
             BUFFERS);
-    Outputs.Inputs inputs = StreamService.inputs(node, config.lookupTableBytes());
+    Outputs.Inputs inputs = StreamService.inputs(node, config.lookupTableBytes(), () -> true);
     tables = inputs.tables();
     try {
       outputs =
