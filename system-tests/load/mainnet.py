@@ -105,12 +105,12 @@ async def start_leader(node, min_slots_ahead, ms_per_set):
 
 
 @row
-async def shred_backlog(node):
-    """The node is stopped while valid shreds fill its socket buffer, which holds more than the backlog."""
+async def shred_burst(node):
+    """The node is stopped while valid shreds fill its socket buffer."""
     async def is_about_to_send():
         return "ready" in node.log("leader")
 
-    gaps, shed = await node.metric("vexor_final_gaps_total|streams_gaps"), await node.metric("tvu_slots_shed")
+    gaps = await node.metric("vexor_final_gaps_total|streams_gaps")
     process = await start_leader(node, 80, 0)
     await node.poll("the leader", is_about_to_send, 30)
     node.process.send_signal(signal.SIGSTOP)
@@ -118,10 +118,9 @@ async def shred_backlog(node):
         assert await asyncio.to_thread(process.wait) == 0, "the leader failed: %.600s" % node.log("leader")
     finally:
         node.process.send_signal(signal.SIGCONT)
-    shed = await node.increase("tvu_slots_shed", shed)
     await node.increase("vexor_final_slot", await node.metric("vexor_final_slot") + 24)
     assert await node.metric("vexor_final_gaps_total|streams_gaps") == gaps, "there are gaps"
-    return "%d slots shed, no gap" % shed
+    return "no gap"
 
 
 @row

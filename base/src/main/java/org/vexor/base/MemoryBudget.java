@@ -12,8 +12,6 @@ public enum MemoryBudget {
   /// MiB for everything that has no limit of its own: the gossip table, leader schedules, fixed
   /// tables and garbage. The packet rings are its direct memory.
   RESERVE(64, 128, Cost.MIB, Cost.MIB),
-  /// MiB of received shreds that wait for verification, allocated on demand.
-  SHRED_BACKLOG(16, 128, 0, Cost.MIB),
   /// MiB of shreds in open slots. The minimum holds a block of the maximum size.
   ASSEMBLER(40, 256, Cost.MIB, 0),
   /// MiB of blocks that are cached for the repair requests of peers.

@@ -16,14 +16,10 @@ final class RecentDrops {
   private volatile long percent;
 
   RecentDrops(LongSupplier dropped, LongSupplier sent) {
-    this(dropped, sent, "packets");
+    this(dropped, sent, "packets", PERIOD_SAMPLES);
   }
 
   /// @param unit what the suppliers count, in the plural
-  RecentDrops(LongSupplier dropped, LongSupplier sent, String unit) {
-    this(dropped, sent, unit, PERIOD_SAMPLES);
-  }
-
   RecentDrops(LongSupplier dropped, LongSupplier sent, String unit, int periodSamples) {
     this.periodSamples = periodSamples;
     this.unit = unit;

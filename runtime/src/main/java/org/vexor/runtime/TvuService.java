@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.vexor.gossip.crds.SocketKey;
@@ -29,7 +30,9 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.source.ShredSources;
+import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.Parallelism;
+import org.vexor.turbine.tvu.ShedReason;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -38,6 +41,9 @@ final class TvuService extends ReportingService {
   /// Large enough for the backlog during JIT compilation at start-up. Without CAP_NET_ADMIN,
   /// net.core.rmem_max caps it.
   private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
+
+  private static final String OVERLOAD_ADVICE =
+      "verification is overloaded; add CPU with --verify-threads N";
 
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
@@ -122,11 +128,18 @@ final class TvuService extends ReportingService {
     }
     node.supervisor().everySecond(watch::tick);
     rows.add(new BackendRows(watch::status));
-    var overload = TvuOverload.of(receiver);
+    IntakeCounters counters = receiver.counters();
+    LongSupplier queueDrops = () -> counters.shedCount(ShedReason.VERIFY_QUEUE_FULL);
+    var overload = new RecentDrops(queueDrops, () -> counters.datagrams() - queueDrops.getAsLong());
     node.supervisor().everySecond(overload::sample);
-    var repairShare = RepairShare.of(receiver.counters());
+    var repairShare = RepairShare.of(counters);
     node.supervisor().everySecond(repairShare::sample);
-    rows.add(() -> row.status().stream().map(overload::apply).map(repairShare::apply).toList());
+    rows.add(
+        () ->
+            row.status().stream()
+                .map(each -> overload.apply(each, OVERLOAD_ADVICE))
+                .map(repairShare::apply)
+                .toList());
     node.epochs()
         .ifPresent(
             epochs ->

@@ -54,6 +54,9 @@ final class VotorService extends ReportingService {
     } catch (PortException | IllegalStateException e) {
       close();
       throw new ConfigException("--votor-bind " + bind + ": " + e.getMessage(), e);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
     }
   }
 

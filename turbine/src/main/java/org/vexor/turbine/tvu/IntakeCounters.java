@@ -28,10 +28,7 @@ public final class IntakeCounters {
   private static final int RECEIVED = 0;
   private static final int REPAIRED = 1;
   private static final int FROM_ADDITIONAL_SOURCE = 2;
-  private static final int SHREDS_OF_SHED_SLOTS = 3;
-  private static final int SHED_SLOTS = 4;
-  private static final int BACKLOG_DELAY_NS = 5;
-  private static final int REFUSED = 6;
+  private static final int REFUSED = 3;
   private static final int SHED = REFUSED + REFUSALS.length;
   private static final int UNVERIFIED = SHED + SHED_REASONS.length;
 
@@ -76,18 +73,6 @@ public final class IntakeCounters {
 
   void shed(ShedReason reason) {
     increment(SHED + reason.ordinal());
-  }
-
-  void countShredOfShedSlot() {
-    increment(SHREDS_OF_SHED_SLOTS);
-  }
-
-  void countShedSlot() {
-    increment(SHED_SLOTS);
-  }
-
-  void setBacklogDelayNs(long delayNs) {
-    counts.setRelease(BACKLOG_DELAY_NS, delayNs);
   }
 
   void countUnverified(VerifyOutcome outcome) {
@@ -176,15 +161,20 @@ public final class IntakeCounters {
     return sum(SHED + reason.ordinal());
   }
 
-  /// Returns the number of slots that were left to repair under overload. [#drops] counts their
-  /// shreds as `overload_slot`.
+  /// Returns 0.
+  ///
+  /// @deprecated the receiver does not shed slots; see its port's drop counters
+  @Deprecated(since = "0.4.0")
   public long shedSlots() {
-    return sum(SHED_SLOTS);
+    return 0;
   }
 
-  /// Returns how far verification is behind the newest received shred; 0 without a backlog.
+  /// Returns 0.
+  ///
+  /// @deprecated the receiver has no backlog
+  @Deprecated(since = "0.4.0")
   public long backlogDelayNs() {
-    return sum(BACKLOG_DELAY_NS);
+    return 0;
   }
 
   /// Returns the non-zero drop counts by lower-case reason, in the order of the checks. Duplicates
@@ -194,7 +184,6 @@ public final class IntakeCounters {
     for (ShredRefusal refusal : REFUSALS) {
       put(drops, refusal.name(), refused(refusal));
     }
-    put(drops, "overload_slot", sum(SHREDS_OF_SHED_SLOTS));
     for (ShedReason reason : SHED_REASONS) {
       put(drops, reason.name(), shedCount(reason));
     }

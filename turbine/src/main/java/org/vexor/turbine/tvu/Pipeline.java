@@ -34,10 +34,10 @@ final class Pipeline {
   }
 
   /// Returns a single stage that receives, verifies and assembles.
-  List<Stage> shared(LoadShedder shedder) {
+  List<Stage> shared() {
     ReceiveAgent.Next next =
         (datagram, headers) ->
-            shedder.offer(
+            verification.onShred(
                 headers,
                 datagram.segment(),
                 datagram.offset(),
@@ -45,13 +45,11 @@ final class Pipeline {
                 datagram.receivedNs());
     return List.of(
         new SharedAgent(
-            openReceiveAgent(wiring.engine(), wiring.port(), counters, next),
-            shedder,
-            verification));
+            openReceiveAgent(wiring.engine(), wiring.port(), counters, next), verification));
   }
 
   /// Returns a receive stage and a stage that verifies and assembles, connected by a queue.
-  List<Stage> dedicated(LoadShedder shedder) {
+  List<Stage> dedicated() {
     var queue = new FrameQueue(wiring.engine(), QUEUE_CAPACITY);
     IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
@@ -64,7 +62,7 @@ final class Pipeline {
         };
     return List.of(
         openReceiveAgent(wiring.engine(), wiring.port(), stageCounters, next),
-        new VerifyAgent(queue, window, shedder, verification, counters));
+        new VerifyAgent(queue, window, verification, counters));
   }
 
   /// Returns one receive stage per engine, one stage per verifier, and an assembly stage.

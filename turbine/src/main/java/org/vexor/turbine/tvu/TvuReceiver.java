@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.apiguardian.api.API;
-import org.vexor.base.MemoryBudget;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
@@ -32,8 +31,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 @API(status = API.Status.MAINTAINED)
 public final class TvuReceiver implements Agent {
   /// The number of receive buffers. With AF_XDP, half of them hold the packets that arrive during a
-  /// GC pause, and the engine adds more if the host has the memory. The [Backlog] covers longer
-  /// periods in which the thread runs but verifies too slowly.
+  /// GC pause, and the engine adds more if the host has the memory.
   private static final int RECEIVE_FRAMES = 16_384;
 
   private final PacketEngine engine;
@@ -179,10 +177,6 @@ public final class TvuReceiver implements Agent {
   /// @throws org.vexor.packet.PortException if the port cannot be bound
   @API(status = API.Status.INTERNAL)
   public TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism) {
-    this(wiring, threading, parallelism, MemoryBudget.SHRED_BACKLOG.bytes());
-  }
-
-  TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism, long backlogBytes) {
     engine = wiring.engine();
     sources = wiring.sources();
     assembler =
@@ -196,11 +190,7 @@ public final class TvuReceiver implements Agent {
     if (!parallelism.verifiers().isEmpty()) {
       stages = pipeline.parallel(parallelism);
     } else {
-      var shedder = new LoadShedder(verification, assembler, window, counters, backlogBytes);
-      stages =
-          threading == ThreadingMode.SHARED
-              ? pipeline.shared(shedder)
-              : pipeline.dedicated(shedder);
+      stages = threading == ThreadingMode.SHARED ? pipeline.shared() : pipeline.dedicated();
     }
     port = pipeline.port();
     wiring.repair().ifPresent(desk -> desk.onRepaired(this::wakeup));

@@ -13,20 +13,13 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
 
   private final FrameQueue queue;
   private final SlotWindow window;
-  private final LoadShedder shedder;
   private final VerifyStage stage;
   private final IntakeCounters counters;
   private final ShredView headers = new ShredView();
 
-  VerifyAgent(
-      FrameQueue queue,
-      SlotWindow window,
-      LoadShedder shedder,
-      VerifyStage stage,
-      IntakeCounters counters) {
+  VerifyAgent(FrameQueue queue, SlotWindow window, VerifyStage stage, IntakeCounters counters) {
     this.queue = queue;
     this.window = window;
-    this.shedder = shedder;
     this.stage = stage;
     this.counters = counters;
   }
@@ -40,7 +33,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
-      shedder.offer(headers, segment, offset, queue.source(), receivedNs);
+      stage.onShred(headers, segment, offset, queue.source(), receivedNs);
     } else {
       counters.countRefused(refusal);
     }
@@ -48,7 +41,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
 
   @Override
   public int doWork() {
-    return queue.drain(this, MAX_SHREDS_PER_POLL) + shedder.drain() + stage.poll();
+    return queue.drain(this, MAX_SHREDS_PER_POLL) + stage.poll();
   }
 
   @Override
@@ -63,7 +56,6 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
     while (queue.drain(this, MAX_SHREDS_PER_POLL) > 0) {
       // The loop ends, because a closed queue accepts no new shreds.
     }
-    shedder.finish();
     stage.finish();
   }
 }

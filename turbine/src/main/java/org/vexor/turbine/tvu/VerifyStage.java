@@ -67,22 +67,12 @@ final class VerifyStage {
   /// @param sender the [org.vexor.packet.overload.SourceKey] of the sender's address
   void onShred(
       ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
-    if (verifiesLateShreds() || !assembler.discardIfLate(headers)) {
-      verify(headers, datagram, offset, sender, receivedNs);
+    // With additional sources, a shred that was already recovered is verified too: it counts in the
+    // source statistics, and may release a withheld copy for forwarding.
+    if (sources.size() > 0 || !assembler.discardIfLate(headers)) {
+      ShredRefusal _ = turbineShred.parse(datagram, offset, headers.datagramBytes());
+      verifier.offer(turbineShred, sender, BudgetedVerifier.TURBINE, receivedNs);
     }
-  }
-
-  /// Returns whether shreds that were already recovered are verified too. With additional sources
-  /// they count in the source statistics, and may release a withheld copy for forwarding.
-  boolean verifiesLateShreds() {
-    return sources.size() > 0;
-  }
-
-  /// Like [#onShred], without the check for a late shred.
-  void verify(
-      ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
-    ShredRefusal _ = turbineShred.parse(datagram, offset, headers.datagramBytes());
-    verifier.offer(turbineShred, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
 
   /// Adds a verified shred to its block, and returns whether it was new.

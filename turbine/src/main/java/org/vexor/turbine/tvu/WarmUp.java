@@ -44,9 +44,6 @@ public final class WarmUp {
   /// would take longer than processing the shreds.
   private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(384, 128);
 
-  /// Large enough that a burst sheds no slot.
-  private static final long BACKLOG_BYTES = 1 << 20;
-
   /// Every fifth shred is dropped, to exercise recovery.
   private static final int DROP_EVERY = 5;
 
@@ -89,17 +86,16 @@ public final class WarmUp {
     var warmUp = new WarmUp();
     long blocks = 0;
     for (int round = 0; round < ROUNDS && !stop.getAsBoolean(); round++) {
-      blocks += warmUp.round(threading, round % 2 == 1, round % 8 == 2);
+      blocks += warmUp.round(threading, round % 8 == 2);
     }
     return blocks;
   }
 
   /// Runs one receiver.
   ///
-  /// @param isBurst whether all shreds arrive at once, which exercises the [Backlog]
   /// @param isFlood whether forged shreds arrive too. Otherwise the first real flood would discard
   ///   the compiled code, and shreds would be lost during the half second of its recompilation
-  private long round(ThreadingMode threading, boolean isBurst, boolean isFlood) {
+  private long round(ThreadingMode threading, boolean isFlood) {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
     try (PacketEngine sender = network.engine(ENGINE_OPTIONS)) {
@@ -114,7 +110,7 @@ public final class WarmUp {
         }
         if (i % (isFlood ? 5 : 64) == 0) {
           int _ = sender.doWork();
-          int _ = isBurst ? 0 : receiver.doWork();
+          int _ = receiver.doWork();
         }
       }
       int _ = sender.doWork();
@@ -157,8 +153,6 @@ public final class WarmUp {
               public void abandoned(BlockSummary partial, AbandonReason reason) {}
             },
             ShredSink.NONE),
-        threading,
-        Parallelism.NONE,
-        BACKLOG_BYTES);
+        threading);
   }
 }

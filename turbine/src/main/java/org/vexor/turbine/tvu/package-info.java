@@ -8,9 +8,6 @@
 ///  parallel   N ReceiveAgents ==by FEC set==> M VerifyWorkers ==> AssembleAgent
 /// ```
 ///
-/// In the first two, `LoadShedder` queues shreds while verification is behind, and sheds late
-/// shreds and then whole slots under sustained overload.
-///
 /// If repair is enabled, the receiver publishes what is missing to a
 /// [org.vexor.turbine.repair.RepairDesk]. Repaired shreds are treated like received ones, but are
 /// not retransmitted.
