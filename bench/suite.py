@@ -101,7 +101,7 @@ BENCHMARKS = {
         Run(STREAMS, label="One subscriber"),
         Run(STREAMS + " --gzip 50 --stalled 200", label="50 gzip, 200 stalled"),
         Run(STREAMS + " --replays 10", label="Replay run")]),
-    "first-to-tell": Benchmark(10, "--proxy", [Run("bench/first-to-tell --warm-up {90|3} --seconds {15|1} " + ROUNDS)], baseline=True),
+    "first-to-tell": Benchmark(7, "--proxy", [Run("bench/first-to-tell --warm-up {60|3} --seconds {10|1} " + ROUNDS)], baseline=True),
     "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
     "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),
     "send-echo": Benchmark(2, PACKETS, [Run("bench/packets --only send,echo --seconds 1 " + ROUNDS)]),

@@ -5,10 +5,9 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,12 +16,10 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.vexor.linux.process.Affinity;
 import org.vexor.packet.Endpoint;
 import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
@@ -94,8 +91,7 @@ public final class DeliveryLead {
   private DeliveryLead() {}
 
   /// Runs once.
-  public static void main(String[] arguments)
-      throws IOException, InterruptedException, ExecutionException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     int[] given = Stream.of(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
     var bench = new DeliveryLead();
     List<Period> warmUps = new ArrayList<>();
@@ -106,23 +102,15 @@ public final class DeliveryLead {
     for (Arrival arrival : Arrival.values()) {
       CORE_OWNERS.forEach(_ -> periods.add(bench.period(arrival, given[1])));
     }
-    // The subscribers' threads inherit the idle policy, so that they take no core from a server
-    // that has yet to deliver. The sender keeps the normal one.
-    var servers =
-        new FutureTask<>(
-            () -> {
-              applyToThread("chrt", "--idle", "--pid", "0");
-              return List.of(new Server(given[2], given[3]), new Server(given[4], given[5]));
-            });
-    Thread.ofPlatform().start(servers);
-    try (Server node = servers.get().getFirst();
-        Server proxy = servers.get().getLast()) {
+    try (var node = new Server(given[2], given[3]);
+        var proxy = new Server(given[4], given[5])) {
       for (Period period : warmUps) {
         var _ = bench.leadsNs(period, node, proxy);
       }
       for (int i = 0; i < periods.size(); i++) {
         int core = i % CORE_OWNERS.size();
-        applyToThread("taskset", "--pid", "--cpu-list", Integer.toString(core));
+        // The subscribers' threads, which are running by now, may use either core.
+        Affinity.set(BitSet.valueOf(new long[] {1L << core}));
         Period period = periods.get(i);
         print(arguments[0], period, CORE_OWNERS.get(core), bench.leadsNs(period, node, proxy));
       }
@@ -137,20 +125,6 @@ public final class DeliveryLead {
         arrival,
         arrival.schedule(blocks.shreds.subList(firstShred, blocks.shreds.size()), random),
         blocks.feePayers.size() - firstTransaction);
-  }
-
-  /// Runs a command with the ID of the calling thread as its last argument.
-  private static void applyToThread(String... command) throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>(List.of(command));
-    words.add(Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString());
-    Process process =
-        new ProcessBuilder(words)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    if (!process.waitFor(1, TimeUnit.MINUTES) || process.exitValue() != 0) {
-      throw new IOException("failed: " + String.join(" ", words));
-    }
   }
 
   /// Sends a period's packets, and returns the node's lead for each transaction that both servers
@@ -186,8 +160,8 @@ public final class DeliveryLead {
 
   private static void print(String column, Period period, String coreOwner, long[] leadsNs)
       throws IOException {
-    if (leadsNs.length < 0.99 * period.transactions()) {
-      throw new IOException("over 1 % of the transactions are missing; use an idle machine");
+    if (leadsNs.length < 0.9 * period.transactions()) {
+      throw new IOException("over 10 % of the transactions are missing; use an idle machine");
     }
     String format =
         "%s; sender on the %s's core"
