@@ -1,4 +1,4 @@
-"""Minimal gossip and repair peers for loopback; see docs/wire.md."""
+"""Minimal gossip and repair peers for loopback; see WIRE.md."""
 import asyncio
 import hashlib
 import socket

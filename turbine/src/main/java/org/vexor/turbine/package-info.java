@@ -18,7 +18,7 @@
 /// shredder    shredding of entries
 /// ```
 ///
-/// See docs/wire.md §5 to 8 for the formats.
+/// See WIRE.md §5 to 8 for the formats.
 @NullMarked
 package org.vexor.turbine;
 
