@@ -21,9 +21,12 @@ public record PathResolver(Path workingDirectory, String home) {
 
   /// Returns the path that `text` names.
   ///
-  /// @throws InvalidPathException if it is malformed, starts with `~NAME`, or starts with `~` and
-  ///   there is no home directory
+  /// @throws InvalidPathException if it is empty or malformed, starts with `~NAME`, or starts with
+  ///   `~` and there is no home directory
   public Path resolve(String text) {
+    if (text.isEmpty()) {
+      throw new InvalidPathException(text, "the path is empty; write . for the working directory");
+    }
     if (!text.startsWith("~")) {
       return workingDirectory.resolve(text);
     }

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,45 @@ final class ConfigCommandTest {
       assertEquals(
           "", CliRun.of("config", "check", writeConfig(example).toString()).err(), example);
     }
+  }
+
+  @Test
+  void refusesAnEmptyPathForEveryOption() throws Exception {
+    List<String> checked = new ArrayList<>();
+    List<String> accepted = new ArrayList<>();
+    for (OptionTable table : OptionTable.all(VexorCommand.commandLine().getCommandSpec())) {
+      for (var option : table.options().entrySet()) {
+        if (option.getValue().paramLabel().matches("FILE|DIR|PATH|KEYPAIR")) {
+          String required = table.name().equals("run") ? "shred_version = 1\n" : "";
+          String text = "[%s]\n%s%s = ''".formatted(table.name(), required, option.getKey());
+          CliRun check = CliRun.of("config", "check", writeConfig(text).toString());
+          boolean isRefused = check.exitCode() == 2 && check.err().contains("the path is empty");
+          (isRefused ? checked : accepted).add(text + ": " + check.err());
+        }
+      }
+    }
+    assertEquals(List.of(), accepted);
+    assertTrue(checked.size() > 40, checked.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          gossip_bind = "0.0.0.0:9004"                            | 2
+          votor_bind = "127.0.0.1:9004"                           | 2
+          ledger = "ledger"\\nserve_repair_port = 9004            | 2
+          source = ["udp://127.0.0.1:9004"]                       | 2
+          source = ["udp://127.0.0.2:9004"]                       | 0
+          source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9"]     | 0
+          """)
+  void refusesTwoListenersOnOneUdpPort(String keys, int exitCode) throws Exception {
+    Path file =
+        writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\ntvu_bind = '127.0.0.1:9004'\n" + keys);
+    CliRun check = CliRun.of("config", "check", file.toString());
+    assertEquals(exitCode, check.exitCode(), check.err());
+    assertEquals(exitCode == 2, check.err().contains("both use UDP port 9004"), check.err());
   }
 
   @Test

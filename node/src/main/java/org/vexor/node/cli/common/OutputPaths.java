@@ -55,7 +55,7 @@ public final class OutputPaths {
         checkDirectory(parent(file));
       }
     } catch (InvalidPathException e) {
-      throw new UserException(option + " " + text + ": " + e.getReason(), e);
+      throw new UserException((option + " " + text).strip() + ": " + e.getReason(), e);
     } catch (IOException e) {
       throw new UserException(
           option + " " + text + " cannot be written: " + FileFailure.reason(e), e);

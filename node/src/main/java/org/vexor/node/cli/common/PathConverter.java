@@ -13,7 +13,7 @@ public final class PathConverter implements ITypeConverter<Path> {
     try {
       return PathResolver.PROCESS.resolve(text);
     } catch (InvalidPathException e) {
-      throw new TypeConversionException(text + ": " + e.getReason());
+      throw new TypeConversionException((text.isEmpty() ? "''" : text) + ": " + e.getReason());
     }
   }
 

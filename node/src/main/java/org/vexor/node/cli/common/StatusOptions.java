@@ -15,6 +15,7 @@ import org.vexor.node.status.StatusException;
 import org.vexor.node.status.StatusServer;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.Components;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -32,11 +33,21 @@ public final class StatusOptions implements Validated {
   @Option(
       names = "--status-socket",
       paramLabel = "PATH",
+      converter = PathText.class,
       description =
           "Unix socket for 'vexor status', in a directory with mode 0700; none disables the socket (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
   private @Nullable String socketPath;
 
   @Spec private CommandSpec spec;
+
+  /// Refuses an invalid path while parsing, since a failure to open the socket is only a warning.
+  static final class PathText implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      var _ = new PathConverter().convert(text);
+      return text;
+    }
+  }
 
   /// A handle to a running service. Closing it stops the service and throws no checked exception.
   public interface ServiceHandle extends AutoCloseable {

@@ -29,13 +29,13 @@ import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.OutputPaths;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
-import org.vexor.node.cli.common.TcpListeners;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.process.HangupSignal;
@@ -344,7 +344,7 @@ public final class ProxyCommand
     new OutputPaths(spec).requireFile("--access-log", config.accessLog().orElse("-"));
     // Check that no two TCP listeners would bind the same port. The --listen address is passed
     // explicitly, because it may come from the configuration file.
-    TcpListeners.requireDistinct(
+    Listeners.requireDistinctTcp(
         spec,
         Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),
         "--http",

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.Confirmation;
 import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.MasqueOptions;
@@ -18,7 +19,6 @@ import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.OutputPaths;
 import org.vexor.node.cli.common.StatusOptions;
-import org.vexor.node.cli.common.TcpListeners;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.log.ProcessLog;
@@ -154,7 +154,9 @@ public final class RunCommand
     NodeConfig.Builder config = nodeOptions.configure();
     rpcProxyOptions.validate(nodeOptions.cluster);
     nodeOptions.source.requireNoLeak(config.build());
-    TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
+    Listeners.requireDistinctTcp(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
+    Listeners.requireDistinctUdp(
+        new RunEffects(spec, nodeOptions, masqueOptions).udpAddresses(config.build()));
     var outputs = new OutputPaths(spec);
     outputs.requireFile("--events");
     Optional<Path> ledger = nodeOptions.ledger.directory();

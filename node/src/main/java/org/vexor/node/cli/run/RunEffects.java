@@ -1,14 +1,19 @@
 package org.vexor.node.cli.run;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.BackendPreference;
+import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The conditions under which the options of `vexor run` have an effect. The option groups that
@@ -34,6 +39,29 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
       case "--shredstream-bind" -> hasShredstream();
       default -> true;
     };
+  }
+
+  /// Returns the UDP addresses that options fix and that the node binds on this host.
+  Map<String, Endpoint> udpAddresses(NodeConfig config) throws UserException {
+    Map<String, Endpoint> addresses = new LinkedHashMap<>();
+    if (hasLocalPorts()) {
+      Endpoint tvu = node.tvu().bind();
+      addresses.put("the TVU (--tvu-bind)", tvu);
+      if (config.joinsGossip()) {
+        addresses.put(
+            "gossip (--gossip-bind)",
+            node.ports.withGossip(node.cluster.clusterConfig(), tvu).gossip(tvu));
+      }
+      if (command.findOption("--votor-bind").getValue() instanceof String text) {
+        addresses.put("--votor-bind", GossipNodeOptions.endpoint("--votor-bind", text));
+      }
+      if (config.servesRepair()
+          && command.findOption("--serve-repair-port").getValue() instanceof Integer port) {
+        addresses.put("--serve-repair-port", tvu.withPort(port));
+      }
+    }
+    addresses.putAll(node.source.udpAddresses());
+    return addresses;
   }
 
   private boolean hasLocalPorts() throws UserException {

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.InputFile;
@@ -89,6 +91,20 @@ final class SourceOptions {
       node.service(
           new Sources(sourceUrls, idle, networkInterface, shredstreamSubscription(identity)));
     }
+  }
+
+  /// Returns the address that each source listens on, by its option. Call it after [#configure].
+  Map<String, Endpoint> udpAddresses() {
+    Map<String, Endpoint> bound = new LinkedHashMap<>();
+    for (int i = 0; i < sourceUrls.size(); i++) {
+      switch (SourceAddress.parse(sourceUrls.get(i))) {
+        case SourceAddress.Udp udp -> bound.put("--source number " + (i + 1), udp.endpoint());
+        case SourceAddress.Shredstream _ ->
+            bound.put("--shredstream-bind", Endpoint.parse(shredstreamBindAddress));
+        case SourceAddress.CaptureFile _ -> {}
+      }
+    }
+    return bound;
   }
 
   /// Refuses a private source whose shreds a node with `config` would serve.

@@ -4,11 +4,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.vexor.packet.Endpoint;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Checks that no two options of a command would bind the same TCP port.
-public final class TcpListeners {
-  /// A TCP listen address. `option` names the option that set it, for error messages.
+/// Checks that no two options of a command would bind the same port.
+public final class Listeners {
+  /// A listen address. `option` names the option that set it, for error messages.
   private record Listener(String option, InetSocketAddress address) {
     boolean conflictsWith(Listener other) {
       return address.getPort() == other.address.getPort()
@@ -18,22 +19,23 @@ public final class TcpListeners {
     }
   }
 
-  private TcpListeners() {}
+  private Listeners() {}
 
   /// Fails if two of the options would bind the same port on overlapping addresses. Options that
   /// are not set or have port 0 are ignored. `--rpc-bind` also occupies the next higher port.
   ///
   /// @param options the names of options whose values have the form `[ADDR:]PORT`
-  public static void requireDistinct(CommandSpec command, String... options) throws UserException {
-    requireDistinct(command, Map.of(), options);
+  public static void requireDistinctTcp(CommandSpec command, String... options)
+      throws UserException {
+    requireDistinctTcp(command, Map.of(), options);
   }
 
-  /// Like [#requireDistinct(CommandSpec, String...)], but also fails if one of the options
+  /// Like [#requireDistinctTcp(CommandSpec, String...)], but also fails if one of the options
   /// conflicts with an address in `fixedAddresses`.
   ///
   /// @param fixedAddresses listen addresses that the caller has already determined, by option name;
   ///   used for values that may come from the configuration file
-  public static void requireDistinct(
+  public static void requireDistinctTcp(
       CommandSpec command, Map<String, InetSocketAddress> fixedAddresses, String... options)
       throws UserException {
     List<Listener> listeners = new ArrayList<>();
@@ -42,25 +44,38 @@ public final class TcpListeners {
       if (command.findOption(option).getValue() instanceof String text) {
         InetSocketAddress address = MetricsOption.address(option, text);
         if (address.getPort() != 0) {
-          addIfDistinct(listeners, new Listener(option, address));
+          addIfDistinct("TCP", listeners, new Listener(option, address));
           // As in Agave, the RPC WebSocket listens on the port after the RPC port.
           if (option.equals("--rpc-bind") && address.getPort() < 0xffff) {
             var webSocketAddress =
                 new InetSocketAddress(address.getAddress(), address.getPort() + 1);
-            addIfDistinct(listeners, new Listener("the WebSocket of --rpc-bind", webSocketAddress));
+            addIfDistinct(
+                "TCP", listeners, new Listener("the WebSocket of --rpc-bind", webSocketAddress));
           }
         }
       }
     }
   }
 
-  private static void addIfDistinct(List<Listener> listeners, Listener listener)
+  /// Fails if two of the addresses, by option name, overlap. Port 0 is ignored, and so are
+  /// multicast groups, which can share a port.
+  public static void requireDistinctUdp(Map<String, Endpoint> addresses) throws UserException {
+    List<Listener> listeners = new ArrayList<>();
+    for (Map.Entry<String, Endpoint> each : addresses.entrySet()) {
+      if (each.getValue().port() != 0 && !each.getValue().isMulticast()) {
+        addIfDistinct(
+            "UDP", listeners, new Listener(each.getKey(), each.getValue().toSocketAddress()));
+      }
+    }
+  }
+
+  private static void addIfDistinct(String protocol, List<Listener> listeners, Listener listener)
       throws UserException {
     for (Listener other : listeners) {
       if (listener.conflictsWith(other)) {
         throw new UserException(
-            "%s and %s both use TCP port %d; change one"
-                .formatted(other.option, listener.option, listener.address.getPort()));
+            "%s and %s both use %s port %d; change one"
+                .formatted(other.option, listener.option, protocol, listener.address.getPort()));
       }
     }
     listeners.add(listener);
