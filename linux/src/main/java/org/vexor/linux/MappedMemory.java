@@ -25,8 +25,7 @@ public final class MappedMemory {
 
   private static final int MADV_HUGEPAGE = 14;
 
-  /// The smallest page size, which sizes the mincore(2) vector. It has one entry per base page,
-  /// even within huge pages.
+  /// The smallest page size.
   private static final int PAGE_BYTES = 4096;
 
   private MappedMemory() {}
@@ -93,13 +92,13 @@ public final class MappedMemory {
 
   private static boolean isResident(long address, long bytes) {
     try (Arena scratch = Arena.ofConfined()) {
-      MemorySegment pages = scratch.allocate(bytes / PAGE_BYTES);
-      boolean resident = Syscall.MINCORE.call(address, bytes, pages.address()) == 0;
-      // One sample per huge page is enough.
-      for (long page = 0;
-          resident && page < pages.byteSize();
-          page += HUGE_PAGE_BYTES / PAGE_BYTES) {
-        resident = (pages.get(ValueLayout.JAVA_BYTE, page) & 1) != 0;
+      MemorySegment vector = scratch.allocate(1);
+      boolean resident = true;
+      // One byte per huge page is enough, and has one entry in the vector for any base page size.
+      for (long offset = 0; resident && offset < bytes; offset += HUGE_PAGE_BYTES) {
+        resident =
+            Syscall.MINCORE.call(address + offset, 1, vector.address()) == 0
+                && (vector.get(ValueLayout.JAVA_BYTE, 0) & 1) != 0;
       }
       return resident;
     }

@@ -56,7 +56,8 @@ public final class BoundSocket implements AutoCloseable {
           socket.set(SocketOption.SO_SNDBUF, options.sendBufferBytes());
         }
       }
-      socket.set(SocketOption.SO_RXQ_OVFL, 1);
+      // qemu-user lacks this option. Drops are then counted only by `dropped`.
+      int _ = socket.trySet(SocketOption.SO_RXQ_OVFL, 1);
       if (bind.isAnyLocal()) {
         socket.set(
             family == AddressFamily.INET ? SocketOption.IP_PKTINFO : SocketOption.IPV6_RECVPKTINFO,
