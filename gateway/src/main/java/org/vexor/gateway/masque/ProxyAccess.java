@@ -21,7 +21,7 @@ import org.vexor.runtime.status.ConfigException;
 ///
 /// @param proxy `https://HOST:PORT`, `HOST:PORT` or a URI template; `NAME:PASSWORD@` before HOST
 ///   applies if `auth` is empty
-/// @param ca PEM file with the CAs of the proxy's certificate; by default the JVM's trust store
+/// @param ca PEM file with the CAs of the proxy's certificate; by default the JVM's and system's
 /// @param key the proxy's pinned Ed25519 key as 64 hexadecimal digits, instead of a CA
 /// @param auth credentials, in the form of [CredentialText]
 /// @param clientCert PEM file with the client's certificate chain

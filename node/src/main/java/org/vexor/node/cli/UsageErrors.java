@@ -60,7 +60,15 @@ final class UsageErrors implements IParameterExceptionHandler {
 
   private static String suggestionHint(ParameterException error) {
     if (error instanceof UnmatchedArgumentException unmatched) {
-      List<String> suggestions = unmatched.getSuggestions();
+      // The node prefixes the options of a tunnel's proxy, as in --masque-ca for --ca.
+      List<String> suggestions =
+          unmatched.getUnmatched().stream()
+              .limit(1)
+              .map(first -> first.split("=", 2)[0].replaceFirst("^--", "--masque-"))
+              .filter(error.getCommandLine().getCommandSpec().optionsMap()::containsKey)
+              .findFirst()
+              .map(List::of)
+              .orElseGet(unmatched::getSuggestions);
       if (!suggestions.isEmpty()) {
         return " (did you mean "
             + suggestions.stream().limit(3).collect(Collectors.joining(" or "))

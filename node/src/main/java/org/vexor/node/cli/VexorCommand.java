@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.PathConverter;
@@ -17,7 +18,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
@@ -38,8 +38,8 @@ import picocli.CommandLine.Spec;
     },
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
-public final class VexorCommand implements Runnable {
-  /// Set by picocli before [#run].
+public final class VexorCommand implements Callable<Integer> {
+  /// Set by picocli before [#call].
   @Spec private CommandSpec spec;
 
   /// All top-level commands, in the order in which the help lists them.
@@ -183,7 +183,8 @@ public final class VexorCommand implements Runnable {
   }
 
   @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "no command given");
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getErr());
+    return CommandLine.ExitCode.USAGE;
   }
 }

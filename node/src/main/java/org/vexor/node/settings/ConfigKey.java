@@ -26,7 +26,7 @@ public record ConfigKey(String name, String sample, String description) {
               new ConfigKey(
                   "ca",
                   "\"FILE\"",
-                  "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)"),
+                  "PEM file with the CAs of the proxy's certificate (default: the CAs of the JVM and the system)"),
               new ConfigKey(
                   "proxy_key",
                   "\"HEX\"",

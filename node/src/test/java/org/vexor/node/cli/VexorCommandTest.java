@@ -137,6 +137,18 @@ final class VexorCommandTest {
   }
 
   @Test
+  void suggestsTheNodesNameOfATunnelOption() {
+    assertTrue(CliRun.of("run", "--ca=ca.pem").err().contains("did you mean --masque-ca?"));
+  }
+
+  @Test
+  void printsTheHelpWithoutACommand() {
+    CliRun run = CliRun.of();
+    assertEquals(2, run.exitCode());
+    assertEquals(CliRun.of("--help").out(), run.err());
+  }
+
+  @Test
   void anUnexpectedExceptionIsWrittenToAFile() throws Exception {
     var err = new StringWriter();
     CommandLine command = VexorCommand.commandLine().setErr(new PrintWriter(err, true));

@@ -75,8 +75,8 @@ public final class MasqueOptions implements Validated {
       names = "--masque-ca",
       paramLabel = "FILE",
       description =
-          "PEM file with the CAs of the MASQUE proxy's certificate (default: the JVM's trust "
-              + "store)")
+          "PEM file with the CAs of the MASQUE proxy's certificate (default: the CAs of the JVM "
+              + "and the system)")
   private @Nullable Path caFile;
 
   @Option(

@@ -23,7 +23,7 @@ public final class ProxyAccessOptions implements Validated {
       names = "--ca",
       paramLabel = "FILE",
       description =
-          "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)")
+          "PEM file with the CAs of the proxy's certificate (default: the CAs of the JVM and the system)")
   private @Nullable Path caFile;
 
   @Option(

@@ -289,6 +289,9 @@ public final class DoctorCommand implements Callable<Integer> {
     output.print(out -> DiagnosisText.print(out, diagnosis));
     output.add(
         needsXdp ? diagnosis.isBest() : diagnosis.choice().isPresent(),
+        diagnosis.choice().isPresent()
+            ? "a node can run here, but without AF_XDP"
+            : "no packet backend works",
         field,
         DiagnosisJson.of(diagnosis));
   }
@@ -306,6 +309,7 @@ public final class DoctorCommand implements Callable<Integer> {
     output.add(
         findings.stream()
             .noneMatch(each -> each.state() == State.WARN || each.state() == State.PROBLEM),
+        "the host does not meet the validator's requirements",
         "",
         DiagnosisJson.of(findings, Surroundings.here().root()));
   }
@@ -323,7 +327,11 @@ public final class DoctorCommand implements Callable<Integer> {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     output.print(out -> ProxyDiagnosisText.print(out, diagnosis));
-    output.add(diagnosis.isOptimal(), field, ProxyDiagnosisJson.of(diagnosis));
+    output.add(
+        diagnosis.isOptimal(),
+        "the proxy check found a problem",
+        field,
+        ProxyDiagnosisJson.of(diagnosis));
   }
 
   /// Checks the configuration of the node, and its cluster if it has one.
@@ -347,6 +355,10 @@ public final class DoctorCommand implements Callable<Integer> {
       check.checkCluster(
           Duration.ofSeconds(clusterTimeoutSeconds), identity, spec.commandLine().getErr());
     }
-    output.add(report.passed(), "", report.json().put("version", version));
+    output.add(
+        report.passed(),
+        "the cluster check found a problem",
+        "",
+        report.json().put("version", version));
   }
 }

@@ -24,7 +24,7 @@ final class UpstreamOptions implements Validated {
       names = "--upstream-ca",
       paramLabel = "FILE",
       description =
-          "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust store)")
+          "PEM file with the CAs of the upstream proxy's certificate (default: the CAs of the JVM and the system)")
   private @Nullable Path caFile;
 
   @Option(

@@ -10,12 +10,14 @@ import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -61,6 +63,11 @@ public final class StreamCommand
     implements Callable<Integer>, OptionEffects.Conditional, Validated {
   private static final int HTTPS_PORT = 443;
 
+  /// How long to wait for a node that is still starting.
+  private static final Duration START_WAIT = Duration.ofSeconds(60);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
   @Parameters(
       paramLabel = "URL",
       description = "gRPC endpoint: http://HOST:PORT or https://HOST[:PORT]")
@@ -104,20 +111,37 @@ public final class StreamCommand
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws UserException, InterruptedException {
     OptionEffects.report(spec);
     SubscribeDeshredRequest request = buildRequest();
-    try (GrpcClient client = connect()) {
-      Status finalStatus =
-          client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
-      // If standard output was closed, as by `head` in a pipeline, exit normally. Any other end of
-      // the stream is an error.
-      if (spec.commandLine().getOut().checkError()) {
-        return 0;
-      }
-      throw new UserException(
-          RpcUrl.redact(URI.create(url)) + ": " + GrpcClient.describe(finalStatus));
+    Status finalStatus = subscribe(request);
+    String server = RpcUrl.redact(URI.create(url));
+    if (isUnreachable(finalStatus)) {
+      spec.commandLine()
+          .getErr()
+          .printf("cannot connect to %s; retrying for %d s%n", server, START_WAIT.toSeconds());
     }
+    long startNs = System.nanoTime();
+    while (isUnreachable(finalStatus) && System.nanoTime() - startNs < START_WAIT.toNanos()) {
+      Thread.sleep(RETRY_INTERVAL);
+      finalStatus = subscribe(request);
+    }
+    // If standard output was closed, as by `head` in a pipeline, exit normally. Any other end of
+    // the stream is an error.
+    if (spec.commandLine().getOut().checkError()) {
+      return 0;
+    }
+    throw new UserException(server + ": " + GrpcClient.describe(finalStatus));
+  }
+
+  private Status subscribe(SubscribeDeshredRequest request) throws UserException {
+    try (GrpcClient client = connect()) {
+      return client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
+    }
+  }
+
+  private static boolean isUnreachable(Status status) {
+    return status.getCause() instanceof ConnectException;
   }
 
   private GrpcClient connect() throws UserException {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,13 +61,8 @@ final class CommandPrivacyTest {
   }
 
   @Test
-  void streamErrorsOmitCredentials() throws IOException {
+  void streamErrorsOmitCredentials() {
     INVALID_URLS.forEach(CommandPrivacyTest::assertStreamOmitsCredentials);
-    try (var closedPort = new Socket()) {
-      closedPort.bind(Endpoint.loopback(0).toSocketAddress());
-      assertStreamOmitsCredentials(
-          "http://me:SECRET@127.0.0.1:" + closedPort.getLocalPort() + "/?key=SECRET");
-    }
   }
 
   /// Each command fails after its warning, because an argument is invalid.

@@ -98,6 +98,7 @@ final class DoctorCommandTest {
     assertEquals(1, text.exitCode(), text.err());
     assertTrue(text.out().startsWith("proxy nobody.invalid\n  problem  dns "), text.out());
     assertTrue(text.out().contains("  not used HTTP/2 "), text.out());
+    assertTrue(text.out().endsWith("\nresult: the proxy check found a problem\n"), text.out());
     CliRun run = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http", "3", "--json");
     JsonNode json = new ObjectMapper().readTree(run.out());
     assertTrue(!json.path("best").asBoolean() && json.path("http").isNull());

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -31,6 +32,7 @@ import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.EffectOf;
+import org.vexor.testkit.net.FreePorts;
 
 /// The options of `vexor stream`, against a server that sends one slot update and ends the call.
 final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerInterceptor {
@@ -70,6 +72,27 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
       @Override
       public void onCompleted() {}
     };
+  }
+
+  @Test
+  void waitsForAServerThatIsStartingAndOmitsCredentials() throws Exception {
+    int port = FreePorts.reserve();
+    try (var command = RunningCommand.start("stream", "http://me:SECRET@127.0.0.1:" + port)) {
+      var _ = command.awaitErr("cannot connect to .*; retrying");
+      Server server =
+          NettyServerBuilder.forAddress(
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+              .addService(GeyserGrpc.bindService(this))
+              .build()
+              .start();
+      try {
+        CliRun run = command.awaitExit();
+        assertEquals("slot 7 complete\n", run.out(), run.err());
+        assertFalse(run.err().contains("SECRET"), run.err());
+      } finally {
+        server.shutdownNow();
+      }
+    }
   }
 
   @Test
