@@ -42,6 +42,11 @@ public final class TransactionFilter {
     return include.size() + exclude.size() + required.size();
   }
 
+  /// Whether a match depends on the transaction's accounts, and so on its address lookup tables.
+  public boolean dependsOnAccounts() {
+    return accounts() > 0;
+  }
+
   /// Whether a [FilterIndex] can index this filter. Other filters have to be tested against every
   /// transaction.
   public boolean isIndexable() {

@@ -169,7 +169,7 @@ class Subscriber {
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexable()).toList();
     long newAccountFilterCount =
-        routes.stream().filter(route -> route.filter.accounts() > 0).count();
+        routes.stream().filter(route -> route.filter.dependsOnAccounts()).count();
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;

@@ -119,7 +119,8 @@ final class TransactionRouter {
   boolean blocksNeedTables(Subscriber subscriber) {
     for (Filters.BlockFilter filter : subscriber.filters.blocks.values()) {
       if (filter.includesTransactions()
-          && (loadedAddresses == LoadedAddresses.AWAITED || filter.transactions().accounts() > 0)) {
+          && (loadedAddresses == LoadedAddresses.AWAITED
+              || filter.transactions().dependsOnAccounts())) {
         return true;
       }
     }
@@ -269,7 +270,7 @@ final class TransactionRouter {
   private boolean isDecided(Subscriber subscriber) {
     int certainMatches = 0;
     for (Subscriber.Route route : subscriber.matches) {
-      certainMatches += route.filter.accounts() > 0 && !route.filter.hasExclusions() ? 1 : 0;
+      certainMatches += route.filter.dependsOnAccounts() && !route.filter.hasExclusions() ? 1 : 0;
     }
     return certainMatches == subscriber.accountFilterCount
         && (loadedAddresses != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
