@@ -116,19 +116,11 @@ BENCHMARKS = {
 # Columns that get a ratio.
 REFERENCES = ["baseline", "C", "masque-go", "connect-ip-go", "quinn", "Agave"]
 
-# The README's table: {first cell: (benchmark, Vexor, compared with)}. {ROW@COLUMN} is a cell of the benchmark's table.
+# The README's table: {first cell: (benchmark, result)}. {ROW@COLUMN} is the rounded median of a cell of the benchmark's table.
 HEADLINES = {
-    "Last arrival of 100 transactions over a 100 ms round trip": (
-        "tpu-delivery",
-        "{Burst of 100, 100 ms round trip: last arrival, ms@Vexor} ms; {The same through 10 Mbit/s: last arrival, ms@Vexor} ms through 10 Mbit/s",
-        "Agave: {Burst of 100, 100 ms round trip: last arrival, ms@Agave} and {The same through 10 Mbit/s: last arrival, ms@Agave}"),
-    "A whole node on one core": (
-        "tvu", "150,000 shreds/s at {150,000 shreds/s: cores@Vexor} cores, {150,000 shreds/s: incomplete blocks, %@Vexor} % of blocks incomplete",
-        "mainnet: about 5,400, at most 150,000"),
-    "A node on a simulated mainnet with 37 % shred loss": ("mainnet", "{CPU, cores@Vexor} cores, {RSS, MB@Vexor} MB", ""),
-    "AF_XDP receive capacity per core": (
-        "drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s", "C: {AF_XDP drain, 22 B: million packets/s@C}"),
-    "MASQUE proxy, 32 and 512 datagrams in flight": (
-        "masque", "{1200 B, 32 in flight: echoes/s@Vexor} and {1200 B, 512 in flight: echoes/s@Vexor} echoes/s",
-        "masque-go: {1200 B, 32 in flight: echoes/s@masque-go} and {1200 B, 512 in flight: echoes/s@masque-go}"),
+    "Transactions delivered before Jito's ShredStream proxy": (
+        "first-to-tell", "{Direct feed in order; sender on the node's core: first, %@Vexor} % on a direct feed"),
+    "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
+    "CPU for the protocol's limit of 150,000 shreds/s": ("tvu", "{150,000 shreds/s: cores@Vexor} cores"),
+    "AF_XDP receive capacity per core, without the driver": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),
 }

@@ -32,7 +32,7 @@ final class GeneratedTablesTest {
 
     assertContains(MANUAL, "`run mainnet`, 3 runs. **1 of 3 runs failed.**");
     assertContains(MANUAL, "| CPU, cores | 0.30 [0.20..0.40] |");
-    assertContains(README, "| 0.30 [0.20..0.40] cores, 300 [300..300] MB **1 of 3 runs failed.**");
+    assertContains(README, "| 0.3 cores **1 of 3 runs failed.**");
   }
 
   @Test
