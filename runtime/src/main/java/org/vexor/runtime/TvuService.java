@@ -117,7 +117,8 @@ final class TvuService extends ReportingService {
   }
 
   private void addRows(NodeContext node) {
-    var row = new TvuRow(receiver, watch::status, watch.receiveHealth()::diagnosis);
+    var row =
+        new TvuRow(receiver, watch::status, watch.receiveHealth()::diagnosis, watch::recentDrops);
     watch.logStartup();
     if (node.leaders().isEmpty()) {
       node.log()

@@ -1,8 +1,12 @@
 package org.vexor.packet.report;
 
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 
 /// Computes traffic rates over the last second and the last minute.
@@ -20,13 +24,17 @@ public final class RateSampler {
   /// timer jitter.
   private static final long TOLERANCE_NS = 100_000_000L;
 
-  // The indexes of the counters within a sample. COUNTERS_PER_SAMPLE is the size of a sample.
+  private static final DropReason[] REASONS = DropReason.values();
+
+  // The indexes of the counters within a sample. DROPS_BY_REASON starts a range with one counter
+  // per reason, and COUNTERS_PER_SAMPLE is the size of a sample.
   private static final int RECEIVED = 0;
   private static final int RECEIVED_BYTES = 1;
   private static final int SENT = 2;
   private static final int SENT_BYTES = 3;
   private static final int DROPS = 4;
-  private static final int COUNTERS_PER_SAMPLE = 5;
+  private static final int DROPS_BY_REASON = 5;
+  private static final int COUNTERS_PER_SAMPLE = DROPS_BY_REASON + REASONS.length;
 
   private final TrafficCounters counters;
   private final LongSupplier clockNs;
@@ -39,9 +47,11 @@ public final class RateSampler {
   /// The number of samples taken. The newest is at index `sampleCount - 1`, modulo [#MAX_SAMPLES].
   private int sampleCount;
 
-  private volatile LatestRates latestRates = new LatestRates(Optional.empty(), Optional.empty());
+  private volatile LatestRates latestRates =
+      new LatestRates(Optional.empty(), Optional.empty(), Map.of());
 
-  private record LatestRates(Optional<Rates> second, Optional<Rates> minute) {}
+  private record LatestRates(
+      Optional<Rates> second, Optional<Rates> minute, Map<DropReason, Long> minuteDrops) {}
 
   /// Creates a sampler and takes the first sample.
   ///
@@ -62,11 +72,12 @@ public final class RateSampler {
     }
     takeSample(nowNs);
     int newest = index(sampleCount - 1);
+    int oldest = index(sampleCount - Math.min(sampleCount, MAX_SAMPLES));
     latestRates =
         new LatestRates(
             Optional.of(ratesBetween(index(sampleCount - 2), newest)),
-            Optional.of(
-                ratesBetween(index(sampleCount - Math.min(sampleCount, MAX_SAMPLES)), newest)));
+            Optional.of(ratesBetween(oldest, newest)),
+            dropsBetween(oldest, newest));
     return true;
   }
 
@@ -79,6 +90,9 @@ public final class RateSampler {
     sampleCounts[SENT] = counters.sent();
     sampleCounts[SENT_BYTES] = counters.sentBytes();
     sampleCounts[DROPS] = counters.totalDropped();
+    for (DropReason reason : REASONS) {
+      sampleCounts[DROPS_BY_REASON + reason.ordinal()] = counters.dropped(reason);
+    }
     sampleCount++;
   }
 
@@ -96,6 +110,23 @@ public final class RateSampler {
         (counts[to][SENT] - counts[from][SENT]) / seconds,
         (counts[to][SENT_BYTES] - counts[from][SENT_BYTES]) * Byte.SIZE / seconds,
         (counts[to][DROPS] - counts[from][DROPS]) / seconds);
+  }
+
+  private Map<DropReason, Long> dropsBetween(int from, int to) {
+    Map<DropReason, Long> drops = new EnumMap<>(DropReason.class);
+    for (DropReason reason : REASONS) {
+      int counter = DROPS_BY_REASON + reason.ordinal();
+      if (counts[to][counter] > counts[from][counter]) {
+        drops.put(reason, counts[to][counter] - counts[from][counter]);
+      }
+    }
+    return Collections.unmodifiableMap(drops);
+  }
+
+  /// Returns the non-zero drop counts in the period of [#lastMinute]. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public Map<DropReason, Long> lastMinuteDrops() {
+    return latestRates.minuteDrops();
   }
 
   /// Returns the rates between the last two samples, or empty if there is only one. Thread-safe.

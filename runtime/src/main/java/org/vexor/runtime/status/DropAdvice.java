@@ -1,9 +1,11 @@
 package org.vexor.runtime.status;
 
+import java.util.Comparator;
 import java.util.Map;
 import org.vexor.packet.DropReason;
 
-/// Explains the most frequent drop reason of a receiver.
+/// Explains the most frequent reason for which a receiver lost packets or, if it lost none, that it
+/// rejected unwanted ones.
 ///
 /// @param isLoss false if the packets were unwanted
 /// @param what a phrase for the status row
@@ -15,9 +17,17 @@ record DropAdvice(boolean isLoss, String what, String action) {
 
   static DropAdvice of(Map<DropReason, Long> drops) {
     return drops.entrySet().stream()
-        .max(Map.Entry.comparingByValue())
+        .max(
+            Comparator.comparing((Map.Entry<DropReason, Long> each) -> of(each.getKey()).isLoss())
+                .thenComparing(Map.Entry.comparingByValue()))
         .map(reason -> of(reason.getKey()))
         .orElse(SLOW);
+  }
+
+  /// Returns the share of the drops that are losses.
+  static double lossShare(Map<DropReason, Long> drops) {
+    long all = drops.values().stream().mapToLong(Long::longValue).sum();
+    return 1 - (double) drops.getOrDefault(DropReason.RECEIVE_NOT_ALLOWED, 0L) / Math.max(1, all);
   }
 
   private static DropAdvice of(DropReason reason) {

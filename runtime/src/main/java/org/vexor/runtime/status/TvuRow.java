@@ -1,6 +1,7 @@
 package org.vexor.runtime.status;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
@@ -8,6 +9,7 @@ import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -20,6 +22,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 @API(status = API.Status.INTERNAL)
 public final class TvuRow implements ComponentSource {
   private final TvuReceiver receiver;
+  private final Supplier<Map<DropReason, Long>> recentDrops;
   private final Supplier<EngineStatus> engine;
 
   /// The backend at start-up, against which a fallback is detected.
@@ -38,6 +41,16 @@ public final class TvuRow implements ComponentSource {
       TvuReceiver receiver,
       Supplier<EngineStatus> engine,
       Supplier<Optional<ReceiveHealth.Trouble>> trouble) {
+    this(receiver, engine, trouble, () -> engine.get().drops());
+  }
+
+  /// @param recentDrops supplies the engine's drops in the last minute
+  public TvuRow(
+      TvuReceiver receiver,
+      Supplier<EngineStatus> engine,
+      Supplier<Optional<ReceiveHealth.Trouble>> trouble,
+      Supplier<Map<DropReason, Long>> recentDrops) {
+    this.recentDrops = recentDrops;
     this.trouble = trouble;
     this.receiver = receiver;
     this.engine = engine;
@@ -62,9 +75,11 @@ public final class TvuRow implements ComponentSource {
       why += ", " + trouble.get().get().why();
       action = trouble.get().get().action();
     } else if (dropsPerSecond > 0) {
-      DropAdvice advice = DropAdvice.of(now.drops());
+      Map<DropReason, Long> drops = recentDrops.get();
+      DropAdvice advice = DropAdvice.of(drops);
+      double rate = dropsPerSecond * (advice.isLoss() ? DropAdvice.lossShare(drops) : 1);
       state = advice.isLoss() ? State.DEGRADED : State.READY;
-      why += ", %.1f datagrams/s %s in the last minute".formatted(dropsPerSecond, advice.what());
+      why += ", %.1f datagrams/s %s in the last minute".formatted(rate, advice.what());
       action = advice.action();
     }
     why += RejectedSources.reasonSuffix(receiver.counters()::topRejectedSources);

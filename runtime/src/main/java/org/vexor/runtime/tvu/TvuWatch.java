@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.doctor.FirewallRules;
 import org.vexor.packet.report.EngineStatus;
@@ -66,6 +67,11 @@ public final class TvuWatch {
   /// The engine's current status. Thread-safe.
   public EngineStatus status() {
     return EngineStatus.of(receiver.engine(), rates);
+  }
+
+  /// The engine's drops in the last minute. Thread-safe.
+  public Map<DropReason, Long> recentDrops() {
+    return rates.lastMinuteDrops();
   }
 
   /// Logs the startup message.

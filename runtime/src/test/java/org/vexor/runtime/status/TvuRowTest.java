@@ -7,16 +7,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.packet.report.EngineStatus;
+import org.vexor.packet.report.RateSampler;
 import org.vexor.packet.report.Rates;
 import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -87,6 +91,25 @@ final class TvuRowTest {
     assertEquals("ip link set dev v0 up", currentRow().action());
     now = status(0, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
     assertEquals(State.READY, currentRow().state());
+  }
+
+  @Test
+  void onlyTheLastMinutesLossesDegradeItHoweverManyPacketsAreRejected() {
+    var counters = new TrafficCounters();
+    var clockNs = new AtomicLong();
+    var sampler = new RateSampler(counters, clockNs::get);
+    var sampled = new TvuRow(receiver, () -> now, Optional::empty, sampler::lastMinuteDrops);
+    counters.dropped(DropReason.RECEIVE_BUFFER_FULL, 1_000);
+    for (int second = 1; second <= 61; second++) {
+      counters.dropped(DropReason.RECEIVE_NOT_ALLOWED, 9_000);
+      clockNs.addAndGet(1_000_000_000);
+      assertTrue(sampler.sample());
+      now = status(sampler.lastMinute().orElseThrow().drops(), Backend.AF_XDP);
+      ComponentStatus status = sampled.status().getFirst();
+      assertEquals(second <= 60 ? State.DEGRADED : State.READY, status.state());
+      assertTrue(
+          second != 10 || status.reason().contains("100.0 datagrams/s lost"), status.reason());
+    }
   }
 
   @Test
