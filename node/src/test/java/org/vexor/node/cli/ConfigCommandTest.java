@@ -98,6 +98,7 @@ final class ConfigCommandTest {
           votor_bind = "127.0.0.1:9004"                           | 2
           ledger = "ledger"\\nserve_repair_port = 9004            | 2
           source = ["udp://127.0.0.1:9004"]                       | 2
+          source = ["udp://[::]:9004"]                            | 0
           source = ["udp://127.0.0.2:9004"]                       | 0
           source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9"]     | 0
           """)

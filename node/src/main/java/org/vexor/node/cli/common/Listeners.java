@@ -60,11 +60,15 @@ public final class Listeners {
   /// Fails if two of the addresses, by option name, overlap. Port 0 is ignored, and so are
   /// multicast groups, which can share a port.
   public static void requireDistinctUdp(Map<String, Endpoint> addresses) throws UserException {
-    List<Listener> listeners = new ArrayList<>();
+    // UDP sockets for IPv6 have IPV6_V6ONLY set, so the two families never overlap.
+    List<Listener> ipv4 = new ArrayList<>();
+    List<Listener> ipv6 = new ArrayList<>();
     for (Map.Entry<String, Endpoint> each : addresses.entrySet()) {
       if (each.getValue().port() != 0 && !each.getValue().isMulticast()) {
         addIfDistinct(
-            "UDP", listeners, new Listener(each.getKey(), each.getValue().toSocketAddress()));
+            "UDP",
+            each.getValue().isIpv4() ? ipv4 : ipv6,
+            new Listener(each.getKey(), each.getValue().toSocketAddress()));
       }
     }
   }

@@ -98,7 +98,8 @@ final class SourceOptions {
     Map<String, Endpoint> bound = new LinkedHashMap<>();
     for (int i = 0; i < sourceUrls.size(); i++) {
       switch (SourceAddress.parse(sourceUrls.get(i))) {
-        case SourceAddress.Udp udp -> bound.put("--source number " + (i + 1), udp.endpoint());
+        case SourceAddress.Udp udp ->
+            bound.put("--source " + udp.endpoint() + " (number " + (i + 1) + ")", udp.endpoint());
         case SourceAddress.Shredstream _ ->
             bound.put("--shredstream-bind", Endpoint.parse(shredstreamBindAddress));
         case SourceAddress.CaptureFile _ -> {}
