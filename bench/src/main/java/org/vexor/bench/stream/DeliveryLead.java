@@ -151,9 +151,9 @@ public final class DeliveryLead {
         period.transactions(),
         ours.size(),
         theirs.size());
-    return ours.keySet().stream()
-        .filter(theirs::containsKey)
-        .mapToLong(signature -> theirs.get(signature) - ours.get(signature))
+    return ours.entrySet().stream()
+        .filter(each -> theirs.containsKey(each.getKey()))
+        .mapToLong(each -> theirs.getOrDefault(each.getKey(), 0L) - each.getValue())
         .sorted()
         .toArray();
   }
@@ -163,16 +163,12 @@ public final class DeliveryLead {
     if (leadsNs.length < 0.9 * period.transactions()) {
       throw new IOException("over 10 % of the transactions are missing; use an idle machine");
     }
-    String format =
-        "%s; sender on the %s's core"
-                .formatted(period.arrival().label, coreOwner)
-                .replace("%", "%%")
-            + ": %s\t%s\t%.3f%n";
+    String row = "%s; sender on the %s's core: ".formatted(period.arrival().label, coreOwner);
     double first = 100.0 * LongStream.of(leadsNs).filter(lead -> lead > 0).count() / leadsNs.length;
     double meanMs = LongStream.of(leadsNs).average().orElseThrow() / 1e6;
     double p99Ms = leadsNs[(int) (0.99 * (leadsNs.length - 1))] / 1e6;
-    System.out.printf(Locale.ROOT, format, "first, %", column, first);
-    System.out.printf(Locale.ROOT, format, "mean lead, ms", column, meanMs);
-    System.out.printf(Locale.ROOT, format, "p99 lead, ms", column, p99Ms);
+    System.out.printf(Locale.ROOT, "%s\t%s\t%.3f%n", row + "first, %", column, first);
+    System.out.printf(Locale.ROOT, "%s\t%s\t%.3f%n", row + "mean lead, ms", column, meanMs);
+    System.out.printf(Locale.ROOT, "%s\t%s\t%.3f%n", row + "p99 lead, ms", column, p99Ms);
   }
 }

@@ -80,11 +80,6 @@ final class BatchPrefixes {
     flaggedStarts.set(0);
   }
 
-  /// Returns a buffer for [#read].
-  static ByteBuffer newBuffer() {
-    return ByteBuffer.allocate(MAX_PIECE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
   /// Returns whether the shred proves that its FEC set is the last one of a batch.
   static boolean provesEnd(ShredView shred) {
     return shred.isDataComplete() || shred.size() < shred.bodyEnd();
@@ -123,7 +118,8 @@ final class BatchPrefixes {
   ///
   /// @param shreds the data shreds of incomplete batches, by index
   /// @param fromIndex batches that start before this index are ignored
-  void read(byte[][] shreds, int fromIndex, ByteBuffer buffer) {
+  /// @param buffer scratch space of [#MAX_PIECE_BYTES]
+  void read(byte[][] shreds, int fromIndex, byte[] buffer) {
     if (!hasNewShreds) {
       return;
     }
@@ -159,14 +155,15 @@ final class BatchPrefixes {
     return true;
   }
 
-  private void readPiece(Prefix prefix, byte[][] shreds, ByteBuffer buffer) {
+  private void readPiece(Prefix prefix, byte[][] shreds, byte[] bytes) {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     int examinedEnd = prefix.endIndex;
     boolean isBatchEnd = copyUnread(prefix, shreds, buffer);
     int count = 0;
     int length = 0;
     buffer.putLong(
         0, Math.min(prefix.entriesLeft, (buffer.position() - Long.BYTES) / MIN_ENTRY_BYTES));
-    var _ = reader.wrap(buffer.array(), 0, buffer.position());
+    var _ = reader.wrap(bytes, 0, buffer.position());
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {}
       if (reader.refusal() == EntryRefusal.NONE) {
@@ -175,7 +172,8 @@ final class BatchPrefixes {
       }
     }
     if (count > 0) {
-      deliver(prefix, shreds, buffer.putLong(0, count).array(), length, count);
+      buffer.putLong(0, count);
+      deliver(prefix, shreds, bytes, length, count);
     }
     // Without a new shred, the buffer is too small for the next entry, or shreds were evicted.
     if (isBatchEnd || (count == 0 && prefix.endIndex <= examinedEnd)) {

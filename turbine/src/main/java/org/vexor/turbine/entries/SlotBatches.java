@@ -1,6 +1,5 @@
 package org.vexor.turbine.entries;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -127,7 +126,7 @@ final class SlotBatches {
   }
 
   /// Emits the entries of incomplete batches that have become readable since the last call.
-  void emitPieces(ByteBuffer buffer) {
+  void emitPieces(byte[] buffer) {
     prefixes.read(shreds, firstValidIndex, buffer);
   }
 

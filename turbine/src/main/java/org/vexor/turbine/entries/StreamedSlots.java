@@ -1,6 +1,5 @@
 package org.vexor.turbine.entries;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ final class StreamedSlots {
   private final long maxHeldBytes;
   private final Deshredder deshredder = new Deshredder();
   private final EntryBatchReader reader = new EntryBatchReader();
-  private final ByteBuffer pieceBuffer = BatchPrefixes.newBuffer();
+  private final byte[] pieceBuffer = new byte[BatchPrefixes.MAX_PIECE_BYTES];
   private final ArrayDeque<byte[]> bufferPool = new ArrayDeque<>();
   private final LinkedHashMap<Long, SlotBatches> open = new LinkedHashMap<>();
   private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();

@@ -28,8 +28,8 @@ final class SentPieces {
       }
       // The copy begins early, to have room for the count.
       byte[] rest = Arrays.copyOfRange(batch.bytes(), bytes, batch.bytes().length);
-      return Optional.of(
-          batch.withEntriesFrom(entries, littleEndian(rest).putLong(0, restEntries).array()));
+      littleEndian(rest).putLong(0, restEntries);
+      return Optional.of(batch.withEntriesFrom(entries, rest));
     }
   }
 
