@@ -1,6 +1,7 @@
 package org.vexor.serve.source;
 
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.vexor.packet.Datagram;
@@ -8,11 +9,15 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.source.ShredSource;
 
 /// Receives shreds on a UDP port or from a multicast group, without allocating per datagram. It
 /// runs as an [Agent], so its owner must call [#doWork] repeatedly.
 final class UdpFeed implements Feed, Agent {
+  /// How long a loss degrades the feed.
+  private static final long LOSS_NS = TimeUnit.MINUTES.toNanos(1);
+
   private final PacketEngine engine;
   private final Endpoint boundAddress;
   private final LongSupplier clockNs;
@@ -22,6 +27,11 @@ final class UdpFeed implements Feed, Agent {
 
   /// Whether datagrams were queued since the last wakeup.
   private boolean hasQueued;
+
+  private long queueDrops;
+  private long knownDrops;
+  private long lastLossNs;
+  private volatile boolean hasRecentLoss;
 
   /// Binds the port or joins the multicast group.
   ///
@@ -61,6 +71,7 @@ final class UdpFeed implements Feed, Agent {
       hasQueued = true;
     } else {
       source.recordDrop();
+      queueDrops++;
     }
   }
 
@@ -74,7 +85,19 @@ final class UdpFeed implements Feed, Agent {
       hasQueued = false;
       wakeup.run();
     }
+    watchLosses();
     return work;
+  }
+
+  private void watchLosses() {
+    long drops = queueDrops + droppedByKernel();
+    if (drops > knownDrops) {
+      knownDrops = drops;
+      lastLossNs = clockNs.getAsLong();
+      hasRecentLoss = true;
+    } else if (hasRecentLoss && clockNs.getAsLong() - lastLossNs > LOSS_NS) {
+      hasRecentLoss = false;
+    }
   }
 
   @Override
@@ -99,9 +122,16 @@ final class UdpFeed implements Feed, Agent {
 
   @Override
   public Condition condition() {
-    return membership
-        .map(MulticastMembership::condition)
-        .orElseGet(() -> Condition.ready("at " + boundAddress));
+    Condition condition =
+        membership
+            .map(MulticastMembership::condition)
+            .orElseGet(() -> Condition.ready("at " + boundAddress));
+    return hasRecentLoss && condition.state() == State.READY
+        ? new Condition(
+            State.DEGRADED,
+            condition.description() + ", datagrams lost in the last minute",
+            "add CPU, or raise net.core.rmem_max")
+        : condition;
   }
 
   /// Does nothing: [#onClose] closes the engine.

@@ -1,10 +1,16 @@
 package org.vexor.serve.source;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
@@ -14,15 +20,42 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.source.ShredSource;
 
-/// Tests that [UdpFeed] receives from a multicast group.
-@RequiresRoot
 final class UdpFeedTest {
 
+  @Test
+  void isDegradedForAMinuteAfterTheKernelDropsDatagrams() throws Exception {
+    var nowNs = new AtomicLong();
+    var feed =
+        new UdpFeed(
+            PacketEngines.local(EngineOptions.DEFAULT),
+            new SourceAddress.Udp(Endpoint.loopback(0)),
+            new ShredSource("feed", false),
+            () -> {},
+            nowNs::get);
+    try (var sender = DatagramChannel.open().connect(feed.boundAddress().toSocketAddress())) {
+      int _ = feed.doWork();
+      assertEquals(State.READY, feed.condition().state());
+      for (int i = 0; i < 30_000; i++) {
+        int _ = sender.write(ByteBuffer.allocate(1_203));
+      }
+      Await.until(
+          () -> feed.doWork() == 0 && feed.droppedByKernel() + feed.receivedCount() == 30_000);
+      assertEquals(State.DEGRADED, feed.condition().state());
+      nowNs.addAndGet(TimeUnit.SECONDS.toNanos(61));
+      int _ = feed.doWork();
+      assertEquals(State.READY, feed.condition().state());
+    } finally {
+      feed.onClose();
+    }
+  }
+
+  @RequiresRoot
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void receivesFromAGroupJoinedByRouteOrByInterfaceName(boolean isInterfaceNamed) throws Exception {
