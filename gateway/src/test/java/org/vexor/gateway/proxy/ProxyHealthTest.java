@@ -137,8 +137,14 @@ final class ProxyHealthTest {
       assertTrue(health.quicProblem().isPresent());
       assertEquals(Optional.empty(), health.tcpProblem());
       proxy.streams().orElseThrow().close();
-      checkAfterTimeout(health);
-      assertTrue(health.tcpProblem().orElseThrow().reason().contains("Connection refused"));
+      // The JDK closes a registered channel at its selector's next operation. Until then the kernel
+      // accepts the probe, which fails with another error.
+      Await.until(
+          () -> health.tcpProblem().toString(),
+          () -> {
+            checkAfterTimeout(health);
+            return health.tcpProblem().orElseThrow().reason().contains("Connection refused");
+          });
     }
   }
 

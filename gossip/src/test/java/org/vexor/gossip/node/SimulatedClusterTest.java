@@ -3,6 +3,7 @@ package org.vexor.gossip.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ final class SimulatedClusterTest {
   /// The measurements of one simulation.
   ///
   /// @param convergenceMs time until all nodes know each other
-  /// @param propagationMs time until a value reaches 99% of the nodes
+  /// @param propagationMs median time until a value reaches 99% of the nodes
   /// @param before mean deliveries per value and node, before pruning
   /// @param after mean deliveries per value and node, after pruning
   /// @param prunes the number of prune messages sent
@@ -46,8 +47,7 @@ final class SimulatedClusterTest {
       cluster.impair(LOSSY);
       cluster.add(0, NODES);
       long convergenceMs = cluster.runUntil(() -> cluster.convergedCount() == NODES, 90_000);
-      cluster.member(7).node.publish(nowMs -> lowestSlotValue(7, nowMs));
-      long propagationMs = cluster.runUntil(() -> reachedCount(cluster) >= 0.99 * NODES, 5_000);
+      long propagationMs = medianPropagationMs(cluster);
       double before = redundancy(cluster, 10);
       redundancy(cluster, 30);
       double after = redundancy(cluster, 10);
@@ -69,6 +69,22 @@ final class SimulatedClusterTest {
         NODES,
         predictedRounds(),
         results);
+  }
+
+  /// A single value can miss a node until its next pull request, and which one does depends on
+  /// every byte of the contact infos, including the release's version.
+  private static long medianPropagationMs(SimulatedCluster cluster) {
+    long[] timesMs = new long[5];
+    for (int i = 0; i < timesMs.length; i++) {
+      int publisher = 7 + i;
+      cluster.member(publisher).node.publish(nowMs -> lowestSlotValue(publisher, nowMs));
+      int values = i + 1;
+      long timeMs = cluster.runUntil(() -> reachedCount(cluster, values) >= 0.99 * NODES, 5_000);
+      timesMs[i] = timeMs < 0 ? Long.MAX_VALUE : timeMs;
+      long _ = cluster.runUntil(() -> reachedCount(cluster, values) == NODES, 5_000);
+    }
+    Arrays.sort(timesMs);
+    return timesMs[timesMs.length / 2];
   }
 
   private static int digest(SimulatedCluster cluster) {
@@ -140,8 +156,8 @@ final class SimulatedClusterTest {
     return cluster.sum(GossipCount.VALUES_INSERTED) + cluster.sum(GossipCount.VALUES_REPLACED);
   }
 
-  private static long reachedCount(SimulatedCluster cluster) {
-    return cluster.members().stream().filter(member -> !member.events.isEmpty()).count();
+  private static long reachedCount(SimulatedCluster cluster, int values) {
+    return cluster.members().stream().filter(member -> member.events.size() >= values).count();
   }
 
   private static List<CrdsData> lowestSlotValue(int number, long nowMs) {
