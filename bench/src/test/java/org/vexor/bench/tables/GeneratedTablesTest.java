@@ -70,7 +70,7 @@ final class GeneratedTablesTest {
     String before = Files.readString(ROOT.resolve(MANUAL));
     assertContains(MANUAL, before.substring(before.indexOf("<!-- bench/all: tvu -->")));
     for (String line : Files.readAllLines(ROOT.resolve(README))) {
-      if (!line.startsWith("| A node on a simulated mainnet")) {
+      if (!line.startsWith("| CPU for a simulated mainnet")) {
         assertContains(README, line);
       }
     }

@@ -76,8 +76,18 @@ final class ConfigCommandTest {
     List<String> accepted = new ArrayList<>();
     for (OptionTable table : OptionTable.all(VexorCommand.commandLine().getCommandSpec())) {
       for (var option : table.options().entrySet()) {
-        if (option.getValue().paramLabel().matches("FILE|DIR|PATH|KEYPAIR")) {
-          String required = table.name().equals("run") ? "shred_version = 1\n" : "";
+        // upstream_auth also takes inline credentials, and has the message of those.
+        if (option.getValue().paramLabel().matches("FILE|DIR|PATH|KEYPAIR")
+            && !option.getKey().equals("upstream_auth")) {
+          String required =
+              switch (table.name()) {
+                case "run" -> "shred_version = 1\n";
+                case "aggregate" -> "listen = '1'\n";
+                case "proxy" ->
+                    "listen = '127.0.0.1:1'\nupstream = '127.0.0.1:2'\n"
+                        + (option.getKey().equals("self_signed") ? "" : "self_signed = 'pki'\n");
+                default -> "";
+              };
           String text = "[%s]\n%s%s = ''".formatted(table.name(), required, option.getKey());
           CliRun check = CliRun.of("config", "check", writeConfig(text).toString());
           boolean isRefused = check.exitCode() == 2 && check.err().contains("the path is empty");

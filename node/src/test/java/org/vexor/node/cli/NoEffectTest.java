@@ -41,7 +41,7 @@ final class NoEffectTest {
   void anOptionWarnsOnlyWithoutItsPrerequisite() throws IOException {
     String dependent =
         """
-        [run];shred_version=1;ledger_size=1;serve_repair_port=1;retransmit_limit=1;gossip_port=1
+        [run];shred_version=1;ledger_size=1;serve_repair_port=1;retransmit_limit=1;gossip_port=2
         public_address='192.0.2.1';public_tvu_address='192.0.2.1:1';advertise_shared_tvu=true;contacts='c'
         no_grpc_compression=true;grpc_legacy_status_codes=true;grpc_max_request=1;stream_max_filters=1
         stream_max_accounts=1;stream_max_subscribers=1;lookup_table_cache=1;nats_stream='s';nats_replicas=1

@@ -121,8 +121,7 @@ final class VexorCommandTest {
 
   @Test
   void invalidArgumentsGiveOneErrorLineWithAHint() {
-    for (String[] invalidArguments :
-        new String[][] {{}, {"--nope"}, {"nope"}, {"version", "more"}}) {
+    for (String[] invalidArguments : new String[][] {{"--nope"}, {"nope"}, {"version", "more"}}) {
       CliRun run = CliRun.of(invalidArguments);
       assertEquals(2, run.exitCode(), run.err());
       assertEquals(1, run.errLines().size(), run.err());

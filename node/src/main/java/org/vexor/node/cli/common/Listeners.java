@@ -60,7 +60,7 @@ public final class Listeners {
   /// Fails if two of the addresses, by option name, overlap. Port 0 is ignored, and so are
   /// multicast groups, which can share a port.
   public static void requireDistinctUdp(Map<String, Endpoint> addresses) throws UserException {
-    // UDP sockets for IPv6 have IPV6_V6ONLY set, so the two families never overlap.
+    // The native backends set IPV6_V6ONLY, so the two families can share a port.
     List<Listener> ipv4 = new ArrayList<>();
     List<Listener> ipv6 = new ArrayList<>();
     for (Map.Entry<String, Endpoint> each : addresses.entrySet()) {
