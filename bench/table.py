@@ -18,7 +18,7 @@ def spread(values):
 
 def ratio(dividends, divisors):
     ratios = [a / b for a, b in zip(dividends, divisors) if b]
-    return f"{statistics.median(ratios):.2f}" if ratios else ""
+    return f"{statistics.median(ratios):.2f}" if ratios and min(dividends + divisors) >= 0 else ""
 
 
 def parse(text):
