@@ -161,7 +161,7 @@ public final class DeliveryLead {
   private static void print(String column, Period period, String coreOwner, long[] leadsNs)
       throws IOException {
     if (leadsNs.length < 0.9 * period.transactions()) {
-      throw new IOException("over 10 % of the transactions are missing; use an idle machine");
+      throw new IOException("over a tenth of the transactions are missing; use an idle machine");
     }
     String row = "%s; sender on the %s's core: ".formatted(period.arrival().label, coreOwner);
     double first = 100.0 * LongStream.of(leadsNs).filter(lead -> lead > 0).count() / leadsNs.length;
