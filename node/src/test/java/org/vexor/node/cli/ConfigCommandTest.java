@@ -111,13 +111,15 @@ final class ConfigCommandTest {
           source = ["udp://[::]:9004"]                            | 0
           source = ["udp://127.0.0.2:9004"]                       | 0
           source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9"]     | 0
+          source = ["udp://239.0.0.1:9004"]                       | 0
+          source = ["udp://239.0.0.1:9", "udp://0.0.0.0:9"]       | 2
           """)
   void refusesTwoListenersOnOneUdpPort(String keys, int exitCode) throws Exception {
     Path file =
         writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\ntvu_bind = '127.0.0.1:9004'\n" + keys);
     CliRun check = CliRun.of("config", "check", file.toString());
     assertEquals(exitCode, check.exitCode(), check.err());
-    assertEquals(exitCode == 2, check.err().contains("both use UDP port 9004"), check.err());
+    assertEquals(exitCode == 2, check.err().contains("both use UDP port"), check.err());
   }
 
   @Test

@@ -13,7 +13,7 @@ public final class Listeners {
   private record Listener(String option, InetSocketAddress address) {
     boolean conflictsWith(Listener other) {
       return address.getPort() == other.address.getPort()
-          && (address.equals(other.address)
+          && ((address.equals(other.address) && !address.getAddress().isMulticastAddress())
               || address.getAddress().isAnyLocalAddress()
               || other.address.getAddress().isAnyLocalAddress());
     }
@@ -57,14 +57,14 @@ public final class Listeners {
     }
   }
 
-  /// Fails if two of the addresses, by option name, overlap. Port 0 is ignored, and so are
-  /// multicast groups, which can share a port.
+  /// Fails if two of the addresses, by option name, overlap. Port 0 is ignored. Multicast groups
+  /// can share a port, but not with a wildcard address.
   public static void requireDistinctUdp(Map<String, Endpoint> addresses) throws UserException {
     // The native backends set IPV6_V6ONLY, so the two families can share a port.
     List<Listener> ipv4 = new ArrayList<>();
     List<Listener> ipv6 = new ArrayList<>();
     for (Map.Entry<String, Endpoint> each : addresses.entrySet()) {
-      if (each.getValue().port() != 0 && !each.getValue().isMulticast()) {
+      if (each.getValue().port() != 0) {
         addIfDistinct(
             "UDP",
             each.getValue().isIpv4() ? ipv4 : ipv6,

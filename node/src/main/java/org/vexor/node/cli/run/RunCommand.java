@@ -155,8 +155,9 @@ public final class RunCommand
     rpcProxyOptions.validate(nodeOptions.cluster);
     nodeOptions.source.requireNoLeak(config.build());
     Listeners.requireDistinctTcp(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
-    Listeners.requireDistinctUdp(
-        new RunEffects(spec, nodeOptions, masqueOptions).udpAddresses(config.build()));
+    var effects = new RunEffects(spec, nodeOptions, masqueOptions);
+    effects.requireEnoughPorts(config.build());
+    Listeners.requireDistinctUdp(effects.udpAddresses(config.build()));
     var outputs = new OutputPaths(spec);
     outputs.requireFile("--events");
     Optional<Path> ledger = nodeOptions.ledger.directory();

@@ -4,7 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.cli.common.GossipNodeOptions;
@@ -14,6 +16,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.PortConfig;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The conditions under which the options of `vexor run` have an effect. The option groups that
@@ -43,6 +46,13 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
 
   /// Returns the UDP addresses that options fix and that the node binds on this host.
   Map<String, Endpoint> udpAddresses(NodeConfig config) throws UserException {
+    Map<String, Endpoint> addresses = ownAddresses(config);
+    addresses.putAll(node.source.udpAddresses());
+    return addresses;
+  }
+
+  /// Like [#udpAddresses], without the sources.
+  private Map<String, Endpoint> ownAddresses(NodeConfig config) throws UserException {
     Map<String, Endpoint> addresses = new LinkedHashMap<>();
     if (hasLocalPorts()) {
       Endpoint tvu = node.tvu().bind();
@@ -60,8 +70,32 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         addresses.put("--serve-repair-port", tvu.withPort(port));
       }
     }
-    addresses.putAll(node.source.udpAddresses());
     return addresses;
+  }
+
+  /// Refuses a `--dynamic-port-range` that is too small even if all its ports are free.
+  void requireEnoughPorts(NodeConfig config) throws UserException {
+    Optional<PortConfig.Range> range = node.ports.config().range();
+    if (range.isEmpty() || !hasLocalPorts()) {
+      return;
+    }
+    long needed =
+        Stream.of(
+                    config.isRepairEnabled(),
+                    config.servesRepair() && value("--serve-repair-port") == null,
+                    this.<Boolean>value("--retransmit"),
+                    value("--rpc-bind") != null)
+                .filter(isOpened -> isOpened)
+                .count()
+            + this.<List<String>>value("--forward").size()
+            + ownAddresses(config).values().stream()
+                .filter(each -> each.port() >= range.get().min() && each.port() < range.get().max())
+                .count();
+    if (needed > range.get().max() - range.get().min()) {
+      throw new UserException(
+          "--dynamic-port-range %s is too small: the node needs %d ports from it, and MAX is excluded; widen it"
+              .formatted(range.get(), needed));
+    }
   }
 
   private boolean hasLocalPorts() throws UserException {

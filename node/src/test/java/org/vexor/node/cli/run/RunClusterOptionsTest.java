@@ -28,6 +28,7 @@ import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
+import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.gossip.GossipEntrypoint;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -110,6 +111,30 @@ final class RunClusterOptionsTest {
               .toList());
     }
     assertTrue(Files.exists(contacts));
+  }
+
+  /// One port each for the TVU, gossip, repair, serve repair and two forward targets.
+  @Test
+  void refusesAPortRangeOnlyIfTheNodeCannotStartWithIt() throws Exception {
+    try (var entrypoint = silentEntrypoint()) {
+      String[] arguments = {
+        "--dynamic-port-range=21550-21555",
+        "--entrypoint=" + entrypoint.localEndpoint(),
+        "--ledger=" + directory.resolve("ledger"),
+        "--bind-address=127.0.53.1",
+        "--forward=127.0.53.1:9",
+        "--forward=127.0.53.1:19"
+      };
+      CliRun refused =
+          CliRun.of(Stream.concat(Stream.of("run"), Stream.of(arguments)).toArray(String[]::new));
+      assertEquals(2, refused.exitCode());
+      assertTrue(refused.err().contains("the node needs 6 ports"), refused.err());
+
+      arguments[0] = "--dynamic-port-range=21550-21556";
+      try (var node = RunningNode.start(arguments)) {
+        assertEquals(21551, gossip(node).node().port().localEndpoint().port());
+      }
+    }
   }
 
   @Test
