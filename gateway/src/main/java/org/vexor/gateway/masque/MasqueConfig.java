@@ -36,6 +36,7 @@ public record MasqueConfig(
     boolean bind) {
   private static final int HTTPS_PORT = 443;
   private static final Pattern WITH_PORT_OR_PATH = Pattern.compile(":[0-9]+/?$|/");
+  private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^:]+):[0-9]+");
 
   /// The keys of `[masque]`.
   public static final Set<String> KEYS =
@@ -159,7 +160,7 @@ public record MasqueConfig(
     if (port != HTTPS_PORT
         && host.filter(name -> !address(name).endsWith(":" + port)).isPresent()) {
       warnings.add(
-          "--masque-proxy-port has no effect, because --masque-proxy-host is a URL with a port or path");
+          "--masque-proxy-port has no effect, because --masque-proxy-host has a port or path");
     }
     if (auth.isPresent() && host.filter(name -> name.contains("@")).isPresent()) {
       warnings.add("the credentials in the proxy's URL have no effect with --masque-auth");
@@ -175,15 +176,18 @@ public record MasqueConfig(
         host.orElseThrow(
             () ->
                 new ConfigException(
-                    "no MASQUE proxy address: set --proxy URL, or " + "proxy_host in [masque]"));
+                    "no MASQUE proxy address: set --proxy URL, or proxy_host in [masque]"));
     if (port < 1 || port > 0xffff) {
       throw new ConfigException("MASQUE proxy port " + port + ": must be between 1 and 65535");
     }
     return new ProxyAccess(address(name), ca, key, auth, Optional.empty(), Optional.empty(), http);
   }
 
-  /// Appends the port to a host name or IP address, or to a URL that has no port or path.
+  /// Appends the port to a host name, IP address or URL that has no port or path.
   private String address(String name) {
+    if (HOST_AND_PORT.matcher(name).matches()) {
+      return name;
+    }
     if (!name.contains("://") && name.indexOf('@') < 0) {
       boolean isBareIpv6 = name.indexOf(':') >= 0 && !name.startsWith("[");
       return (isBareIpv6 ? "[" + name + "]" : name) + ":" + port;

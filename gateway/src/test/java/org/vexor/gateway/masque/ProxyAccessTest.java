@@ -79,6 +79,8 @@ final class ProxyAccessTest {
     "https://proxy.example, proxy.example:8443",
     "https://bob:hunter2@proxy.example, proxy.example:8443",
     "bob:hunter2@proxy.example, proxy.example:8443",
+    "proxy.example:4443, proxy.example:4443",
+    "[::1]:4443, [::1]:4443",
     "https://bob:hunter2@proxy.example:4443, proxy.example:4443",
     "https://bob:hunter2@[::1]:4443/, [::1]:4443"
   })
