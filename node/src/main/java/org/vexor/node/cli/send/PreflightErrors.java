@@ -21,6 +21,10 @@ final class PreflightErrors {
   /// already in a block.
   private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
+  /// The fee payer cannot pay, so a leader would drop the transaction too.
+  private static final Set<String> FEE_ERRORS =
+      Set.of("AccountNotFound", "InsufficientFundsForFee");
+
   private PreflightErrors() {}
 
   /// Checks the transactions concurrently. If the RPC node does not offer simulations, only the
@@ -100,7 +104,9 @@ final class PreflightErrors {
               "not sent, because the preflight simulation failed: "
                   + TransactionErrorText.of(failedSimulation.get().path("err"))
                   + (logs.isEmpty() ? "" : " (" + logs + ")")
-                  + "; use --skip-preflight to send it anyway"));
+                  + (FEE_ERRORS.contains(failedSimulation.get().path("err").asText())
+                      ? "; fund the fee payer on this cluster"
+                      : "; use --skip-preflight to send it anyway")));
     }
     return Optional.empty();
   }

@@ -202,7 +202,9 @@ final class SendOptionsTest {
         .rpc()
         .stub("simulateTransaction", _ -> StubCluster.withContext("{\"err\":\"AccountNotFound\"}"));
 
-    assertEquals(2, RunningCommand.run(arguments(command)).exitCode());
+    var refused = RunningCommand.run(arguments(command));
+    assertEquals(2, refused.exitCode());
+    assertTrue(refused.err().contains("fund the fee payer"), refused.err());
     RunningCommand.runSuccessfully(arguments(command), "--skip-preflight");
   }
 
