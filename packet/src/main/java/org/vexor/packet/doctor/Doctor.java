@@ -15,6 +15,7 @@ import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Prospect;
 import org.vexor.packet.select.Selection;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
@@ -47,11 +48,13 @@ public final class Doctor {
                 privilegeFindings.remedies())
             .all());
     int port = selection.bind().port();
+    List<Prospect> prospects = PacketEngines.availability(selection);
     if (port != 0) {
-      findings.add(FirewallFindings.of(port, FirewallRules.read()));
+      boolean usesXdp = new Diagnosis(environment, findings, prospects).isBest();
+      findings.add(FirewallFindings.of(port, FirewallRules.read(), usesXdp));
     }
     findings.addAll(checkInterfaces(selection.networkInterface()));
-    return new Diagnosis(environment, findings, PacketEngines.availability(selection));
+    return new Diagnosis(environment, findings, prospects);
   }
 
   /// Checks whether the host meets the AF_XDP requirements of a Solana validator client.

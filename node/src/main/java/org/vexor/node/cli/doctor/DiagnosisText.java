@@ -38,9 +38,7 @@ public final class DiagnosisText {
       String backend = candidate.backend().label();
       switch (candidate) {
         case Prospect.Open(var _, String description) -> {
-          // The first available backend is labeled "chosen". Later ones are fallbacks, which are
-          // labeled "behind".
-          lines.printRow(hasChosenBackend ? "behind" : "chosen", backend, description);
+          lines.printRow(hasChosenBackend ? "fallback" : "chosen", backend, description);
           hasChosenBackend = true;
         }
         case Prospect.Closed(var _, String outcome, String remedy) -> {

@@ -19,12 +19,11 @@ public final class ProxyDiagnosisText {
     out.println("HTTP version selection");
     for (HttpVersion version : diagnosis.versions()) {
       boolean isChosen = diagnosis.choice().filter(version::equals).isPresent();
-      // A usable version that is not chosen is labeled "behind", which means a fallback.
       if (diagnosis.usable().contains(version)) {
         lines.printRow(
-            isChosen ? "chosen" : "behind",
+            isChosen ? "chosen" : "fallback",
             version.label(),
-            isChosen ? "the newest version that works" : "fallback if newer versions fail");
+            isChosen ? "the newest version that works" : "used if newer versions fail");
       } else {
         String reason =
             diagnosis.failureOf(version).map(Finding::fact).orElse("cannot open a tunnel");
