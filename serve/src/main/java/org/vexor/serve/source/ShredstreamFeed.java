@@ -94,7 +94,13 @@ final class ShredstreamFeed implements Feed {
 
   @Override
   public Condition condition() {
-    return condition;
+    Condition reception = udpFeed.condition();
+    return reception.state() == State.READY ? condition : reception;
+  }
+
+  @Override
+  public long droppedByKernel() {
+    return udpFeed.droppedByKernel();
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.vexor.packet.Datagram;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
@@ -140,6 +141,7 @@ final class UdpFeed implements Feed, Agent {
 
   @Override
   public long droppedByKernel() {
-    return engine.counters().totalDropped();
+    return engine.counters().dropped(DropReason.RECEIVE_BUFFER_FULL)
+        + engine.counters().dropped(DropReason.RECEIVE_NO_FRAME);
   }
 }

@@ -39,13 +39,15 @@ final class UdpFeedTest {
             () -> {},
             nowNs::get);
     try (var sender = DatagramChannel.open().connect(feed.boundAddress().toSocketAddress())) {
-      int _ = feed.doWork();
+      // An oversized datagram is not a lost shred.
+      int _ = sender.write(ByteBuffer.allocate(9_000)) + sender.write(ByteBuffer.allocate(1_203));
+      Await.until(() -> feed.doWork() == 0 && feed.receivedCount() == 1);
       assertEquals(State.READY, feed.condition().state());
       for (int i = 0; i < 30_000; i++) {
         int _ = sender.write(ByteBuffer.allocate(1_203));
       }
       Await.until(
-          () -> feed.doWork() == 0 && feed.droppedByKernel() + feed.receivedCount() == 30_000);
+          () -> feed.doWork() == 0 && feed.droppedByKernel() + feed.receivedCount() == 30_001);
       assertEquals(State.DEGRADED, feed.condition().state());
       nowNs.addAndGet(TimeUnit.SECONDS.toNanos(61));
       int _ = feed.doWork();
