@@ -59,12 +59,7 @@ final class LeakGuardTest {
       // Neither a local resolver's private upstream server nor another address family is
       // redirected.
       Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 127.0.0.1\n");
-      await(
-          "a report of the unanswered queries",
-          () -> {
-            var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
-            return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
-          });
+      awaitUnansweredQueries(lab, tunnel);
       var _ =
           lab.spawn(
               lab.laptop,
@@ -90,12 +85,7 @@ final class LeakGuardTest {
       VexorProcess tunnel = lab.startTunnel("ip --dns " + TUNNEL_DNS);
       Files.writeString(
           directory.resolve("etc/resolv.conf"), "nameserver ::1\nnameserver 127.0.0.1\n");
-      await(
-          "a report of the unanswered queries",
-          () -> {
-            var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
-            return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
-          });
+      awaitUnansweredQueries(lab, tunnel);
     }
   }
 
@@ -207,5 +197,14 @@ final class LeakGuardTest {
       socket.setSoLinger(true, 0); // no retransmission may outlive the tunnel
     }
     assertEquals(0, tunnel.terminate());
+  }
+
+  private static void awaitUnansweredQueries(NetworkLab lab, VexorProcess tunnel) {
+    await(
+        "a report of the unanswered queries",
+        () -> {
+          var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
+          return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
+        });
   }
 }

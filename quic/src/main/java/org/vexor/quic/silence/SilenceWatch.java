@@ -19,8 +19,7 @@ import org.apiguardian.api.API;
 /// Event loop only.
 @API(status = API.Status.INTERNAL)
 public final class SilenceWatch {
-  /// The interval at which peers are polled, and so the resolution of their timeouts. These
-  /// wake-ups are most of an idle tunnel's CPU time.
+  /// The interval at which peers are polled, and so the resolution of their timeouts.
   private static final long POLL_INTERVAL_MS = 125;
 
   private final LongSupplier clockNs;
