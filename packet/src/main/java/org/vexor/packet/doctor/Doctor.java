@@ -15,7 +15,6 @@ import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.PacketEngines;
-import org.vexor.packet.select.Prospect;
 import org.vexor.packet.select.Selection;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
@@ -48,13 +47,11 @@ public final class Doctor {
                 privilegeFindings.remedies())
             .all());
     int port = selection.bind().port();
-    List<Prospect> prospects = PacketEngines.availability(selection);
     if (port != 0) {
-      boolean usesXdp = new Diagnosis(environment, findings, prospects).isBest();
-      findings.add(FirewallFindings.of(port, FirewallRules.read(), usesXdp));
+      findings.add(FirewallFindings.of(port, FirewallRules.read()));
     }
     findings.addAll(checkInterfaces(selection.networkInterface()));
-    return new Diagnosis(environment, findings, prospects);
+    return new Diagnosis(environment, findings, PacketEngines.availability(selection));
   }
 
   /// Checks whether the host meets the AF_XDP requirements of a Solana validator client.

@@ -3,9 +3,11 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks whether any firewall rules list a given UDP port. AF_XDP bypasses such rules.
+/// Checks whether any firewall rules list a given UDP port. AF_XDP would bypass such rules.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
+  private static final String BYPASS_WARNING =
+      "the rules apply to io_uring and udp, but AF_XDP bypasses the firewall";
 
   private FirewallFindings() {}
 
@@ -13,22 +15,17 @@ final class FirewallFindings {
   ///
   /// @param rules the host's rules, or empty if they could not be read; the state is then
   ///   [State#UNKNOWN]
-  /// @param usesXdp whether AF_XDP would be selected
-  static Finding of(int port, Optional<FirewallRules> rules, boolean usesXdp) {
-    String effect =
-        usesXdp
-            ? "AF_XDP bypasses the firewall: XDP runs before netfilter"
-            : "the rules apply to this port, because the backend uses sockets";
+  static Finding of(int port, Optional<FirewallRules> rules) {
     if (rules.isEmpty()) {
       return Finding.of(
           TOPIC,
           State.UNKNOWN,
           "cannot read the firewall rules (requires CAP_NET_ADMIN, and nft or iptables-save)",
-          effect);
+          BYPASS_WARNING);
     }
     List<String> matchingRules = rules.get().naming(port);
     if (matchingRules.isEmpty()) {
-      return Finding.of(TOPIC, State.OK, "no rule lists UDP port " + port, effect);
+      return Finding.of(TOPIC, State.OK, "no rule lists UDP port " + port, BYPASS_WARNING);
     }
     return Finding.of(
         TOPIC,
@@ -39,10 +36,8 @@ final class FirewallFindings {
                 matchingRules.size() == 1 ? "rule matches" : "rules match",
                 port,
                 matchingRules.getFirst()),
-        effect,
+        BYPASS_WARNING,
         Remedy.advice(
-            usesXdp
-                ? "restrict senders with --tvu-allow CIDR, or use sockets, where the rules apply: --backend io_uring"
-                : "check that the rules accept UDP from the cluster's validators"));
+            "with io_uring or udp, let the rules accept the cluster's UDP; with af_xdp, restrict senders with --tvu-allow CIDR"));
   }
 }

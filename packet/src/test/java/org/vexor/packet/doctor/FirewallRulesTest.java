@@ -1,7 +1,6 @@
 package org.vexor.packet.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -52,16 +51,10 @@ final class FirewallRulesTest {
 
   @Test
   void warnsAboutRuleForPort() {
-    Finding finding = FirewallFindings.of(22001, Optional.of(NFT), true);
+    Finding finding = FirewallFindings.of(22001, Optional.of(NFT));
     assertEquals(State.WARN, finding.state());
     assertTrue(finding.fact().contains("udp dport 22001 drop"), finding.fact());
-    assertEquals(State.OK, FirewallFindings.of(7, Optional.of(NFT), true).state());
-    assertEquals(State.UNKNOWN, FirewallFindings.of(7, Optional.empty(), true).state());
-  }
-
-  @Test
-  void mentionsTheBypassOnlyWithAfXdp() {
-    assertTrue(FirewallFindings.of(22001, Optional.of(NFT), true).toString().contains("bypasses"));
-    assertFalse(FirewallFindings.of(22001, Optional.of(NFT), false).toString().contains("XDP"));
+    assertEquals(State.OK, FirewallFindings.of(7, Optional.of(NFT)).state());
+    assertEquals(State.UNKNOWN, FirewallFindings.of(7, Optional.empty()).state());
   }
 }
