@@ -104,7 +104,8 @@ public final class ConnectedSockets implements AutoCloseable {
     socket.set(
         ipv4 ? SocketOption.IP_MTU_DISCOVER : SocketOption.IPV6_MTU_DISCOVER,
         SocketOption.PMTUDISC_DO);
-    socket.set(SocketOption.SO_RXQ_OVFL, 1);
+    // qemu-user lacks this option. The kernel's drops are then not counted.
+    int _ = socket.trySet(SocketOption.SO_RXQ_OVFL, 1);
     // UDP_GRO exists since Linux 5.0. Without it, datagrams are received individually.
     int _ = socket.trySet(SocketOption.UDP_GRO, 1);
     // The kernel silently caps the value at `net.core.rmem_max`.
