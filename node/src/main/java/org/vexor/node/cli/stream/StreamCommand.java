@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Target;
@@ -114,7 +115,8 @@ public final class StreamCommand
   public Integer call() throws UserException, InterruptedException {
     OptionEffects.report(spec);
     SubscribeDeshredRequest request = buildRequest();
-    Status finalStatus = subscribe(request);
+    Supplier<GrpcClient> clients = clients();
+    Status finalStatus = subscribe(clients, request);
     String server = RpcUrl.redact(URI.create(url));
     if (isUnreachable(finalStatus)) {
       spec.commandLine()
@@ -124,7 +126,7 @@ public final class StreamCommand
     long startNs = System.nanoTime();
     while (isUnreachable(finalStatus) && System.nanoTime() - startNs < START_WAIT.toNanos()) {
       Thread.sleep(RETRY_INTERVAL);
-      finalStatus = subscribe(request);
+      finalStatus = subscribe(clients, request);
     }
     // If standard output was closed, as by `head` in a pipeline, exit normally. Any other end of
     // the stream is an error.
@@ -134,8 +136,8 @@ public final class StreamCommand
     throw new UserException(server + ": " + GrpcClient.describe(finalStatus));
   }
 
-  private Status subscribe(SubscribeDeshredRequest request) throws UserException {
-    try (GrpcClient client = connect()) {
+  private Status subscribe(Supplier<GrpcClient> clients, SubscribeDeshredRequest request) {
+    try (GrpcClient client = clients.get()) {
       return client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
     }
   }
@@ -144,16 +146,16 @@ public final class StreamCommand
     return status.getCause() instanceof ConnectException;
   }
 
-  private GrpcClient connect() throws UserException {
+  /// Reads the files once, since they may be pipes.
+  private Supplier<GrpcClient> clients() throws UserException {
     InetSocketAddress server = serverAddress();
     Optional<String> token = readToken();
-    if (!url.startsWith("https:")) {
-      if (caFile != null) {
-        throw new UserException("--ca requires an https:// URL");
-      }
-      return new GrpcClient(server, InsecureChannelCredentials.create(), token);
+    boolean isTls = url.startsWith("https:");
+    if (!isTls && caFile != null) {
+      throw new UserException("--ca requires an https:// URL");
     }
-    return new GrpcClient(server, tlsCredentials(), token);
+    ChannelCredentials credentials = isTls ? tlsCredentials() : InsecureChannelCredentials.create();
+    return () -> new GrpcClient(server, credentials, token);
   }
 
   private ChannelCredentials tlsCredentials() throws UserException {

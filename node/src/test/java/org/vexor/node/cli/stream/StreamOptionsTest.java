@@ -75,10 +75,14 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
   }
 
   @Test
-  void waitsForAServerThatIsStartingAndOmitsCredentials() throws Exception {
+  void waitsForAServerThatIsStartingAndOmitsCredentials(@TempDir Path directory) throws Exception {
     int port = FreePorts.reserve();
-    try (var command = RunningCommand.start("stream", "http://me:SECRET@127.0.0.1:" + port)) {
+    Path token = Files.writeString(directory.resolve("token"), "token");
+    try (var command =
+        RunningCommand.start(
+            "stream", "http://me:SECRET@127.0.0.1:" + port, "--token-file=" + token)) {
       var _ = command.awaitErr("cannot connect to .*; retrying");
+      Files.delete(token); // like a pipe, it can be read only once
       Server server =
           NettyServerBuilder.forAddress(
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
