@@ -22,6 +22,9 @@ import picocli.CommandLine.Model.CommandSpec;
 /// The conditions under which the options of `vexor run` have an effect. The option groups that
 /// other commands share state their own.
 record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
+  private static final String TVU = "the TVU (--tvu-bind)";
+  private static final String GOSSIP = "gossip (--gossip-bind)";
+
   void check(OptionEffects effects) throws UserException {
     masque.warnings().forEach(effects::warn);
     checkReception(effects);
@@ -47,20 +50,27 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
   /// Returns the UDP addresses that options fix and that the node binds on this host.
   Map<String, Endpoint> udpAddresses(NodeConfig config) throws UserException {
     Map<String, Endpoint> addresses = ownAddresses(config);
+    // A port from the range depends on which are free now, perhaps beside the running node.
+    if (value("--dynamic-port-range") != null) {
+      if (value("--tvu-bind") == null) {
+        addresses.remove(TVU);
+      }
+      if (value("--gossip-bind") == null && value("--gossip-port") == null) {
+        addresses.remove(GOSSIP);
+      }
+    }
     addresses.putAll(node.source.udpAddresses());
     return addresses;
   }
 
-  /// Like [#udpAddresses], without the sources.
+  /// Returns the addresses of the TVU, gossip, Votor and serve repair, as far as they are known.
   private Map<String, Endpoint> ownAddresses(NodeConfig config) throws UserException {
     Map<String, Endpoint> addresses = new LinkedHashMap<>();
     if (hasLocalPorts()) {
       Endpoint tvu = node.tvu().bind();
-      addresses.put("the TVU (--tvu-bind)", tvu);
+      addresses.put(TVU, tvu);
       if (config.joinsGossip()) {
-        addresses.put(
-            "gossip (--gossip-bind)",
-            node.ports.withGossip(node.cluster.clusterConfig(), tvu).gossip(tvu));
+        addresses.put(GOSSIP, node.ports.withGossip(node.cluster.clusterConfig(), tvu).gossip(tvu));
       }
       if (command.findOption("--votor-bind").getValue() instanceof String text) {
         addresses.put("--votor-bind", GossipNodeOptions.endpoint("--votor-bind", text));
@@ -87,7 +97,10 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
                     value("--rpc-bind") != null)
                 .filter(isOpened -> isOpened)
                 .count()
-            + this.<List<String>>value("--forward").size()
+            // An IPv6 port can have the same number as an IPv4 port.
+            + this.<List<String>>value("--forward").stream()
+                .filter(each -> !each.startsWith("["))
+                .count()
             + ownAddresses(config).values().stream()
                 .filter(each -> each.port() >= range.get().min() && each.port() < range.get().max())
                 .count();

@@ -133,6 +133,18 @@ final class RunClusterOptionsTest {
       arguments[0] = "--dynamic-port-range=21550-21556";
       try (var node = RunningNode.start(arguments)) {
         assertEquals(21551, gossip(node).node().port().localEndpoint().port());
+        // The check also passes while the node holds every port of the range.
+        Path file =
+            Files.writeString(
+                directory.resolve("vexor.toml"),
+                """
+            [run]
+            entrypoint = "127.0.0.1:1"
+            bind_address = "127.0.53.1"
+            dynamic_port_range = "21550-21556"
+            """);
+        CliRun check = CliRun.of("config", "check", file.toString());
+        assertEquals(0, check.exitCode(), check.err());
       }
     }
   }
