@@ -94,8 +94,11 @@ final class ShredstreamFeed implements Feed {
 
   @Override
   public Condition condition() {
+    Condition subscription = condition;
     Condition reception = udpFeed.condition();
-    return reception.state() == State.READY ? condition : reception;
+    return subscription.state() == State.READY && reception.state() != State.READY
+        ? reception
+        : subscription;
   }
 
   @Override
