@@ -25,7 +25,7 @@ public record PathResolver(Path workingDirectory, String home) {
   ///   `~` and there is no home directory
   public Path resolve(String text) {
     if (text.isEmpty()) {
-      throw new InvalidPathException(text, "the path is empty; write . for the working directory");
+      throw new InvalidPathException(text, "the path is empty; set one, or remove the setting");
     }
     if (!text.startsWith("~")) {
       return workingDirectory.resolve(text);
