@@ -20,8 +20,7 @@ public record ConfigKey(String name, String sample, String description) {
                   "enabled",
                   "false",
                   "Use a MASQUE proxy for the commands 'run', 'send', 'transfer', 'tpu send' and 'vote send'"),
-              new ConfigKey(
-                  "proxy_host", "\"HOST\"", "Host name, IP address or URL of the MASQUE proxy"),
+              new ConfigKey("proxy_host", "\"HOST\"", "HOST, HOST:PORT or URL of the MASQUE proxy"),
               new ConfigKey("proxy_port", "443", "UDP and TCP port of the MASQUE proxy"),
               new ConfigKey(
                   "ca",

@@ -103,6 +103,7 @@ final class PreflightErrors {
           new UserException(
               "not sent, because the preflight simulation failed: "
                   + TransactionErrorText.of(failedSimulation.get().path("err"))
+                      .replaceFirst("\\.$", "")
                   + (logs.isEmpty() ? "" : " (" + logs + ")")
                   + (FEE_ERRORS.contains(failedSimulation.get().path("err").asText())
                       ? "; fund the fee payer on this cluster"
