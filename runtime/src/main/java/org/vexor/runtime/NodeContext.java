@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ public final class NodeContext {
   private final Supervisor supervisor;
   final List<Consumer<BooleanSupplier>> warmUps = new CopyOnWriteArrayList<>();
   private final Subscriptions subscriptions = new Subscriptions();
+  private final Set<Integer> reservedPorts = new HashSet<>();
   private Optional<Ledger> ledger = Optional.empty();
   private volatile Optional<Parts> parts = Optional.empty();
 
@@ -127,17 +129,31 @@ public final class NodeContext {
     return config.tvu.bind();
   }
 
+  /// Keeps the node from choosing a port that a service binds later. Call this in
+  /// [Service#prepare].
+  @API(status = API.Status.INTERNAL)
+  public void reservePort(int port) {
+    reservedPorts.add(port);
+  }
+
+  /// The ports that are configured or reserved, and that the node must not choose for others.
+  Set<Integer> reservedPorts() {
+    Endpoint tvu = bindAddress();
+    var reserved = new HashSet<>(reservedPorts);
+    reserved.addAll(List.of(tvu.port(), config.cluster.gossip(tvu).port()));
+    config.serveRepairPort.ifPresent(reserved::add);
+    config.votor.map(Endpoint::port).ifPresent(reserved::add);
+    return reserved;
+  }
+
   /// Opens the first free port of the dynamic range, and logs it.
   ///
   /// @param open binds the given port, or throws [org.vexor.packet.PortException]
   public <T> T openDynamicPort(String role, IntFunction<T> open) {
     Endpoint tvu = bindAddress();
-    var reserved = new HashSet<>(List.of(tvu.port(), config.cluster.gossip(tvu).port()));
-    config.serveRepairPort.ifPresent(reserved::add);
-    config.votor.map(Endpoint::port).ifPresent(reserved::add);
     return config.ports.open(
         tvu.port() == 0 || tvu.address().isLoopbackAddress(),
-        reserved,
+        reservedPorts(),
         port -> {
           T opened = open.apply(port);
           log()

@@ -50,18 +50,16 @@ final class ServeRepairService extends ReportingService {
 
   private RepairServer bind(NodeContext node, PacketEngine engine, Endpoint tvu) {
     IntFunction<RepairServer> onPort = port -> open(node, engine, tvu.withPort(port));
-    if (node.config.serveRepairPort.isEmpty() && node.config.ports.range().isPresent()) {
+    if (node.config.serveRepairPort.isPresent()) {
+      return onPort.apply(node.config.serveRepairPort.get());
+    }
+    int afterTvu = (tvu.port() + 1) & 0xffff;
+    if (node.config.ports.range().isPresent() || node.reservedPorts().contains(afterTvu)) {
       return node.openDynamicPort("serve_repair", onPort);
     }
     try {
-      return open(
-          node,
-          engine,
-          tvu.withPort(node.config.serveRepairPort.orElse((tvu.port() + 1) & 0xffff)));
+      return onPort.apply(afterTvu);
     } catch (PortException e) {
-      if (node.config.serveRepairPort.isPresent()) {
-        throw e;
-      }
       return node.openDynamicPort("serve_repair", onPort);
     }
   }

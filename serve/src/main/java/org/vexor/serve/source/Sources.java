@@ -79,6 +79,11 @@ public final class Sources implements Service {
     for (String url : urls) {
       sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
       node.subscriptions().source(sources.getLast());
+      switch (SourceAddress.parse(url)) {
+        case SourceAddress.Udp udp -> node.reservePort(udp.endpoint().port());
+        case SourceAddress.Shredstream _ -> node.reservePort(subscription.bind().port());
+        case SourceAddress.CaptureFile _ -> {}
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.common;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
@@ -84,7 +85,8 @@ public final class NodePortOptions {
   ///
   /// @param cluster supplies the `--gossip-bind` address, whose port is skipped when a port is
   ///   taken from the range
-  public Endpoint tvu(ClusterConfig cluster) throws UserException {
+  /// @param reserved the ports of other sockets, which are skipped too
+  public Endpoint tvu(ClusterConfig cluster, Set<Integer> reserved) throws UserException {
     if (tvuBind != null && bindAddress != null) {
       throw new UserException("set either --tvu-bind or --bind-address, not both");
     }
@@ -94,7 +96,8 @@ public final class NodePortOptions {
     Endpoint host = parseHost("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
     int configuredGossipPort =
         gossipPort != null ? gossipPort : cluster.gossipBind().map(Endpoint::port).orElse(0);
-    return firstFreePort(host, configuredGossipPort).orElse(host.withPort(DEFAULT_TVU_PORT));
+    return firstFreePort(host, configuredGossipPort, reserved)
+        .orElse(host.withPort(DEFAULT_TVU_PORT));
   }
 
   /// Returns `cluster` with a gossip bind address that consists of the IP address of `tvu` and a
@@ -102,9 +105,11 @@ public final class NodePortOptions {
   /// unchanged if it already has a gossip bind address, or if neither option is set.
   ///
   /// @param tvu the TVU's bind address
+  /// @param reserved the ports of other sockets, which are not taken from the range
   /// @throws UserException if an option is invalid, or `--gossip-port` is combined with
   ///   `--gossip-bind`
-  public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu) throws UserException {
+  public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu, Set<Integer> reserved)
+      throws UserException {
     if (cluster.gossipBind().isPresent()) {
       if (gossipPort != null) {
         throw new UserException("set either --gossip-bind or --gossip-port, not both");
@@ -119,16 +124,15 @@ public final class NodePortOptions {
         cluster.rpc(),
         cluster.genesis(),
         gossipPort == null
-            ? firstFreePort(tvu, tvu.port())
+            ? firstFreePort(tvu, tvu.port(), reserved)
             : Optional.of(tvu.withPort(gossipPort)));
   }
 
-  /// Returns `host` with the first free port of `--dynamic-port-range` other than `reservedPort`,
-  /// or empty if no range is set. If there is no such port, the first port of the range is used, so
-  /// that the attempt to bind it reports the error.
-  ///
-  /// @param reservedPort a port that is set aside for another socket; 0 if there is none
-  private Optional<Endpoint> firstFreePort(Endpoint host, int reservedPort) throws UserException {
+  /// Returns `host` with the first free port of `--dynamic-port-range` that is neither `taken` nor
+  /// `reserved`, or empty if no range is set. If there is no such port, the first port of the range
+  /// is used, so that the attempt to bind it reports the error.
+  private Optional<Endpoint> firstFreePort(Endpoint host, int taken, Set<Integer> reserved)
+      throws UserException {
     // An address that the node will wait for cannot be bound yet. A port that is free on the
     // wildcard address is free on all.
     Endpoint probed = ListenAddress.isMissing(host.address()) ? host.anyLocal() : host;
@@ -136,7 +140,7 @@ public final class NodePortOptions {
         .map(
             ports ->
                 IntStream.range(ports.min(), ports.max())
-                    .filter(port -> port != reservedPort)
+                    .filter(port -> port != taken && !reserved.contains(port))
                     .filter(port -> PortCheck.isFree(probed.withPort(port)))
                     .mapToObj(host::withPort)
                     .findFirst()

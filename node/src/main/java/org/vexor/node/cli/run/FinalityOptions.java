@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMapJson;
@@ -40,10 +41,14 @@ final class FinalityOptions {
           "UDP address for Alpenglow votes and certificates. An unstaked node receives them only from validators configured to send to it (default: none)")
   private @Nullable String votorBindAddress;
 
+  Optional<Endpoint> votorAddress() throws UserException {
+    return votorBindAddress == null
+        ? Optional.empty()
+        : Optional.of(GossipNodeOptions.endpoint("--votor-bind", votorBindAddress));
+  }
+
   void configure(NodeConfig.Builder node) throws UserException {
-    if (votorBindAddress != null) {
-      node.votor(GossipNodeOptions.endpoint("--votor-bind", votorBindAddress));
-    }
+    votorAddress().ifPresent(node::votor);
     if (rankMapFirstSlot != null) {
       if (rankMapFile == null) {
         throw new UserException("--rank-map-first-slot needs --rank-map FILE");

@@ -33,7 +33,7 @@ public final class NodeNetwork {
   /// The entrypoints, the RPC nodes and the gossip address. Queries a localnet, without waiting.
   public ClusterConfig cluster() throws UserException {
     options.cluster.discoverLocalnet(Duration.ZERO, _ -> {});
-    return options.ports.withGossip(options.cluster.clusterConfig(), tvu.bind());
+    return options.clusterConfig(tvu.bind());
   }
 
   /// The configured leaders, stakes and TVU allowlist. Reads their files.

@@ -1,5 +1,7 @@
 package org.vexor.node.cli.run;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.vexor.base.MemoryBudget;
 import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.LeaderOptions;
@@ -24,10 +26,10 @@ final class NodeOptions {
   @Mixin final BackendOptions backend = new BackendOptions();
   @Mixin final ThreadOptions threads = new ThreadOptions();
   @Mixin private final LeaderOptions leader = new LeaderOptions();
-  @Mixin private final FinalityOptions finality = new FinalityOptions();
+  @Mixin final FinalityOptions finality = new FinalityOptions();
   @Mixin final LedgerOptions ledger = new LedgerOptions();
   @Mixin private final StreamOptions stream = new StreamOptions();
-  @Mixin private final RepairOptions repair = new RepairOptions();
+  @Mixin final RepairOptions repair = new RepairOptions();
   @Mixin private final CheckOptions check = new CheckOptions();
   @Mixin private final SenderOptions sender = new SenderOptions();
   @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
@@ -42,7 +44,7 @@ final class NodeOptions {
     Selection tvu = tvu();
     NodeConfig.Builder node =
         NodeConfig.builder()
-            .cluster(ports.withGossip(cluster.clusterConfig(), tvu.bind()))
+            .cluster(clusterConfig(tvu.bind()))
             .ports(ports.config())
             .tvu(tvu)
             .threading(threads.threading())
@@ -71,7 +73,7 @@ final class NodeOptions {
   /// Returns the TVU's address and packet backend.
   Selection tvu() throws UserException {
     ClusterConfig clusterConfig = cluster.clusterConfig();
-    Endpoint address = ports.tvu(clusterConfig);
+    Endpoint address = ports.tvu(clusterConfig, reservedPorts());
     PortConfig portConfig = ports.config();
     Selection selection =
         backend.selection(address, TvuReceiver.engineOptions(threads.threading()));
@@ -84,6 +86,20 @@ final class NodeOptions {
     return isLoopbackCluster && BackendOptions.isAutomatic(selection)
         ? selection.withPreference(BackendPreference.UDP)
         : selection;
+  }
+
+  /// Returns the cluster, with the gossip address that goes with the TVU address `tvu`.
+  ClusterConfig clusterConfig(Endpoint tvu) throws UserException {
+    return ports.withGossip(cluster.clusterConfig(), tvu, reservedPorts());
+  }
+
+  /// Returns the configured ports of the sources, Votor and serve repair.
+  private Set<Integer> reservedPorts() throws UserException {
+    Set<Integer> reserved = new HashSet<>();
+    source.udpAddresses().values().forEach(address -> reserved.add(address.port()));
+    finality.votorAddress().ifPresent(address -> reserved.add(address.port()));
+    repair.serveRepairPort().ifPresent(reserved::add);
+    return reserved;
   }
 
   /// Logs that the backend defaults to UDP sockets because the cluster runs on this host. The

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.finality.ChainLimits;
@@ -54,6 +55,10 @@ final class RepairOptions {
       description =
           "Seconds to wait for a finalized block that no peer serves, before reporting a gap (default ${DEFAULT-VALUE})")
   private int timeoutSeconds;
+
+  Optional<Integer> serveRepairPort() {
+    return Optional.ofNullable(repairServerPort);
+  }
 
   void configure(NodeConfig.Builder node) {
     node.repair(

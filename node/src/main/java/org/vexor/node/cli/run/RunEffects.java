@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
@@ -70,15 +69,13 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
       Endpoint tvu = node.tvu().bind();
       addresses.put(TVU, tvu);
       if (config.joinsGossip()) {
-        addresses.put(GOSSIP, node.ports.withGossip(node.cluster.clusterConfig(), tvu).gossip(tvu));
+        addresses.put(GOSSIP, node.clusterConfig(tvu).gossip(tvu));
       }
-      if (command.findOption("--votor-bind").getValue() instanceof String text) {
-        addresses.put("--votor-bind", GossipNodeOptions.endpoint("--votor-bind", text));
-      }
-      if (config.servesRepair()
-          && command.findOption("--serve-repair-port").getValue() instanceof Integer port) {
-        addresses.put("--serve-repair-port", tvu.withPort(port));
-      }
+      node.finality.votorAddress().ifPresent(votor -> addresses.put("--votor-bind", votor));
+      node.repair
+          .serveRepairPort()
+          .filter(_ -> config.servesRepair())
+          .ifPresent(port -> addresses.put("--serve-repair-port", tvu.withPort(port)));
     }
     return addresses;
   }
@@ -101,8 +98,10 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
             + this.<List<String>>value("--forward").stream()
                 .filter(each -> !each.startsWith("["))
                 .count()
-            + ownAddresses(config).values().stream()
-                .filter(each -> each.port() >= range.get().min() && each.port() < range.get().max())
+            + Stream.concat(
+                    ownAddresses(config).values().stream().map(Endpoint::port),
+                    node.source.udpAddresses().values().stream().map(Endpoint::port).distinct())
+                .filter(port -> port >= range.get().min() && port < range.get().max())
                 .count();
     if (needed > range.get().max() - range.get().min()) {
       throw new UserException(

@@ -3,12 +3,12 @@ package org.vexor.node.cli.run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
@@ -53,9 +53,6 @@ final class SourceOptions {
               + " (default ${DEFAULT-VALUE})")
   private String shredstreamBindAddress = "";
 
-  /// The parsed `--source` URLs; filled by [#configure].
-  private final List<SourceAddress> addresses = new ArrayList<>();
-
   /// Adds the configured shred sources to the node.
   ///
   /// @param idle how the threads of the sources wait when they have no work
@@ -77,14 +74,8 @@ final class SourceOptions {
           "--source: only one shredstream:// source is allowed; it may list several regions");
     }
     for (String url : sourceUrls) {
-      try {
-        SourceAddress address = SourceAddress.parse(url);
-        if (address instanceof SourceAddress.CaptureFile(var file) && !Files.isReadable(file)) {
-          throw new UserException("--source " + url + ": not a readable file");
-        }
-        addresses.add(address);
-      } catch (IllegalArgumentException e) {
-        throw new UserException("--source: " + e.getMessage(), e);
+      if (parse(url) instanceof SourceAddress.CaptureFile(var file) && !Files.isReadable(file)) {
+        throw new UserException("--source " + url + ": not a readable file");
       }
     }
     if (!sourceUrls.isEmpty()) {
@@ -93,19 +84,29 @@ final class SourceOptions {
     }
   }
 
-  /// Returns the address that each source listens on, by its option. Call it after [#configure].
-  Map<String, Endpoint> udpAddresses() {
+  /// Returns the address that each source listens on, by its option.
+  Map<String, Endpoint> udpAddresses() throws UserException {
     Map<String, Endpoint> bound = new LinkedHashMap<>();
     for (int i = 0; i < sourceUrls.size(); i++) {
-      switch (SourceAddress.parse(sourceUrls.get(i))) {
+      switch (parse(sourceUrls.get(i))) {
         case SourceAddress.Udp udp ->
             bound.put("--source " + udp.endpoint() + " (number " + (i + 1) + ")", udp.endpoint());
         case SourceAddress.Shredstream _ ->
-            bound.put("--shredstream-bind", Endpoint.parse(shredstreamBindAddress));
+            bound.put(
+                "--shredstream-bind",
+                GossipNodeOptions.endpoint("--shredstream-bind", shredstreamBindAddress));
         case SourceAddress.CaptureFile _ -> {}
       }
     }
     return bound;
+  }
+
+  private static SourceAddress parse(String url) throws UserException {
+    try {
+      return SourceAddress.parse(url);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--source: " + e.getMessage(), e);
+    }
   }
 
   /// Refuses a private source whose shreds a node with `config` would serve.
@@ -119,7 +120,9 @@ final class SourceOptions {
   private Sources.Subscription shredstreamSubscription(Optional<Keypair> identity)
       throws UserException {
     boolean hasShredstream =
-        addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
+        sourceUrls.stream()
+            .map(SourceAddress::parse)
+            .anyMatch(SourceAddress.Shredstream.class::isInstance);
     if (hasShredstream && shredstreamKeyFile == null && identity.isEmpty()) {
       throw new UserException(
           "--source shredstream:// requires --shredstream-key or --identity, with a keypair approved by the block engine");

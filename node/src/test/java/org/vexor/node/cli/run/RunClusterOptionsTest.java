@@ -113,6 +113,37 @@ final class RunClusterOptionsTest {
     assertTrue(Files.exists(contacts));
   }
 
+  @Test
+  void takesNoPortFromTheRangeThatAnotherOptionSets() throws Exception {
+    try (var entrypoint = silentEntrypoint();
+        var node =
+            RunningNode.start(
+                "--dynamic-port-range=21560-21567",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--ledger=" + directory.resolve("ledger"),
+                "--bind-address=127.0.53.1",
+                "--source=udp://127.0.53.1:21560",
+                "--serve-repair-port=21561",
+                "--votor-bind=127.0.53.1:21563",
+                "--source=udp://127.0.53.1:21565")) {
+      // The TVU has 21562, and repair has the last port.
+      assertEquals(21564, gossip(node).node().port().localEndpoint().port());
+    }
+  }
+
+  @Test
+  void leavesThePortAfterTheTvuToASource() throws Exception {
+    try (var entrypoint = silentEntrypoint();
+        var node =
+            RunningNode.start(
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--ledger=" + directory.resolve("ledger"),
+                "--tvu-bind=127.0.53.1:21570",
+                "--source=udp://127.0.53.1:21571")) {
+      assertNotEquals(21571, gossip(node).sockets().get(SocketKey.SERVE_REPAIR).port());
+    }
+  }
+
   /// One port each for the TVU, gossip, repair, serve repair and two forward targets.
   @Test
   void refusesAPortRangeOnlyIfTheNodeCannotStartWithIt() throws Exception {
