@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -140,7 +141,8 @@ final class RunClusterOptionsTest {
                 "--ledger=" + directory.resolve("ledger"),
                 "--tvu-bind=127.0.53.1:21570",
                 "--source=udp://127.0.53.1:21571")) {
-      assertNotEquals(21571, gossip(node).sockets().get(SocketKey.SERVE_REPAIR).port());
+      Endpoint served = Objects.requireNonNull(gossip(node).sockets().get(SocketKey.SERVE_REPAIR));
+      assertNotEquals(21571, served.port());
     }
   }
 
