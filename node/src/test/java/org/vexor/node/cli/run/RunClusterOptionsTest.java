@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -29,7 +28,6 @@ import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
-import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.gossip.GossipEntrypoint;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -59,7 +57,7 @@ final class RunClusterOptionsTest {
   @TempDir private Path directory;
 
   /// An entrypoint without a gossip node, so that nothing is sent to the advertised addresses.
-  private static IpEchoServer silentEntrypoint() throws IOException {
+  static IpEchoServer silentEntrypoint() throws IOException {
     return IpEchoServer.start(Endpoint.loopback(0), RunningNode.SHRED_VERSION);
   }
 
@@ -71,7 +69,7 @@ final class RunClusterOptionsTest {
     return Endpoint.loopback(socket.getLocalPort());
   }
 
-  private static Membership gossip(RunningNode node) {
+  static Membership gossip(RunningNode node) {
     return node.context().membership().orElseThrow();
   }
 
@@ -112,74 +110,6 @@ final class RunClusterOptionsTest {
               .toList());
     }
     assertTrue(Files.exists(contacts));
-  }
-
-  @Test
-  void takesNoPortFromTheRangeThatAnotherOptionSets() throws Exception {
-    try (var entrypoint = silentEntrypoint();
-        var node =
-            RunningNode.start(
-                "--dynamic-port-range=21560-21567",
-                "--entrypoint=" + entrypoint.localEndpoint(),
-                "--ledger=" + directory.resolve("ledger"),
-                "--bind-address=127.0.53.1",
-                "--source=udp://127.0.53.1:21560",
-                "--serve-repair-port=21561",
-                "--votor-bind=127.0.53.1:21563",
-                "--source=udp://127.0.53.1:21565")) {
-      // The TVU has 21562, and repair has the last port.
-      assertEquals(21564, gossip(node).node().port().localEndpoint().port());
-    }
-  }
-
-  @Test
-  void leavesThePortAfterTheTvuToASource() throws Exception {
-    try (var entrypoint = silentEntrypoint();
-        var node =
-            RunningNode.start(
-                "--entrypoint=" + entrypoint.localEndpoint(),
-                "--ledger=" + directory.resolve("ledger"),
-                "--tvu-bind=127.0.53.1:21570",
-                "--source=udp://127.0.53.1:21571")) {
-      Endpoint served = Objects.requireNonNull(gossip(node).sockets().get(SocketKey.SERVE_REPAIR));
-      assertNotEquals(21571, served.port());
-    }
-  }
-
-  /// One port each for the TVU, gossip, repair, serve repair and two forward targets.
-  @Test
-  void refusesAPortRangeOnlyIfTheNodeCannotStartWithIt() throws Exception {
-    try (var entrypoint = silentEntrypoint()) {
-      String[] arguments = {
-        "--dynamic-port-range=21550-21555",
-        "--entrypoint=" + entrypoint.localEndpoint(),
-        "--ledger=" + directory.resolve("ledger"),
-        "--bind-address=127.0.53.1",
-        "--forward=127.0.53.1:9",
-        "--forward=127.0.53.1:19"
-      };
-      CliRun refused =
-          CliRun.of(Stream.concat(Stream.of("run"), Stream.of(arguments)).toArray(String[]::new));
-      assertEquals(2, refused.exitCode());
-      assertTrue(refused.err().contains("the node needs 6 ports"), refused.err());
-
-      arguments[0] = "--dynamic-port-range=21550-21556";
-      try (var node = RunningNode.start(arguments)) {
-        assertEquals(21551, gossip(node).node().port().localEndpoint().port());
-        // The check also passes while the node holds every port of the range.
-        Path file =
-            Files.writeString(
-                directory.resolve("vexor.toml"),
-                """
-            [run]
-            entrypoint = "127.0.0.1:1"
-            bind_address = "127.0.53.1"
-            dynamic_port_range = "21550-21556"
-            """);
-        CliRun check = CliRun.of("config", "check", file.toString());
-        assertEquals(0, check.exitCode(), check.err());
-      }
-    }
   }
 
   @Test
