@@ -63,25 +63,36 @@ public final class TunnelHealth {
     return job.problem(this::cause);
   }
 
+  /// Why the client has no connection to the proxy; empty if it has one.
+  public Optional<Problem> connectionProblem() {
+    return connectionProblem(client.status());
+  }
+
+  private Optional<Problem> connectionProblem(ClientStatus status) {
+    return status.version().isEmpty()
+        ? Optional.of(new Problem(status.toString(), doctorAction()))
+        : Optional.empty();
+  }
+
   private Problem cause() {
     ClientStatus status = client.status();
-    if (status.version().isEmpty()) {
-      return new Problem(status.toString(), doctorAction());
-    }
-    return trafficFailure.orElseGet(
-        () ->
-            switch (probe.result().orElse(null)) {
-              case ProxyProbe.Result.Refused(var target, var cause, var reason) ->
-                  new Problem(
-                      target.equals(ProbeRequest.NO_TARGET) ? reason : target + ": " + reason,
-                      action(cause, !target.equals(ProbeRequest.NO_TARGET)));
-              case ProxyProbe.Result.Unanswered(var reason) -> new Problem(reason, doctorAction());
-              case null, default ->
-                  new Problem(
-                      "connected over %s, but the proxy has not responded to a probe"
-                          .formatted(status.version().get().label()),
-                      doctorAction());
-            });
+    return connectionProblem(status)
+        .or(() -> trafficFailure)
+        .orElseGet(
+            () ->
+                switch (probe.result().orElse(null)) {
+                  case ProxyProbe.Result.Refused(var target, var cause, var reason) ->
+                      new Problem(
+                          target.equals(ProbeRequest.NO_TARGET) ? reason : target + ": " + reason,
+                          action(cause, !target.equals(ProbeRequest.NO_TARGET)));
+                  case ProxyProbe.Result.Unanswered(var reason) ->
+                      new Problem(reason, doctorAction());
+                  case null, default ->
+                      new Problem(
+                          "connected over %s, but the proxy has not responded to a probe"
+                              .formatted(status.version().get().label()),
+                          doctorAction());
+                });
   }
 
   /// The fix for a refusal of a tunnel to a user's target.

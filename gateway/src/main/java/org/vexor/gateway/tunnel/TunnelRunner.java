@@ -83,7 +83,10 @@ public final class TunnelRunner implements AutoCloseable {
             .flatMap(CertificateExpiry::invalidity)
             .map(invalid -> "; --cert: " + invalid.reason())
             .orElse("");
-    return health.problem().or(mode::problem).map(problem -> problem.reason() + certificateNote);
+    return health
+        .problem()
+        .or(() -> mode.problem().map(problem -> health.connectionProblem().orElse(problem)))
+        .map(problem -> problem.reason() + certificateNote);
   }
 
   /// Why the users' traffic is failing now, if that is known.

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
+import org.vexor.gateway.tunnel.TunnelEvents;
+import org.vexor.gateway.tunnel.TunnelMode;
+import org.vexor.gateway.tunnel.TunnelRunner;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelState;
@@ -94,6 +98,10 @@ final class TunnelHealthTest {
   }
 
   private MasqueClient client(int port, String version) throws Exception {
+    return proxyClient(port, version).client();
+  }
+
+  private ProxyClient proxyClient(int port, String version) throws Exception {
     var access =
         new ProxyAccess(
             "127.0.0.1:" + port,
@@ -105,7 +113,7 @@ final class TunnelHealthTest {
             List.of(version));
     ProxyClient client = ProxyClient.start(access.options());
     resources.push(client);
-    return client.client();
+    return client;
   }
 
   private String auth(String lines) throws Exception {
@@ -260,5 +268,40 @@ final class TunnelHealthTest {
     awaitWorking(health);
     proxy.close();
     assertFalse(awaitProblem(health, "unreachable: ").action().isEmpty());
+  }
+
+  /// An IP tunnel is not ready as soon as its stream ends, which is before the job's timeout.
+  @Test
+  void aLostConnectionIsTheReasonForALostTunnel() throws Exception {
+    MasqueProxy proxy = proxy("");
+    ProxyClient client = proxyClient(proxy.localAddress().getPort(), "2");
+    var isLost = new AtomicBoolean();
+    TunnelMode mode =
+        new TunnelMode() {
+          @Override
+          public Optional<Problem> problem() {
+            return Optional.of(new Problem("the tunnel closed", "")).filter(_ -> isLost.get());
+          }
+
+          @Override
+          public long received() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public void close() {}
+        };
+    try (var runner =
+        new TunnelRunner(client, new TunnelEvents("proxy", _ -> {}), (_, _) -> mode)) {
+      Await.until(() -> client.client().status().version().isPresent());
+      runner.run(() -> runner.notReadyReason().isEmpty());
+      isLost.set(true);
+      assertTrue(runner.notReadyReason().isPresent());
+
+      proxy.close();
+      Await.until(() -> client.client().status().version().isEmpty());
+      String reason = runner.notReadyReason().orElseThrow();
+      assertTrue(reason.contains("unreachable: "), reason);
+    }
   }
 }
