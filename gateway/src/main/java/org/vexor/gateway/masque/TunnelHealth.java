@@ -65,34 +65,33 @@ public final class TunnelHealth {
 
   /// Why the client has no connection to the proxy; empty if it has one.
   public Optional<Problem> connectionProblem() {
-    return connectionProblem(client.status());
+    ClientStatus status = client.status();
+    return status.version().isEmpty() ? Optional.of(unreachable(status)) : Optional.empty();
   }
 
-  private Optional<Problem> connectionProblem(ClientStatus status) {
-    return status.version().isEmpty()
-        ? Optional.of(new Problem(status.toString(), doctorAction()))
-        : Optional.empty();
+  private Problem unreachable(ClientStatus status) {
+    return new Problem(status.toString(), doctorAction());
   }
 
   private Problem cause() {
     ClientStatus status = client.status();
-    return connectionProblem(status)
-        .or(() -> trafficFailure)
-        .orElseGet(
-            () ->
-                switch (probe.result().orElse(null)) {
-                  case ProxyProbe.Result.Refused(var target, var cause, var reason) ->
-                      new Problem(
-                          target.equals(ProbeRequest.NO_TARGET) ? reason : target + ": " + reason,
-                          action(cause, !target.equals(ProbeRequest.NO_TARGET)));
-                  case ProxyProbe.Result.Unanswered(var reason) ->
-                      new Problem(reason, doctorAction());
-                  case null, default ->
-                      new Problem(
-                          "connected over %s, but the proxy has not responded to a probe"
-                              .formatted(status.version().get().label()),
-                          doctorAction());
-                });
+    if (status.version().isEmpty()) {
+      return unreachable(status);
+    }
+    return trafficFailure.orElseGet(
+        () ->
+            switch (probe.result().orElse(null)) {
+              case ProxyProbe.Result.Refused(var target, var cause, var reason) ->
+                  new Problem(
+                      target.equals(ProbeRequest.NO_TARGET) ? reason : target + ": " + reason,
+                      action(cause, !target.equals(ProbeRequest.NO_TARGET)));
+              case ProxyProbe.Result.Unanswered(var reason) -> new Problem(reason, doctorAction());
+              case null, default ->
+                  new Problem(
+                      "connected over %s, but the proxy has not responded to a probe"
+                          .formatted(status.version().get().label()),
+                      doctorAction());
+            });
   }
 
   /// The fix for a refusal of a tunnel to a user's target.

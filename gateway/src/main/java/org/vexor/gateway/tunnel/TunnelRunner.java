@@ -54,7 +54,7 @@ public final class TunnelRunner implements AutoCloseable {
     components.add(new ClientRow(health, events.refusals()));
     components.add(
         () ->
-            mode.problem().stream()
+            modeProblem().stream()
                 .map(
                     problem ->
                         new ComponentStatus(
@@ -85,8 +85,13 @@ public final class TunnelRunner implements AutoCloseable {
             .orElse("");
     return health
         .problem()
-        .or(() -> mode.problem().map(problem -> health.connectionProblem().orElse(problem)))
+        .or(this::modeProblem)
         .map(problem -> problem.reason() + certificateNote);
+  }
+
+  /// The mode's problem, or the lost connection that causes it.
+  private Optional<Problem> modeProblem() {
+    return mode.problem().map(problem -> health.connectionProblem().orElse(problem));
   }
 
   /// Why the users' traffic is failing now, if that is known.

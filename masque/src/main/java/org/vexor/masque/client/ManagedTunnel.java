@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.FlowCounters;
-import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.internal.Listeners;
 import org.vexor.masque.uri.UdpTarget;
@@ -316,17 +315,6 @@ final class ManagedTunnel implements UdpTunnel {
                           discardQueued();
                         }),
             this::discardQueued);
-  }
-
-  /// Describes why a flow ended.
-  static String reason(FlowEnd end) {
-    return switch (end.kind()) {
-      case FINISHED -> "the proxy closed the tunnel";
-      case ABORTED -> "the proxy reset the tunnel, code 0x" + Long.toHexString(end.code());
-      case MALFORMED -> "the proxy sent " + end.text();
-      case LOCAL -> "closed";
-      case CONNECTION_LOST -> "the connection to the proxy was lost";
-    };
   }
 
   @Override

@@ -209,7 +209,7 @@ final class TunnelOpener {
             // After this attempt has opened, only its successor can be pending.
             entry.isOpening &= hasOpened;
             detach(entry);
-            reopen(ManagedTunnel.reason(end), end.kind() == FlowEnd.Kind.CONNECTION_LOST);
+            reopen(end.clientReason(), end.kind() == FlowEnd.Kind.CONNECTION_LOST);
           });
     }
 

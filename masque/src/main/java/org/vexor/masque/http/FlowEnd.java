@@ -23,6 +23,18 @@ public record FlowEnd(Kind kind, long code, String text) {
     CONNECTION_LOST
   }
 
+  /// Describes the end from the client's side.
+  @API(status = API.Status.INTERNAL)
+  public String clientReason() {
+    return switch (kind) {
+      case FINISHED -> "the proxy closed the tunnel";
+      case ABORTED -> "the proxy reset the tunnel, code 0x" + Long.toHexString(code);
+      case MALFORMED -> "the proxy sent " + text;
+      case LOCAL -> text.isEmpty() ? "closed" : text;
+      case CONNECTION_LOST -> "the connection to the proxy was lost";
+    };
+  }
+
   @Override
   public String toString() {
     return kind

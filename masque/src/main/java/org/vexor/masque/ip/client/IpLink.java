@@ -323,7 +323,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   public void ended(FlowEnd end) {
     outboundQueue.ifPresent(PacketQueue::close);
     outboundQueue = Optional.empty();
-    String reason = end.text().isEmpty() ? "the tunnel closed: " + end : end.text();
+    String reason = end.clientReason();
     if (isMoving) {
       tunnel.onMoving(reason);
     } else {
