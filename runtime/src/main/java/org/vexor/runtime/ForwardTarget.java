@@ -43,6 +43,7 @@ final class ForwardTarget {
     port =
         node.openDynamicPort(
             "forward",
+            any,
             number ->
                 engine.open(
                     PortOptions.bind(any.withPort(number)).withSenders(node.config.tvuSenders),

@@ -1,7 +1,7 @@
 package org.vexor.runtime;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class NodeContext {
   private final Supervisor supervisor;
   final List<Consumer<BooleanSupplier>> warmUps = new CopyOnWriteArrayList<>();
   private final Subscriptions subscriptions = new Subscriptions();
-  private final Set<Integer> reservedPorts = new HashSet<>();
+  private final List<Endpoint> reservedAddresses = new ArrayList<>();
   private Optional<Ledger> ledger = Optional.empty();
   private volatile Optional<Parts> parts = Optional.empty();
 
@@ -132,28 +132,40 @@ public final class NodeContext {
   /// Keeps the node from choosing a port that a service binds later. Call this in
   /// [Service#prepare].
   @API(status = API.Status.INTERNAL)
-  public void reservePort(int port) {
-    reservedPorts.add(port);
+  public void reservePort(Endpoint address) {
+    reservedAddresses.add(address);
   }
 
-  /// The ports that are configured or reserved, and that the node must not choose for others.
-  Set<Integer> reservedPorts() {
+  /// The configured or reserved ports that the node must not choose on the IP address of `host`.
+  Set<Integer> reservedPorts(Endpoint host) {
     Endpoint tvu = bindAddress();
-    var reserved = new HashSet<>(reservedPorts);
-    reserved.addAll(List.of(tvu.port(), config.cluster.gossip(tvu).port()));
-    config.serveRepairPort.ifPresent(reserved::add);
-    config.votor.map(Endpoint::port).ifPresent(reserved::add);
-    return reserved;
+    var reserved = new ArrayList<>(reservedAddresses);
+    reserved.add(tvu);
+    if (config.joinsGossip()) {
+      reserved.add(config.cluster.gossip(tvu));
+    }
+    config
+        .serveRepairPort
+        .filter(_ -> config.servesRepair())
+        .map(tvu::withPort)
+        .ifPresent(reserved::add);
+    config.votor.ifPresent(reserved::add);
+    return PortConfig.portsTakenOn(host, reserved);
   }
 
   /// Opens the first free port of the dynamic range, and logs it.
   ///
   /// @param open binds the given port, or throws [org.vexor.packet.PortException]
   public <T> T openDynamicPort(String role, IntFunction<T> open) {
+    return openDynamicPort(role, bindAddress(), open);
+  }
+
+  /// Like [#openDynamicPort(String, IntFunction)], for a socket on the IP address of `host`.
+  <T> T openDynamicPort(String role, Endpoint host, IntFunction<T> open) {
     Endpoint tvu = bindAddress();
     return config.ports.open(
         tvu.port() == 0 || tvu.address().isLoopbackAddress(),
-        reservedPorts(),
+        reservedPorts(host),
         port -> {
           T opened = open.apply(port);
           log()

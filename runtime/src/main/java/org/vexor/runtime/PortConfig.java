@@ -1,9 +1,12 @@
 package org.vexor.runtime;
 
 import java.net.InetAddress;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
@@ -46,6 +49,19 @@ public record PortConfig(
     public String toString() {
       return min + "-" + max;
     }
+  }
+
+  /// Returns the ports that sockets on the `bound` addresses deny to a socket on the IP address of
+  /// `host`.
+  @API(status = API.Status.INTERNAL)
+  public static Set<Integer> portsTakenOn(Endpoint host, Collection<Endpoint> bound) {
+    return bound.stream()
+        .filter(each -> each.isIpv4() == host.isIpv4())
+        .filter(
+            each ->
+                each.isAnyLocal() || host.isAnyLocal() || each.equals(host.withPort(each.port())))
+        .map(Endpoint::port)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /// Opens the first free port of the range, skipping the `reserved` ones.

@@ -54,7 +54,7 @@ final class ServeRepairService extends ReportingService {
       return onPort.apply(node.config.serveRepairPort.get());
     }
     int afterTvu = (tvu.port() + 1) & 0xffff;
-    if (node.config.ports.range().isPresent() || node.reservedPorts().contains(afterTvu)) {
+    if (node.config.ports.range().isPresent() || node.reservedPorts(tvu).contains(afterTvu)) {
       return node.openDynamicPort("serve_repair", onPort);
     }
     try {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,22 +105,25 @@ final class ConfigCommandTest {
       delimiter = '|',
       textBlock =
           """
-          gossip_bind = "0.0.0.0:9004"                            | 2
-          votor_bind = "127.0.0.1:9004"                           | 2
-          ledger = "ledger"\\nserve_repair_port = 9004            | 2
-          source = ["udp://127.0.0.1:9004"]                       | 2
-          source = ["udp://[::]:9004"]                            | 0
-          source = ["udp://127.0.0.2:9004"]                       | 0
-          source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9"]     | 0
-          source = ["udp://239.0.0.1:9004"]                       | 0
-          source = ["udp://239.0.0.1:9", "udp://0.0.0.0:9"]       | 2
+          gossip_bind = "0.0.0.0:9004"                            | 9004
+          votor_bind = "127.0.0.1:9004"                           | 9004
+          ledger = "ledger"\\nserve_repair_port = 9004            | 9004
+          source = ["udp://127.0.0.1:9004"]                       | 9004
+          source = ["udp://[::]:9004"]                            |
+          source = ["udp://127.0.0.2:9004"]                       |
+          source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9"]     |
+          source = ["udp://239.0.0.1:9004"]                       |
+          source = ["udp://239.0.0.1:9", "udp://0.0.0.0:9"]       | 9
           """)
-  void refusesTwoListenersOnOneUdpPort(String keys, int exitCode) throws Exception {
+  void refusesTwoListenersOnOneUdpPort(String keys, @Nullable Integer sharedPort) throws Exception {
     Path file =
         writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\ntvu_bind = '127.0.0.1:9004'\n" + keys);
     CliRun check = CliRun.of("config", "check", file.toString());
-    assertEquals(exitCode, check.exitCode(), check.err());
-    assertEquals(exitCode == 2, check.err().contains("both use UDP port"), check.err());
+    assertEquals(sharedPort == null ? 0 : 2, check.exitCode(), check.err());
+    assertEquals(
+        sharedPort != null,
+        check.err().contains("both use UDP port " + sharedPort + ";"),
+        check.err());
   }
 
   @Test

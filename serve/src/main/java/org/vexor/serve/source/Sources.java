@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -73,17 +74,23 @@ public final class Sources implements Service {
     }
   }
 
+  /// The UDP address on which `source` listens; empty for a file.
+  @API(status = API.Status.INTERNAL)
+  public static Optional<Endpoint> listenAddress(SourceAddress source, Endpoint shredstreamBind) {
+    return switch (source) {
+      case SourceAddress.Udp udp -> Optional.of(udp.endpoint());
+      case SourceAddress.Shredstream _ -> Optional.of(shredstreamBind);
+      case SourceAddress.CaptureFile _ -> Optional.empty();
+    };
+  }
+
   @Override
   public void prepare(NodeContext node) throws ConfigException {
     requireNoLeak(urls, node.config());
     for (String url : urls) {
       sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
       node.subscriptions().source(sources.getLast());
-      switch (SourceAddress.parse(url)) {
-        case SourceAddress.Udp udp -> node.reservePort(udp.endpoint().port());
-        case SourceAddress.Shredstream _ -> node.reservePort(subscription.bind().port());
-        case SourceAddress.CaptureFile _ -> {}
-      }
+      listenAddress(SourceAddress.parse(url), subscription.bind()).ifPresent(node::reservePort);
     }
   }
 

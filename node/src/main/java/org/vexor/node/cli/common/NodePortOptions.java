@@ -93,11 +93,16 @@ public final class NodePortOptions {
     if (tvuBind != null) {
       return GossipNodeOptions.endpoint("--tvu-bind", tvuBind);
     }
-    Endpoint host = parseHost("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
+    Endpoint host = bindHost();
     int configuredGossipPort =
         gossipPort != null ? gossipPort : cluster.gossipBind().map(Endpoint::port).orElse(0);
     return firstFreePort(host, configuredGossipPort, reserved)
         .orElse(host.withPort(DEFAULT_TVU_PORT));
+  }
+
+  /// Returns `--bind-address`, with port 0.
+  public Endpoint bindHost() throws UserException {
+    return parseHost("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
   }
 
   /// Returns `cluster` with a gossip bind address that consists of the IP address of `tvu` and a

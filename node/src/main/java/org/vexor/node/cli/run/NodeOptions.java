@@ -1,6 +1,6 @@
 package org.vexor.node.cli.run;
 
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.Set;
 import org.vexor.base.MemoryBudget;
 import org.vexor.node.cli.common.BackendOptions;
@@ -40,11 +40,10 @@ final class NodeOptions {
 
   /// Builds the node's configuration from the options and the files that they refer to. It leaves
   /// no port open and starts no thread.
-  NodeConfig.Builder configure() throws UserException {
-    Selection tvu = tvu();
+  NodeConfig.Builder configure(Selection tvu, ClusterConfig clusterConfig) throws UserException {
     NodeConfig.Builder node =
         NodeConfig.builder()
-            .cluster(clusterConfig(tvu.bind()))
+            .cluster(clusterConfig)
             .ports(ports.config())
             .tvu(tvu)
             .threading(threads.threading())
@@ -73,7 +72,7 @@ final class NodeOptions {
   /// Returns the TVU's address and packet backend.
   Selection tvu() throws UserException {
     ClusterConfig clusterConfig = cluster.clusterConfig();
-    Endpoint address = ports.tvu(clusterConfig, reservedPorts());
+    Endpoint address = ports.tvu(clusterConfig, reservedPorts(ports.bindHost()));
     PortConfig portConfig = ports.config();
     Selection selection =
         backend.selection(address, TvuReceiver.engineOptions(threads.threading()));
@@ -90,16 +89,15 @@ final class NodeOptions {
 
   /// Returns the cluster, with the gossip address that goes with the TVU address `tvu`.
   ClusterConfig clusterConfig(Endpoint tvu) throws UserException {
-    return ports.withGossip(cluster.clusterConfig(), tvu, reservedPorts());
+    return ports.withGossip(cluster.clusterConfig(), tvu, reservedPorts(tvu));
   }
 
-  /// Returns the configured ports of the sources, Votor and serve repair.
-  private Set<Integer> reservedPorts() throws UserException {
-    Set<Integer> reserved = new HashSet<>();
-    source.udpAddresses().values().forEach(address -> reserved.add(address.port()));
-    finality.votorAddress().ifPresent(address -> reserved.add(address.port()));
-    repair.serveRepairPort().ifPresent(reserved::add);
-    return reserved;
+  /// Returns the ports that the sources, Votor and serve repair take on the IP address of `host`.
+  private Set<Integer> reservedPorts(Endpoint host) throws UserException {
+    var reserved = new ArrayList<>(source.udpAddresses().values());
+    finality.votorAddress().ifPresent(reserved::add);
+    repair.serveRepairPort().map(host::withPort).ifPresent(reserved::add);
+    return PortConfig.portsTakenOn(host, reserved);
   }
 
   /// Logs that the backend defaults to UDP sockets because the cluster runs on this host. The

@@ -22,8 +22,10 @@ import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.log.ProcessLog;
+import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.dashboard.MonitoringService;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
@@ -151,13 +153,14 @@ public final class RunCommand
   /// leaves no port open.
   private NodeConfig.Builder configure() throws UserException, ConfigException {
     masqueOptions.requireNoBypass();
-    NodeConfig.Builder config = nodeOptions.configure();
+    Selection tvu = nodeOptions.tvu();
+    ClusterConfig cluster = nodeOptions.clusterConfig(tvu.bind());
+    NodeConfig.Builder config = nodeOptions.configure(tvu, cluster);
     rpcProxyOptions.validate(nodeOptions.cluster);
     nodeOptions.source.requireNoLeak(config.build());
     Listeners.requireDistinctTcp(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
-    var effects = new RunEffects(spec, nodeOptions, masqueOptions);
-    effects.requireEnoughPorts(config.build());
-    Listeners.requireDistinctUdp(effects.udpAddresses(config.build()));
+    new RunEffects(spec, nodeOptions, masqueOptions)
+        .checkUdpPorts(config.build(), tvu.bind(), cluster.gossip(tvu.bind()));
     var outputs = new OutputPaths(spec);
     outputs.requireFile("--events");
     Optional<Path> ledger = nodeOptions.ledger.directory();

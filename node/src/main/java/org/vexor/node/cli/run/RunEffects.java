@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
@@ -21,9 +22,6 @@ import picocli.CommandLine.Model.CommandSpec;
 /// The conditions under which the options of `vexor run` have an effect. The option groups that
 /// other commands share state their own.
 record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
-  private static final String TVU = "the TVU (--tvu-bind)";
-  private static final String GOSSIP = "gossip (--gossip-bind)";
-
   void check(OptionEffects effects) throws UserException {
     masque.warnings().forEach(effects::warn);
     checkReception(effects);
@@ -41,53 +39,42 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
     return switch (option) {
       case "--tvu-bind", "--bind-address", "--votor-bind" -> hasLocalPorts();
       case "--gossip-bind" -> hasLocalPorts() && node.cluster.hasEntrypoints();
-      case "--shredstream-bind" -> hasShredstream();
+      case "--shredstream-bind" -> node.source.hasShredstream();
       default -> true;
     };
   }
 
-  /// Returns the UDP addresses that options fix and that the node binds on this host.
-  Map<String, Endpoint> udpAddresses(NodeConfig config) throws UserException {
-    Map<String, Endpoint> addresses = ownAddresses(config);
-    // A port from the range depends on which are free now, perhaps beside the running node.
-    if (value("--dynamic-port-range") != null) {
-      if (value("--tvu-bind") == null) {
-        addresses.remove(TVU);
-      }
-      if (value("--gossip-bind") == null && value("--gossip-port") == null) {
-        addresses.remove(GOSSIP);
-      }
-    }
-    addresses.putAll(node.source.udpAddresses());
-    return addresses;
-  }
-
-  /// Returns the addresses of the TVU, gossip, Votor and serve repair, as far as they are known.
-  private Map<String, Endpoint> ownAddresses(NodeConfig config) throws UserException {
-    Map<String, Endpoint> addresses = new LinkedHashMap<>();
+  /// Refuses two sockets on one UDP port of this host, and a `--dynamic-port-range` that is too
+  /// small even if all its ports are free.
+  void checkUdpPorts(NodeConfig config, Endpoint tvu, Endpoint gossip) throws UserException {
+    Optional<PortConfig.Range> range = node.ports.config().range();
+    // A port from the range is not fixed: it depends on which are free, perhaps beside a node.
+    boolean isTvuFixed = range.isEmpty() || value("--tvu-bind") != null;
+    boolean isGossipFixed =
+        range.isEmpty() || value("--gossip-bind") != null || value("--gossip-port") != null;
+    Map<String, Endpoint> fixed = new LinkedHashMap<>();
     if (hasLocalPorts()) {
-      Endpoint tvu = node.tvu().bind();
-      addresses.put(TVU, tvu);
-      if (config.joinsGossip()) {
-        addresses.put(GOSSIP, node.clusterConfig(tvu).gossip(tvu));
+      if (isTvuFixed) {
+        fixed.put("the TVU (--tvu-bind)", tvu);
       }
-      node.finality.votorAddress().ifPresent(votor -> addresses.put("--votor-bind", votor));
+      if (config.joinsGossip() && isGossipFixed) {
+        fixed.put("gossip (--gossip-bind)", gossip);
+      }
+      node.finality.votorAddress().ifPresent(votor -> fixed.put("--votor-bind", votor));
       node.repair
           .serveRepairPort()
           .filter(_ -> config.servesRepair())
-          .ifPresent(port -> addresses.put("--serve-repair-port", tvu.withPort(port)));
+          .ifPresent(port -> fixed.put("--serve-repair-port", tvu.withPort(port)));
     }
-    return addresses;
-  }
-
-  /// Refuses a `--dynamic-port-range` that is too small even if all its ports are free.
-  void requireEnoughPorts(NodeConfig config) throws UserException {
-    Optional<PortConfig.Range> range = node.ports.config().range();
+    fixed.putAll(node.source.udpAddresses());
+    Listeners.requireDistinctUdp(fixed);
     if (range.isEmpty() || !hasLocalPorts()) {
       return;
     }
     long needed =
         Stream.of(
+                    !isTvuFixed,
+                    config.joinsGossip() && !isGossipFixed,
                     config.isRepairEnabled(),
                     config.servesRepair() && value("--serve-repair-port") == null,
                     this.<Boolean>value("--retransmit"),
@@ -96,11 +83,9 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
                 .count()
             // An IPv6 port can have the same number as an IPv4 port.
             + this.<List<String>>value("--forward").stream()
-                .filter(each -> !each.startsWith("["))
+                .filter(each -> each.startsWith("[") != tvu.isIpv4())
                 .count()
-            + Stream.concat(
-                    ownAddresses(config).values().stream().map(Endpoint::port),
-                    node.source.udpAddresses().values().stream().map(Endpoint::port).distinct())
+            + PortConfig.portsTakenOn(tvu, fixed.values()).stream()
                 .filter(port -> port >= range.get().min() && port < range.get().max())
                 .count();
     if (needed > range.get().max() - range.get().min()) {
@@ -140,13 +125,13 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         "with --verify-threads or --receive-threads",
         "--threads");
     effects.warnUnless(
-        hasShredstream(),
+        node.source.hasShredstream(),
         "without a shredstream:// source",
         "--shredstream-key",
         "--shredstream-bind");
   }
 
-  private void checkGossip(OptionEffects effects) {
+  private void checkGossip(OptionEffects effects) throws UserException {
     boolean joins = node.cluster.hasEntrypoints();
     String withoutGossip = "without --entrypoint or --cluster";
     effects.warnUnless(
@@ -158,7 +143,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         "--advertise-shared-tvu",
         "--contacts",
         "--serve-repair-port");
-    effects.warnUnless(joins || hasShredstream(), withoutGossip, "--public-address");
+    effects.warnUnless(joins || node.source.hasShredstream(), withoutGossip, "--public-address");
     effects.warnUnless(
         effects.isSet("--ledger"), "without --ledger", "--ledger-size", "--serve-repair-port");
     if (this.<Boolean>value("--no-serve-repair")) {
@@ -207,11 +192,6 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         "--lookup-table-cache");
     effects.warnUnless(
         effects.isSet("--nats"), "without --nats", "--nats-stream", "--nats-replicas");
-  }
-
-  private boolean hasShredstream() {
-    return this.<List<String>>value("--source").stream()
-        .anyMatch(url -> url.contains("shredstream://"));
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // As picocli's getValue.

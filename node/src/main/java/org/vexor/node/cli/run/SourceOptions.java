@@ -69,7 +69,7 @@ final class SourceOptions {
           "--source: %d sources exceed the maximum of %d"
               .formatted(sourceUrls.size(), ShredSources.MAX_SOURCES));
     }
-    if (sourceUrls.stream().filter(url -> url.contains("shredstream://")).count() > 1) {
+    if (shredstreamCount() > 1) {
       throw new UserException(
           "--source: only one shredstream:// source is allowed; it may list several regions");
     }
@@ -88,17 +88,34 @@ final class SourceOptions {
   Map<String, Endpoint> udpAddresses() throws UserException {
     Map<String, Endpoint> bound = new LinkedHashMap<>();
     for (int i = 0; i < sourceUrls.size(); i++) {
-      switch (parse(sourceUrls.get(i))) {
-        case SourceAddress.Udp udp ->
-            bound.put("--source " + udp.endpoint() + " (number " + (i + 1) + ")", udp.endpoint());
-        case SourceAddress.Shredstream _ ->
-            bound.put(
-                "--shredstream-bind",
-                GossipNodeOptions.endpoint("--shredstream-bind", shredstreamBindAddress));
-        case SourceAddress.CaptureFile _ -> {}
-      }
+      SourceAddress source = parse(sourceUrls.get(i));
+      int number = i + 1;
+      Sources.listenAddress(source, shredstreamBind())
+          .ifPresent(
+              address ->
+                  bound.put(
+                      source instanceof SourceAddress.Shredstream
+                          ? "--shredstream-bind"
+                          : "--source %s (number %d)".formatted(address, number),
+                      address));
     }
     return bound;
+  }
+
+  boolean hasShredstream() throws UserException {
+    return shredstreamCount() > 0;
+  }
+
+  private int shredstreamCount() throws UserException {
+    int count = 0;
+    for (String url : sourceUrls) {
+      count += parse(url) instanceof SourceAddress.Shredstream ? 1 : 0;
+    }
+    return count;
+  }
+
+  private Endpoint shredstreamBind() throws UserException {
+    return GossipNodeOptions.endpoint("--shredstream-bind", shredstreamBindAddress);
   }
 
   private static SourceAddress parse(String url) throws UserException {
@@ -119,11 +136,7 @@ final class SourceOptions {
   /// configured, a random keypair serves as a placeholder.
   private Sources.Subscription shredstreamSubscription(Optional<Keypair> identity)
       throws UserException {
-    boolean hasShredstream =
-        sourceUrls.stream()
-            .map(SourceAddress::parse)
-            .anyMatch(SourceAddress.Shredstream.class::isInstance);
-    if (hasShredstream && shredstreamKeyFile == null && identity.isEmpty()) {
+    if (hasShredstream() && shredstreamKeyFile == null && identity.isEmpty()) {
       throw new UserException(
           "--source shredstream:// requires --shredstream-key or --identity, with a keypair approved by the block engine");
     }
@@ -132,12 +145,11 @@ final class SourceOptions {
           shredstreamKeyFile == null
               ? identity.orElseGet(Keypair::generate)
               : KeypairFile.read(shredstreamKeyFile);
-      return new Sources.Subscription(
-          keypair, Endpoint.parse(shredstreamBindAddress), Optional.empty());
+      return new Sources.Subscription(keypair, shredstreamBind(), Optional.empty());
     } catch (IOException e) {
       throw new UserException("--shredstream-key " + shredstreamKeyFile + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException("--shredstream-bind or --shredstream-key: " + e.getMessage(), e);
+      throw new UserException("--shredstream-key: " + e.getMessage(), e);
     }
   }
 }

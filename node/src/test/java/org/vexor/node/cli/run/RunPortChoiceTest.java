@@ -41,6 +41,38 @@ final class RunPortChoiceTest {
     }
   }
 
+  /// The range has one port each for the TVU, gossip and repair.
+  @Test
+  void sharesPortNumbersWithSourcesOnAnotherAddress() throws Exception {
+    try (var entrypoint = silentEntrypoint();
+        var node =
+            RunningNode.start(
+                "--dynamic-port-range=21580-21583",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--bind-address=127.0.53.1",
+                "--source=udp://127.0.53.2:21580",
+                "--source=udp://127.0.53.2:21581",
+                "--source=udp://127.0.53.2:21582")) {
+      assertEquals(21581, gossip(node).node().port().localEndpoint().port());
+    }
+  }
+
+  /// A forward target's socket binds the wildcard address, so it needs a port that no source has.
+  @Test
+  void forwardsFromAPortThatIsFreeOnEveryAddress() throws Exception {
+    try (var entrypoint = silentEntrypoint();
+        var node =
+            RunningNode.start(
+                "--dynamic-port-range=21590-21594",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--no-repair",
+                "--bind-address=127.0.53.1",
+                "--forward=127.0.53.1:9",
+                "--source=udp://127.0.53.2:21592")) {
+      assertEquals(21591, gossip(node).node().port().localEndpoint().port());
+    }
+  }
+
   @Test
   void leavesThePortAfterTheTvuToASource() throws Exception {
     try (var entrypoint = silentEntrypoint();
