@@ -54,7 +54,7 @@ public final class TunnelRunner implements AutoCloseable {
     components.add(new ClientRow(health, events.refusals()));
     components.add(
         () ->
-            modeProblem().stream()
+            mode.problem().stream()
                 .map(
                     problem ->
                         new ComponentStatus(
@@ -85,13 +85,8 @@ public final class TunnelRunner implements AutoCloseable {
             .orElse("");
     return health
         .problem()
-        .or(this::modeProblem)
+        .or(() -> mode.problem().map(problem -> health.connectionProblem().orElse(problem)))
         .map(problem -> problem.reason() + certificateNote);
-  }
-
-  /// The mode's problem, or the lost connection that causes it.
-  private Optional<Problem> modeProblem() {
-    return mode.problem().map(problem -> health.connectionProblem().orElse(problem));
   }
 
   /// Why the users' traffic is failing now, if that is known.

@@ -302,13 +302,6 @@ final class TunnelHealthTest {
       Await.until(() -> client.client().status().version().isEmpty());
       String reason = runner.notReadyReason().orElseThrow();
       assertTrue(reason.contains("unreachable: "), reason);
-      String row =
-          runner.components().status().stream()
-              .filter(status -> status.component().equals("Tunnel"))
-              .findFirst()
-              .orElseThrow()
-              .reason();
-      assertTrue(row.contains("unreachable: "), row);
     }
   }
 }

@@ -46,7 +46,8 @@ public final class Http3Connection {
   static final int DATAGRAM_ERROR = 0x33;
 
   /// H3_NO_ERROR (RFC 9114 §8.1).
-  private static final int NO_ERROR = 0x100;
+  @API(status = API.Status.INTERNAL)
+  public static final int NO_ERROR = 0x100;
 
   /// A reserved HTTP/3 frame type (RFC 9114 §7.2.8), which [#ping] sends because Netty cannot send
   /// a QUIC PING. The peer ignores the frame, but must acknowledge its packet. Reserved types have

@@ -5,6 +5,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http3.Http3Connection;
+import org.vexor.quic.CloseReason;
 import org.vexor.quic.silence.SilenceTimes;
 
 /// A [ProxyLink] over one HTTP/3 connection.
@@ -36,8 +37,15 @@ final class Http3Link extends MultiplexedLink {
   /// returns this link.
   Http3Link startMonitoring() {
     var _ = connection.quic().execute(() -> connection.watchSilence(LIVENESS_TIMES));
-    var _ = connection.quic().closed().thenAccept(reason -> onClosed(reason.toString()));
+    var _ = connection.quic().closed().thenAccept(reason -> onClosed(describe(reason)));
     return this;
+  }
+
+  private static String describe(CloseReason reason) {
+    return reason.kind() == CloseReason.Kind.PEER_APPLICATION
+            && reason.code() == Http3Connection.NO_ERROR
+        ? "the proxy closed the connection"
+        : reason.toString();
   }
 
   @Override
