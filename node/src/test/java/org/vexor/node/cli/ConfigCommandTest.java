@@ -100,6 +100,26 @@ final class ConfigCommandTest {
     assertTrue(checked.size() > 40, checked.toString());
   }
 
+  /// Gossip takes a random port if the TVU, Votor or serve repair has its default port.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          tvu_bind = "0.0.0.0:9001"                     | 0
+          votor_bind = "0.0.0.0:9001"                   | 0
+          ledger = "ledger"\\nserve_repair_port = 9001  | 0
+          tvu_bind = "0.0.0.0:9001"\\ngossip_port = 9001 | 2
+          source = ["udp://127.0.0.1:9001"]             | 2
+          """)
+  void refusesTheDefaultGossipPortOnlyIfTheNodeCannotStart(String keys, int exitCode)
+      throws Exception {
+    Path file = writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\n" + keys);
+    CliRun check = CliRun.of("config", "check", file.toString());
+    assertEquals(exitCode, check.exitCode(), check.err());
+    assertEquals(exitCode == 2, check.err().contains("both use UDP port 9001;"), check.err());
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -112,6 +132,8 @@ final class ConfigCommandTest {
           source = ["udp://[::]:9004"]                            |
           source = ["udp://127.0.0.2:9004"]                       |
           source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9"]     |
+          source = ["udp://239.0.0.1:9004?interface=lo"]          | 9004
+          source = ["udp://239.0.0.1:9", "udp://239.0.0.2:9?interface=lo"] |
           source = ["udp://239.0.0.1:9004"]                       |
           source = ["udp://239.0.0.1:9", "udp://0.0.0.0:9"]       | 9
           """)

@@ -83,15 +83,18 @@ final class MulticastMembership {
     }
   }
 
+  /// A port that is bound to the group address joins the group on the interface of the route to the
+  /// group. A named interface may have no such route, so its port binds the wildcard address and
+  /// joins explicitly.
+  static Endpoint bindAddress(Endpoint group, Optional<String> interfaceName) {
+    return interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
+  }
+
   private void rejoin() {
     Optional<PacketPort> previousPort = port;
     port = Optional.empty();
     try {
-      // A port that is bound to the group address joins the group on the interface of the route to
-      // the group. A named interface may have no such route, so in that case bind the wildcard
-      // address and join explicitly.
-      Endpoint bindAddress =
-          interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
+      Endpoint bindAddress = bindAddress(group, interfaceName);
       port =
           Optional.of(
               engine.open(PortOptions.bind(bindAddress).withReuseAddress(), this::onDatagram));

@@ -74,10 +74,15 @@ public final class Sources implements Service {
     }
   }
 
-  /// The UDP address on which `source` listens; empty for a file.
+  /// The UDP address that `source` binds; empty for a file.
   @API(status = API.Status.INTERNAL)
-  public static Optional<Endpoint> listenAddress(SourceAddress source, Endpoint shredstreamBind) {
+  public static Optional<Endpoint> bindAddress(
+      SourceAddress source, Optional<String> defaultInterface, Endpoint shredstreamBind) {
     return switch (source) {
+      case SourceAddress.Udp udp when udp.endpoint().isMulticast() ->
+          Optional.of(
+              MulticastMembership.bindAddress(
+                  udp.endpoint(), udp.interfaceName().or(() -> defaultInterface)));
       case SourceAddress.Udp udp -> Optional.of(udp.endpoint());
       case SourceAddress.Shredstream _ -> Optional.of(shredstreamBind);
       case SourceAddress.CaptureFile _ -> Optional.empty();
@@ -90,7 +95,8 @@ public final class Sources implements Service {
     for (String url : urls) {
       sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
       node.subscriptions().source(sources.getLast());
-      listenAddress(SourceAddress.parse(url), subscription.bind()).ifPresent(node::reservePort);
+      bindAddress(SourceAddress.parse(url), defaultInterface, subscription.bind())
+          .ifPresent(node::reservePort);
     }
   }
 

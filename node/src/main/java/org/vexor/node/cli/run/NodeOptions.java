@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Set;
 import org.vexor.base.MemoryBudget;
 import org.vexor.node.cli.common.BackendOptions;
@@ -92,9 +93,14 @@ final class NodeOptions {
     return ports.withGossip(cluster.clusterConfig(), tvu, reservedPorts(tvu));
   }
 
+  /// Returns the addresses that the sources bind, by option.
+  Map<String, Endpoint> sourceAddresses() throws UserException {
+    return source.udpAddresses(backend.networkInterface());
+  }
+
   /// Returns the ports that the sources, Votor and serve repair take on the IP address of `host`.
   private Set<Integer> reservedPorts(Endpoint host) throws UserException {
-    var reserved = new ArrayList<>(source.udpAddresses().values());
+    var reserved = new ArrayList<>(sourceAddresses().values());
     finality.votorAddress().ifPresent(reserved::add);
     repair.serveRepairPort().map(host::withPort).ifPresent(reserved::add);
     return PortConfig.portsTakenOn(host, reserved);

@@ -50,15 +50,19 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
     Optional<PortConfig.Range> range = node.ports.config().range();
     // A port from the range is not fixed: it depends on which are free, perhaps beside a node.
     boolean isTvuFixed = range.isEmpty() || value("--tvu-bind") != null;
-    boolean isGossipFixed =
-        range.isEmpty() || value("--gossip-bind") != null || value("--gossip-port") != null;
+    boolean isGossipFixed = value("--gossip-bind") != null || value("--gossip-port") != null;
     Map<String, Endpoint> fixed = new LinkedHashMap<>();
     if (hasLocalPorts()) {
       if (isTvuFixed) {
         fixed.put("the TVU (--tvu-bind)", tvu);
       }
       if (config.joinsGossip() && isGossipFixed) {
-        fixed.put("gossip (--gossip-bind)", gossip);
+        fixed.put(value("--gossip-port") == null ? "--gossip-bind" : "--gossip-port", gossip);
+      } else if (config.joinsGossip() && range.isEmpty()) {
+        // Gossip takes another port if its default is in use, but it binds before the sources.
+        var gossipAndSources = new LinkedHashMap<>(node.sourceAddresses());
+        gossipAndSources.put("gossip (--gossip-port)", gossip);
+        Listeners.requireDistinctUdp(gossipAndSources);
       }
       node.finality.votorAddress().ifPresent(votor -> fixed.put("--votor-bind", votor));
       node.repair
@@ -66,7 +70,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
           .filter(_ -> config.servesRepair())
           .ifPresent(port -> fixed.put("--serve-repair-port", tvu.withPort(port)));
     }
-    fixed.putAll(node.source.udpAddresses());
+    fixed.putAll(node.sourceAddresses());
     Listeners.requireDistinctUdp(fixed);
     if (range.isEmpty() || !hasLocalPorts()) {
       return;

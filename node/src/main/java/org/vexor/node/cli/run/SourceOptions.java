@@ -84,20 +84,25 @@ final class SourceOptions {
     }
   }
 
-  /// Returns the address that each source listens on, by its option.
-  Map<String, Endpoint> udpAddresses() throws UserException {
+  /// Returns the addresses that the sources bind, by option. Multicast sources can share a port, so
+  /// those on one port have one entry.
+  Map<String, Endpoint> udpAddresses(Optional<String> networkInterface) throws UserException {
     Map<String, Endpoint> bound = new LinkedHashMap<>();
     for (int i = 0; i < sourceUrls.size(); i++) {
       SourceAddress source = parse(sourceUrls.get(i));
-      int number = i + 1;
-      Sources.listenAddress(source, shredstreamBind())
-          .ifPresent(
-              address ->
-                  bound.put(
-                      source instanceof SourceAddress.Shredstream
-                          ? "--shredstream-bind"
-                          : "--source %s (number %d)".formatted(address, number),
-                      address));
+      Optional<Endpoint> address = Sources.bindAddress(source, networkInterface, shredstreamBind());
+      if (address.isPresent()) {
+        String name =
+            switch (source) {
+              case SourceAddress.Udp(var group, var _) when group.isMulticast() ->
+                  "an %s multicast --source (port %d)"
+                      .formatted(group.isIpv4() ? "IPv4" : "IPv6", group.port());
+              case SourceAddress.Udp udp ->
+                  "--source %s (number %d)".formatted(udp.endpoint(), i + 1);
+              default -> "--shredstream-bind";
+            };
+        bound.merge(name, address.get(), (first, second) -> first.isAnyLocal() ? first : second);
+      }
     }
     return bound;
   }

@@ -57,6 +57,21 @@ final class RunPortChoiceTest {
     }
   }
 
+  /// With an interface, a multicast source binds the wildcard address.
+  @Test
+  void leavesTheirPortsToMulticastSources() throws Exception {
+    try (var entrypoint = silentEntrypoint();
+        var node =
+            RunningNode.start(
+                "--dynamic-port-range=21600-21605",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--bind-address=127.0.53.1",
+                "--source=udp://239.0.53.1:21600?interface=lo",
+                "--source=udp://239.0.53.1:21603?interface=lo")) {
+      assertEquals(21602, gossip(node).node().port().localEndpoint().port());
+    }
+  }
+
   /// A forward target's socket binds the wildcard address, so it needs a port that no source has.
   @Test
   void forwardsFromAPortThatIsFreeOnEveryAddress() throws Exception {
