@@ -6,7 +6,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// Signs messages with a node's identity. Not thread-safe.
+/// Signs messages with a node's identity.
 @API(status = API.Status.MAINTAINED)
 public interface GossipSigner {
   /// Returns the node's identity.
@@ -15,7 +15,7 @@ public interface GossipSigner {
   /// Returns the signature of `message`.
   Signature sign(byte[] message);
 
-  /// Returns an Ed25519 signer for `keypair`.
+  /// Returns a thread-safe Ed25519 signer for `keypair`.
   static GossipSigner of(Keypair keypair) {
     var signer = new Ed25519Signer(keypair);
     return new GossipSigner() {

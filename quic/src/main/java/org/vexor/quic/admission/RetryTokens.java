@@ -18,7 +18,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// - an HMAC-SHA256 over the version, expiry time, address, port and connection ID (32 bytes)
 /// - the original connection ID (0 to 20 bytes)
 ///
-/// Not thread-safe. Instances with the same key accept each other's tokens.
+/// Thread-safe. Instances with the same key accept each other's tokens.
 final class RetryTokens {
   /// The offset of the original connection ID in a token. Netty requires the ID to be the last
   /// field.
@@ -89,7 +89,8 @@ final class RetryTokens {
     return ByteBuffer.wrap(token).getLong(MAC_OFFSET);
   }
 
-  private byte[] computeMac(long expiryMs, InetSocketAddress address, byte[] connectionId) {
+  private synchronized byte[] computeMac(
+      long expiryMs, InetSocketAddress address, byte[] connectionId) {
     byte[] ip = address.getAddress().getAddress();
     mac.update(VERSION);
     mac.update(ByteBuffer.allocate(Long.BYTES).putLong(0, expiryMs));

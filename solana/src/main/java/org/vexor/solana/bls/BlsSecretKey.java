@@ -9,7 +9,7 @@ import supranational.blst.P1;
 import supranational.blst.P2;
 import supranational.blst.SecretKey;
 
-/// A validator's BLS secret key, which signs its votes. Immutable, and never printed.
+/// A validator's BLS secret key, which signs its votes. Immutable, thread-safe and never printed.
 @API(status = API.Status.MAINTAINED)
 public final class BlsSecretKey {
   /// The length of a secret key in bytes.

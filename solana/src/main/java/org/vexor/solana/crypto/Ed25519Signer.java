@@ -7,7 +7,8 @@ import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// A reusable signer for one keypair. Not thread-safe.
+/// A reusable signer for one keypair. Thread-safe: calls are serialized, so use one signer per
+/// thread to sign in parallel.
 @API(status = API.Status.MAINTAINED)
 public final class Ed25519Signer {
   private final java.security.Signature engine;
@@ -43,10 +44,14 @@ public final class Ed25519Signer {
   /// Signs a range of `message`, and writes the 64-byte signature to `target` at `targetOffset`.
   ///
   /// @throws IndexOutOfBoundsException if a range is outside its array
-  public void sign(byte[] message, int offset, int length, byte[] target, int targetOffset) {
+  public synchronized void sign(
+      byte[] message, int offset, int length, byte[] target, int targetOffset) {
     Objects.checkFromIndexSize(offset, length, message.length);
     Objects.checkFromIndexSize(targetOffset, Signature.LENGTH, target.length);
     try {
+      // Ed25519 hashes the message twice, and a change in between discloses the key (RFC 8032
+      // section 5.1.6).
+      // Both providers copy the message here, and the lock protects that copy.
       engine.update(message, offset, length);
       engine.sign(target, targetOffset, Signature.LENGTH);
     } catch (SignatureException e) {

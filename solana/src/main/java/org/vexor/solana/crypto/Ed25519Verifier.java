@@ -12,8 +12,8 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// Verifies Ed25519 signatures like `verify_strict` of ed25519-dalek; see [StrictRules]. Not
-/// thread-safe.
+/// Verifies Ed25519 signatures like `verify_strict` of ed25519-dalek; see [StrictRules].
+/// Thread-safe: calls are serialized, so use one verifier per thread to verify in parallel.
 ///
 /// Preparing a key allocates about 3 kB, plus native memory with Corretto. A node sees the same few
 /// thousand keys, so they are kept in an LRU cache. With a cached key, verification allocates only
@@ -52,7 +52,7 @@ public final class Ed25519Verifier implements SignatureVerifier {
   ///
   /// @throws IndexOutOfBoundsException if a range is outside its array
   @Override
-  public boolean verify(
+  public synchronized boolean verify(
       byte[] message,
       int messageOffset,
       int messageLength,
@@ -63,17 +63,20 @@ public final class Ed25519Verifier implements SignatureVerifier {
     Objects.checkFromIndexSize(messageOffset, messageLength, message.length);
     Objects.checkFromIndexSize(signatureOffset, Signature.LENGTH, signature.length);
     Objects.checkFromIndexSize(keyOffset, Pubkey.LENGTH, key.length);
-    if (!StrictRules.accepts(signature, signatureOffset, key, keyOffset)) {
+    // Read each input once: a key that changed meanwhile would be cached as another key.
+    System.arraycopy(signature, signatureOffset, signatureBytes, 0, Signature.LENGTH);
+    System.arraycopy(key, keyOffset, keyBytes, 0, Pubkey.LENGTH);
+    if (!StrictRules.accepts(signatureBytes, 0, keyBytes, 0)) {
       return false;
     }
-    probe.read(key, keyOffset);
+    probe.read(keyBytes);
     java.security.Signature engine = prepared.get(probe);
     try {
       if (engine == null) {
-        engine = prepare(key, keyOffset);
+        engine = prepare();
       }
       engine.update(message, messageOffset, messageLength);
-      return engine.verify(signature, signatureOffset, Signature.LENGTH);
+      return engine.verify(signatureBytes, 0, Signature.LENGTH);
     } catch (InvalidKeyException | SignatureException e) {
       // The providers throw for a point that is not on the curve. The engine may now hold part of a
       // message, so discard it.
@@ -83,15 +86,15 @@ public final class Ed25519Verifier implements SignatureVerifier {
   }
 
   /// Returns whether `signature` is a valid signature of `message` by `signer`.
-  public boolean verify(byte[] message, Signature signature, Pubkey signer) {
+  public synchronized boolean verify(byte[] message, Signature signature, Pubkey signer) {
     signature.copyTo(signatureBytes, 0);
     signer.copyTo(keyBytes, 0);
     return verify(message, 0, message.length, signatureBytes, 0, keyBytes, 0);
   }
 
-  private java.security.Signature prepare(byte[] key, int keyOffset) throws InvalidKeyException {
+  private java.security.Signature prepare() throws InvalidKeyException {
     java.security.Signature engine = provider.signature();
-    engine.initVerify(Ed25519Provider.publicKey(key, keyOffset));
+    engine.initVerify(Ed25519Provider.publicKey(keyBytes, 0));
     prepared.put(probe.copy(), engine);
     return engine;
   }
@@ -106,11 +109,11 @@ public final class Ed25519Verifier implements SignatureVerifier {
     private long c;
     private long d;
 
-    private void read(byte[] key, int offset) {
-      a = (long) LONG.get(key, offset);
-      b = (long) LONG.get(key, offset + 8);
-      c = (long) LONG.get(key, offset + 16);
-      d = (long) LONG.get(key, offset + 24);
+    private void read(byte[] key) {
+      a = (long) LONG.get(key, 0);
+      b = (long) LONG.get(key, 8);
+      c = (long) LONG.get(key, 16);
+      d = (long) LONG.get(key, 24);
     }
 
     private KeyWords copy() {

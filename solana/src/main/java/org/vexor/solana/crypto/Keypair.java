@@ -36,7 +36,8 @@ public final class Keypair implements Destroyable {
       throw new IllegalArgumentException(
           "a seed must have " + SEED_LENGTH + " bytes, got " + seed.length);
     }
-    return new Keypair(seed.clone(), derive(seed));
+    byte[] copy = seed.clone();
+    return new Keypair(copy, derive(copy));
   }
 
   /// Generates a keypair from `SecureRandom`.

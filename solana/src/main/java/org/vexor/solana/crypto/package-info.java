@@ -5,7 +5,7 @@
 /// node must accept exactly what the cluster accepts. [StrictRules] decides these cases before
 /// [Ed25519Provider] calls Corretto or the JDK.
 ///
-/// Private keys never appear in messages or `toString`. Verifiers and signers are not thread-safe.
+/// Private keys never appear in messages or `toString`. Verifiers and signers are thread-safe.
 @NullMarked
 package org.vexor.solana.crypto;
 

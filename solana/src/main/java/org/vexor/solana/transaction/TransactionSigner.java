@@ -15,12 +15,12 @@ public interface TransactionSigner {
   /// The Ed25519 signature over `message`.
   Signature sign(byte[] message);
 
-  /// A signer for a keypair. Not thread-safe.
+  /// A signer for a keypair. Thread-safe.
   static TransactionSigner of(Keypair keypair) {
     return of(new Ed25519Signer(keypair));
   }
 
-  /// Adapts an Ed25519 signer. Not thread-safe.
+  /// Adapts an Ed25519 signer. Thread-safe.
   static TransactionSigner of(Ed25519Signer signer) {
     return new TransactionSigner() {
       @Override

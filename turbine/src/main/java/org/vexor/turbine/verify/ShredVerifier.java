@@ -11,8 +11,10 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredView;
 
 /// Verifies the leader's signature on shreds. It caches recently verified FEC sets and recently
-/// rejected signatures, so that neither costs a second Ed25519 check. Not thread-safe. Verification
-/// does not allocate, unless the [SignatureVerifier] does.
+/// rejected signatures, so that neither costs a second Ed25519 check. Verification does not
+/// allocate, unless the [SignatureVerifier] does.
+///
+/// Only [#verify] is thread-safe, so that sharing an instance cannot make it accept a forged shred.
 @API(status = API.Status.MAINTAINED)
 public final class ShredVerifier {
   /// The default number of verified FEC sets to cache. It covers about 25 mainnet slots of 40 sets
@@ -56,7 +58,7 @@ public final class ShredVerifier {
   }
 
   /// Verifies a successfully parsed shred.
-  public VerifyOutcome verify(ShredView shred) {
+  public synchronized VerifyOutcome verify(ShredView shred) {
     if (shred.isLegacy()) {
       return VerifyOutcome.NO_ROOT;
     }

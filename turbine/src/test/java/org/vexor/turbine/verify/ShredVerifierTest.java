@@ -16,6 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Ed25519Verifier;
+import org.vexor.testkit.Concurrently;
 import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.JdkEd25519;
 import org.vexor.turbine.NeedsFixtures;
@@ -205,5 +207,23 @@ final class ShredVerifierTest {
       boolean isValid = JdkEd25519.verify(root, 0, 32, shred, 0, key, 0);
       assertEquals(isValid, verifier.verify(view) == VerifyOutcome.VERIFIED);
     }
+  }
+
+  @Test
+  void aSharedVerifierAcceptsExactlyTheAuthenticShreds() {
+    var verifier =
+        new ShredVerifier(SlotLeaders.always(leader(ShredFixtures.AGAVE)), new Ed25519Verifier());
+    List<byte[]> shreds = ShredFixtures.datagrams(ShredFixtures.AGAVE);
+    Concurrently.run(
+        4,
+        thread -> {
+          var ownView = new ShredView();
+          for (int i = 0; i < 5_000; i++) {
+            byte[] shred = shreds.get(i % shreds.size()).clone();
+            shred[500] ^= (byte) (thread % 2);
+            assertEquals(ShredRefusal.NONE, ownView.parse(shred, 0, shred.length));
+            assertEquals(thread % 2 == 0, verifier.verify(ownView) == VerifyOutcome.VERIFIED);
+          }
+        });
   }
 }
