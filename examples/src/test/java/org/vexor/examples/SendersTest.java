@@ -1,12 +1,15 @@
 package org.vexor.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +29,9 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.tpu.ClusterSender;
+import org.vexor.tpu.history.TransactionOutcome;
 
 /// Runs the examples that send transactions against `vexor localnet`.
 @Timeout(300)
@@ -117,5 +123,29 @@ final class SendersTest {
     assertEquals(transaction.signatures().getFirst().toString(), read.id());
     assertEquals(payer.publicKey(), Sava.key(read.feePayer()));
     assertEquals(to, Sava.key(read.parseLegacyInstructions()[0].accounts().getLast().publicKey()));
+  }
+
+  @Test
+  void aTransactionWithAnInvalidSignatureIsRejectedBeforeAndAfterTheValidOneLands()
+      throws Exception {
+    var message =
+        new MessageBuilder(payer.publicKey())
+            .add(SystemProgram.transfer(payer.publicKey(), to, 2_000_000))
+            .buildLegacy(rpc.latestBlockhash().blockhash());
+    Transaction valid = Transaction.sign(message, List.of(TransactionSigner.of(payer)));
+    byte[] forged = valid.toByteArray();
+    forged[forged.length - 1] ^= 1;
+    try (var sender = ClusterSender.connect(url)) {
+      assertInstanceOf(TransactionOutcome.Rejected.class, sender.sendAndConfirm(forged).get());
+      assertTrue(sender.landing().history().find(valid.signatures().getFirst()).isEmpty());
+      assertInstanceOf(TransactionOutcome.Succeeded.class, sender.sendAndConfirm(valid).get());
+      assertInstanceOf(TransactionOutcome.Rejected.class, sender.sendAndConfirm(forged).get());
+      assertInstanceOf(TransactionOutcome.Rejected.class, sender.send(forged).get().outcome());
+    }
+    Path file = Files.write(key.resolveSibling("forged"), Base64.getEncoder().encode(forged));
+    try (var command = ChildProcess.start(Main.class, "send", file, "--rpc", url)) {
+      assertTrue(command.line("signature").contains("has an invalid signature"));
+      assertEquals(2, command.process().waitFor());
+    }
   }
 }

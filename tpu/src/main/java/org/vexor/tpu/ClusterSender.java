@@ -19,6 +19,7 @@ import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.Landing;
@@ -47,6 +48,9 @@ public final class ClusterSender implements AutoCloseable {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(15);
   private static final long CONNECT_TIMEOUT_NS = 30_000_000_000L;
   private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final int MIN_HISTORY_CAPACITY = 16;
+  private static final String INVALID_SIGNATURE =
+      "a signature is missing or invalid; sign the final message with every required key";
 
   /// The number of slots for which a new transaction is assumed to stay valid: the 150 blocks of a
   /// blockhash (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped slots.
@@ -130,14 +134,17 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   /// Sends a signed, serialized transaction, and resends it for as long as it can land. Submitting
-  /// the same bytes again is safe: a transaction is executed at most once.
+  /// the same bytes again is safe: a transaction is executed at most once. One with an invalid
+  /// signature is not sent, and is [TransactionOutcome.Rejected].
   ///
-  /// @param transaction must not be modified afterwards
   /// @return a future that never completes exceptionally. It may complete on an internal thread,
   ///   which must not be blocked.
   /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionOutcome> sendAndConfirm(byte[] transaction) {
-    return submit(signatureOf(transaction), transaction);
+    TransactionView view = parseCopy(transaction);
+    return view.verify()
+        ? submit(view)
+        : CompletableFuture.completedFuture(new TransactionOutcome.Rejected(INVALID_SIGNATURE));
   }
 
   /// Serializes a signed transaction and sends it.
@@ -150,7 +157,6 @@ public final class ClusterSender implements AutoCloseable {
 
   /// Like `sendAndConfirm(byte[])`, but returns the delivery history.
   ///
-  /// @param transaction must not be modified afterwards
   /// @return a future for the transaction's history. It completes when the transaction is
   ///   confirmed, has expired, is refused or is abandoned. It may complete on an internal thread,
   ///   which must not be blocked. It completes exceptionally if this sender has failed, or if later
@@ -158,8 +164,24 @@ public final class ClusterSender implements AutoCloseable {
   /// @throws IllegalArgumentException if the transaction is malformed
   @API(status = API.Status.MAINTAINED)
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
-    Signature signature = signatureOf(transaction);
-    return submit(signature, transaction).thenCompose(_ -> story(signature));
+    TransactionView view = parseCopy(transaction);
+    Signature signature = signatureOf(view);
+    return view.verify()
+        ? submit(view).thenCompose(_ -> story(signature))
+        : CompletableFuture.completedFuture(refusal(signature));
+  }
+
+  /// The sender's own history is not used, since a valid transaction may have the same signature.
+  private static TransactionStory refusal(Signature signature) {
+    var history =
+        new TransactionHistory(
+            MIN_HISTORY_CAPACITY,
+            System::nanoTime,
+            () -> -1,
+            _ -> Optional.empty(),
+            HistoryListener.NONE);
+    boolean _ = history.refused(signature, INVALID_SIGNATURE);
+    return history.find(signature).orElseThrow();
   }
 
   private CompletableFuture<TransactionStory> story(Signature signature) {
@@ -178,19 +200,25 @@ public final class ClusterSender implements AutoCloseable {
                         "the history of " + signature + " was evicted; query its status")));
   }
 
-  private static Signature signatureOf(byte[] transaction) {
+  /// Copies the bytes, so that those verified are those sent.
+  private static TransactionView parseCopy(byte[] transaction) {
     var view = new TransactionView();
-    TransactionRefusal refusal = view.parseExact(transaction, 0, transaction.length);
+    TransactionRefusal refusal = view.parseExact(transaction.clone(), 0, transaction.length);
     if (refusal != TransactionRefusal.NONE) {
       throw new IllegalArgumentException(
           "invalid transaction (%d bytes): %s".formatted(transaction.length, refusal));
     }
-    return Signature.of(transaction, view.signatureOffset(0));
+    return view;
   }
 
-  private CompletableFuture<TransactionOutcome> submit(Signature signature, byte[] transaction) {
+  private static Signature signatureOf(TransactionView view) {
+    return Signature.of(view.bytes(), view.signatureOffset(0));
+  }
+
+  private CompletableFuture<TransactionOutcome> submit(TransactionView view) {
+    Signature signature = signatureOf(view);
     if (landing.history().find(signature).filter(ClusterSender::isConfirmed).isEmpty()) {
-      Submission _ = landing.submit(signature, transaction, estimateLastValidSlot());
+      Submission _ = landing.submit(signature, view.bytes(), estimateLastValidSlot());
     }
     return landing.outcome(signature);
   }
@@ -204,8 +232,6 @@ public final class ClusterSender implements AutoCloseable {
         .orElse(SendRequest.NO_LIMIT);
   }
 
-  /// Any other transaction may be submitted again, even if it has expired: that may have been other
-  /// bytes with the same first signature.
   private static boolean isConfirmed(TransactionStory story) {
     TransactionOutcome outcome = story.outcome();
     return outcome instanceof TransactionOutcome.Succeeded

@@ -187,6 +187,13 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
       throws UserException, RpcException {
     List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
+    for (int i = 0; i < signatures.size(); i++) {
+      if (landedStatuses.containsKey(signatures.get(i)) && !parsedTransactions.get(i).verify()) {
+        throw new UserException(
+            "transaction %s has an invalid signature, and another transaction with that ID has landed; nothing was sent"
+                .formatted(signatures.get(i)));
+      }
+    }
     SendOptions sendOptions = landingOptions.sendOptions();
     // Simulate all transactions first, so that none has been sent if one of them is refused.
     landingOptions.preflight(
