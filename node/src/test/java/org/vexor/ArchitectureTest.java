@@ -238,6 +238,24 @@ final class ArchitectureTest {
   }
 
   @Test
+  void closeMethodsWaitOnlyThroughShutdown() {
+    assertEquals(
+        List.of(),
+        vexorClasses.stream()
+            .filter(type -> !type.getName().startsWith("org.vexor.testkit."))
+            .flatMap(type -> type.getMethodCallsFromSelf().stream())
+            .filter(call -> call.getOrigin().getName().matches("close|onClose|stop"))
+            .filter(
+                call ->
+                    call.getTarget()
+                        .getFullName()
+                        .matches("(java.lang.Thread.join|.*awaitTermination)[(].*"))
+            .map(call -> call.getDescription())
+            .toList(),
+        "an interrupt must not end the wait: use org.vexor.base.internal.Shutdown");
+  }
+
+  @Test
   void onlyTheLinuxModuleCallsForeignFunctions() {
     noClasses()
         .that(not(resideInAPackage("org.vexor.linux..")))

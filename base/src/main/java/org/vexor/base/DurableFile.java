@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.base.internal.StoredFiles;
 
 /// Writes files atomically and durably: to a temporary file, which is synced and renamed, followed
@@ -111,15 +112,12 @@ public final class DurableFile {
   /// Makes the creation, renaming and deletion of a directory's files durable. Does nothing if the
   /// directory is not readable, or its file system cannot sync directories.
   public static void syncDirectory(Path directory) throws IOException {
-    boolean wasInterrupted = Thread.interrupted();
     try (FileChannel channel = FileChannel.open(directory, READ)) {
-      channel.force(true);
+      Shutdown.deferInterrupt(() -> channel.force(true));
     } catch (IOException e) {
       if (!(e instanceof AccessDeniedException) && !"Invalid argument".equals(e.getMessage())) {
         throw e;
       }
-    } finally {
-      restoreInterrupt(wasInterrupted);
     }
   }
 
@@ -127,24 +125,19 @@ public final class DurableFile {
   private static void write(Path file, Content content, FileAttribute<?>... attributes)
       throws IOException {
     FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
-    // An interrupt would close the channel, and threads save their state while they shut down.
-    boolean wasInterrupted = Thread.interrupted();
+
     try (channel) {
       var out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
-      content.writeTo(out);
-      out.flush();
-      channel.force(true);
+      // Threads save their state while they shut down.
+      Shutdown.deferInterrupt(
+          () -> {
+            content.writeTo(out);
+            out.flush();
+            channel.force(true);
+          });
     } catch (IOException | RuntimeException e) {
       Files.deleteIfExists(file);
       throw e;
-    } finally {
-      restoreInterrupt(wasInterrupted);
-    }
-  }
-
-  private static void restoreInterrupt(boolean wasInterrupted) {
-    if (wasInterrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,8 +1,12 @@
 package org.vexor.examples;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
@@ -36,7 +40,7 @@ final class OpenAndClose {
     Opener opener = opener(arguments);
     Set<String> before = threads();
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
-      opener.open().close();
+      closeTwiceWhileInterrupted(opener.open());
     }
     Set<String> files = Descriptors.open();
     // The JVM occasionally grows by megabytes, but a leak grows in every batch.
@@ -55,6 +59,16 @@ final class OpenAndClose {
     System.out.println("threads left " + leakedThreads(before));
 
     System.out.println("KB left by each " + growthKb);
+  }
+
+  private static void closeTwiceWhileInterrupted(AutoCloseable opened) throws Exception {
+    Thread.currentThread().interrupt();
+    opened.close();
+    // A Netty thread completes its termination future just before it exits.
+    assertEquals(
+        List.of(), threads().stream().filter(name -> name.matches("(gossip|landing).*")).toList());
+    opened.close();
+    assertTrue(Thread.interrupted());
   }
 
   private static Opener opener(String... arguments) {

@@ -7,11 +7,8 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.Future;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
@@ -23,6 +20,7 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.netty.PacketChannelConfig;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.EngineThread;
 import org.vexor.packet.PacketEngine;
@@ -187,10 +185,8 @@ public final class ProxyClient implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-    Stream.concat(ownConnectionLoops.stream(), Stream.of(tcpLoops))
-        .map(loops -> loops.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS))
-        .toList()
-        .forEach(Future::awaitUninterruptibly);
+    EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, tcpLoops);
+    ownConnectionLoops.ifPresent(loops -> EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, loops));
     packetLoops.close();
   }
 }

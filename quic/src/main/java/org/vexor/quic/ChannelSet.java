@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.netty.PacketDatagramChannel;
 
 /// The bound datagram channels of an endpoint.
@@ -108,7 +109,7 @@ final class ChannelSet {
   void close() {
     channels.forEach(ChannelSet::closeConnections);
     List<ChannelFuture> closing = channels.stream().map(Channel::close).toList();
-    closing.forEach(ChannelFuture::awaitUninterruptibly);
+    closing.forEach(future -> Shutdown.await("a QUIC endpoint", future::await));
   }
 
   /// Closes a channel's QUIC connections by removing its codec. This must happen while the channel

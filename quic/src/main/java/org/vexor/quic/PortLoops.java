@@ -3,11 +3,11 @@ package org.vexor.quic;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.netty.internal.PacketLoops;
 import org.vexor.packet.PacketEngine;
 
@@ -15,7 +15,7 @@ import org.vexor.packet.PacketEngine;
 /// It lets an application use QUIC without using Netty's API.
 @API(status = API.Status.MAINTAINED)
 public final class PortLoops implements AutoCloseable {
-  private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
+  private static final long SHUTDOWN_TIMEOUT_MS = 2_000;
 
   /// The limit on concurrent handshakes per event loop. Until the JIT compiler has warmed up, a
   /// handshake takes about 20 ms, so too many at once would exceed the handshake timeout of 5 s.
@@ -79,6 +79,6 @@ public final class PortLoops implements AutoCloseable {
   /// first.
   @Override
   public void close() {
-    loops.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, loops);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -31,10 +32,13 @@ import org.vexor.turbine.store.StoreContent;
 /// thread-safe, except where noted.
 final class ChainFollower {
   /// The callbacks of the service.
+  ///
+  /// @param isCancelled whether no further callback may begin
   record Consumers(
       ObjLongConsumer<TransactionView> transactions,
       LongConsumer blockEnds,
-      Consumer<ChainEntry.Gap> gaps) {}
+      Consumer<ChainEntry.Gap> gaps,
+      BooleanSupplier isCancelled) {}
 
   /// How long failed reads are retried.
   static final long READ_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
@@ -150,7 +154,7 @@ final class ChainFollower {
       entry = new ChainEntry.Gap(slot, entry.firstSlot() - 1, ChainEntry.Reason.NOT_STORED);
     }
     switch (entry) {
-      case ChainEntry.Gap gap -> consumers.gaps().accept(gap);
+      case ChainEntry.Gap gap -> deliver(gap);
       case ChainEntry.Block(BlockRef block, long _) -> {
         switch (reader.read(block)) {
           case ChainReader.Result.Found found -> deliver(found);
@@ -176,15 +180,40 @@ final class ChainFollower {
       var _ = batchReader.wrap(batch, 0, batch.length);
       while (batchReader.nextEntry()) {
         while (batchReader.nextTransaction()) {
+          if (!mayDeliver(stored.slot())) {
+            return;
+          }
           consumers.transactions().accept(batchReader.transaction(), stored.slot());
         }
       }
     }
-    consumers.blockEnds().accept(stored.slot());
+    if (mayDeliver(stored.slot())) {
+      consumers.blockEnds().accept(stored.slot());
+    }
+  }
+
+  private void deliver(ChainEntry.Gap gap) {
+    if (mayDeliver(gap.firstSlot())) {
+      consumers.gaps().accept(gap);
+    }
+  }
+
+  /// An interrupt may have cut the previous callback short, so nothing may follow it.
+  private boolean mayDeliver(long slot) {
+    // Read first, because cancellation precedes its interrupt.
+    boolean isInterrupted = Thread.currentThread().isInterrupted();
+    if (consumers.isCancelled().getAsBoolean()) {
+      return false;
+    }
+    if (isInterrupted) {
+      throw new IllegalStateException(
+          "interrupted while delivering slot " + slot + "; restart from the last checkpoint");
+    }
+    return true;
   }
 
   private void gap(long slot, ChainEntry.Reason reason) {
-    consumers.gaps().accept(new ChainEntry.Gap(slot, slot, reason));
+    deliver(new ChainEntry.Gap(slot, slot, reason));
   }
 
   /// Collects the entry batches of a stored block, except those that an UpdateParent marker

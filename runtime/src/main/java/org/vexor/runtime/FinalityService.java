@@ -22,11 +22,11 @@ final class FinalityService extends ReportingService {
 
   /// Connects the chain to the parts that follow its progress.
   ///
-  /// @param listeners those of `tracker`
+  /// @param listener that of `tracker`
   FinalityService(
       NodeContext node,
       FinalityTracker tracker,
-      List<ChainListener> listeners,
+      ChainListener listener,
       TvuService tvu,
       Optional<Ledger> ledger) {
     TvuReceiver receiver = tvu.receiver();
@@ -53,7 +53,7 @@ final class FinalityService extends ReportingService {
           if (entry instanceof ChainEntry.Gap gap) {
             tracker.metrics().gap(gap);
             node.log().warn("without verified finality: " + gap.describe());
-            listeners.forEach(listener -> listener.unverifiedGap(gap));
+            listener.unverifiedGap(gap);
           }
         });
     node.epochs().ifPresent(epochs -> epochs.compareWith(receiver::newestSlot));
@@ -71,7 +71,7 @@ final class FinalityService extends ReportingService {
 
   /// Creates the chain. The TVU needs it, so it precedes this service.
   static FinalityTracker openTracker(
-      NodeContext node, Optional<Ledger> ledger, List<ChainListener> listeners) {
+      NodeContext node, Optional<Ledger> ledger, ChainListener listener) {
     var tracker =
         new FinalityTracker(
             node.ranks(),
@@ -79,7 +79,7 @@ final class FinalityService extends ReportingService {
             node.config.isRepairEnabled() ? node.config.repair : ChainLimits.WITHOUT_REPAIR,
             ledger.map(Ledger::resumeAfter).orElse(-1L),
             node.environment()::nanoTime,
-            listeners);
+            List.of(listener));
     ledger.ifPresent(
         opened ->
             tracker.resumeFrom(

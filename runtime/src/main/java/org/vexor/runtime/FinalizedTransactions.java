@@ -18,6 +18,9 @@ import org.vexor.turbine.store.StoreContent;
 ///
 /// By default, delivery begins with the first block that this run of the node finalizes. To miss
 /// nothing across restarts, save a checkpoint in [#onBlockEnd] and resume with [#fromSlot].
+/// [VexorNode#close] waits 3 s for the current block, and then interrupts the consumer. An
+/// interrupted block gets no further callback, not even `onBlockEnd`, and so repeats after a
+/// restart.
 ///
 /// Delivery waits for the repair of a damaged block, and retries after a read error. The node fails
 /// if the ledger stays unreadable for a minute, or if a slot named with [#fromSlot] is from before
@@ -82,7 +85,11 @@ public final class FinalizedTransactions implements Service {
         new ChainFollower(
             ledger,
             firstSlot,
-            new ChainFollower.Consumers(transactions, blockEnds, gaps),
+            new ChainFollower.Consumers(
+                transactions,
+                blockEnds,
+                gaps,
+                () -> node.supervisor().hasInterrupted() || node.subscriptions().isClosed),
             () -> node.receiver().newestSlot(),
             node.environment()::nanoTime);
     node.subscriptions().chain(follower::onFinalized);

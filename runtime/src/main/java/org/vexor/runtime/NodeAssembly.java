@@ -64,12 +64,12 @@ final class NodeAssembly {
       service.prepare(node);
     }
 
-    List<ChainListener> chainListeners = chainListeners(ledger);
-    FinalityTracker finality = FinalityService.openTracker(node, ledger, chainListeners);
+    ChainListener chainListener = chainListener(ledger);
+    FinalityTracker finality = FinalityService.openTracker(node, ledger, chainListener);
     var tvu = new TvuService(node, shredSinks(ledger), finality, repairDesk, senders);
     TvuReceiver receiver = tvu.receiver();
     node.services.addFirst(tvu);
-    register(new FinalityService(node, finality, chainListeners, tvu, ledger));
+    register(new FinalityService(node, finality, chainListener, tvu, ledger));
     ledger.ifPresent(opened -> register(new LedgerService(node, opened, receiver, repairDesk)));
     if (config.votor.isPresent()) {
       register(new VotorService(node, config.votor.get(), finality, receiver));
@@ -122,10 +122,10 @@ final class NodeAssembly {
 
   /// The listeners come before the ledger, so that a crash repeats an event instead of losing it.
   /// The added services come after it, because they read the chain from it.
-  private List<ChainListener> chainListeners(Optional<Ledger> ledger) {
+  private ChainListener chainListener(Optional<Ledger> ledger) {
     List<ChainListener> listeners = new ArrayList<>(config.listeners);
     ledger.ifPresent(opened -> listeners.add(ChainListener.of(opened::finalized)));
     listeners.addAll(subscriptions.chain);
-    return listeners;
+    return subscriptions.chainListener(listeners);
   }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.runtime.finality.ChainListener;
+import org.vexor.runtime.finality.FinalBlock;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
@@ -36,6 +37,9 @@ public final class Subscriptions {
   private final List<BlockListener> blocks = new ArrayList<>();
   private final List<BlockListener> decodedBlocks = new ArrayList<>();
   private final List<BooleanSupplier> congestion = new ArrayList<>();
+
+  /// Stops the events of a thread that outlives the node.
+  volatile boolean isClosed;
 
   Subscriptions() {}
 
@@ -124,32 +128,63 @@ public final class Subscriptions {
     return new DecodeQueue(checks, onDecoder, onAssembler, isSampled ? FORMAT_SAMPLE_INTERVAL : 1);
   }
 
-  private static BlockListener fanOut(Stream<BlockListener> listeners) {
+  /// Passes an event to each listener, until the node is closed.
+  <T> void dispatch(List<T> listeners, Consumer<T> event) {
+    for (int i = 0; i < listeners.size() && !isClosed; i++) {
+      event.accept(listeners.get(i));
+    }
+  }
+
+  ChainListener chainListener(List<ChainListener> all) {
+    return new ChainListener() {
+      @Override
+      public void finalized(FinalBlock block) {
+        dispatch(all, each -> each.finalized(block));
+      }
+
+      @Override
+      public void gap(ChainEntry.Gap gap) {
+        dispatch(all, each -> each.gap(gap));
+      }
+
+      @Override
+      public void unverified(FinalBlock block) {
+        dispatch(all, each -> each.unverified(block));
+      }
+
+      @Override
+      public void unverifiedGap(ChainEntry.Gap gap) {
+        dispatch(all, each -> each.unverifiedGap(gap));
+      }
+    };
+  }
+
+  private BlockListener fanOut(Stream<BlockListener> listeners) {
     List<BlockListener> all = listeners.toList();
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {
-        all.forEach(each -> each.finished(block));
+        dispatch(all, each -> each.finished(block));
       }
 
       @Override
       public void abandoned(BlockSummary partial, AbandonReason reason) {
-        all.forEach(each -> each.abandoned(partial, reason));
+        dispatch(all, each -> each.abandoned(partial, reason));
       }
 
       @Override
       public void aborted(BlockSummary partial) {
-        all.forEach(each -> each.aborted(partial));
+        dispatch(all, each -> each.aborted(partial));
       }
 
       @Override
       public void lost(BlockSummary partial) {
-        all.forEach(each -> each.lost(partial));
+        dispatch(all, each -> each.lost(partial));
       }
 
       @Override
       public void replaced(BlockRef by) {
-        all.forEach(each -> each.replaced(by));
+        dispatch(all, each -> each.replaced(by));
       }
     };
   }

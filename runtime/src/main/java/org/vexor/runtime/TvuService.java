@@ -80,7 +80,9 @@ final class TvuService extends ReportingService {
             receiver,
             node.environment()::nanoTime,
             node.log().named("tvu"),
-            report -> node.config.listeners.forEach(listener -> listener.backend(report)));
+            report ->
+                node.subscriptions()
+                    .dispatch(node.config.listeners, listener -> listener.backend(report)));
     node.supervisor().everySecond(formats::tick);
     rows.add(formats);
     addRows(node);

@@ -1,10 +1,14 @@
 package org.vexor.runtime;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
@@ -20,10 +24,14 @@ import org.vexor.runtime.status.ConfigException;
 /// ```
 @API(status = API.Status.STABLE)
 public final class VexorNode implements AutoCloseable {
+  /// Longer than the waits of the first caller of [#close], which reports any that time out.
+  private static final Duration CONCURRENT_CLOSE_TIMEOUT = Duration.ofMinutes(1);
+
   private final NodeContext context;
   private final boolean hasThreads;
   private final CompletableFuture<Void> termination = new CompletableFuture<>();
-  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
 
   private VexorNode(NodeConfig config, boolean hasThreads) {
     context = new NodeContext(config);
@@ -39,7 +47,7 @@ public final class VexorNode implements AutoCloseable {
     return open(config, true);
   }
 
-  /// Starts a node without threads, which the caller drives with [#doWork].
+  /// Starts a node whose services the caller drives with [#doWork].
   public static VexorNode startEmbedded(NodeConfig config)
       throws ConfigException, InterruptedException {
     return open(config, false);
@@ -107,15 +115,32 @@ public final class VexorNode implements AutoCloseable {
     return context;
   }
 
-  /// Stops all threads, writes what is pending and closes all ports.
+  /// Stops all threads, writes what is pending and closes all ports, also on an interrupted thread.
+  /// No callback begins after it returns.
+  ///
+  /// A callback that has not returned after 3 s is interrupted. If a callback is the caller, its
+  /// thread ends when it returns.
   @Override
   public void close() {
-    if (isClosed.getAndSet(true)) {
-      return;
+    if (closer.compareAndSet(null, Thread.currentThread())) {
+      try {
+        Shutdown.deferInterrupt(this::closeServices);
+      } finally {
+        closed.countDown();
+        termination.complete(null);
+      }
+    } else if (!Thread.currentThread().equals(closer.get())
+        && !context.supervisor().isWorkerThread()) {
+      boolean _ = Shutdown.await(CONCURRENT_CLOSE_TIMEOUT, closed::await);
     }
+  }
+
+  private void closeServices() {
     boolean wasRunning = context.isRunning;
     context.isRunning = false;
     context.supervisor().close();
+    // Not earlier: the ledger would record events that no listener has received.
+    context.subscriptions().isClosed = true;
     if (wasRunning) {
       context.watch().logSummary();
     }
@@ -126,6 +151,5 @@ public final class VexorNode implements AutoCloseable {
         context.log().warn("cannot close " + service.getClass().getSimpleName() + ": " + e);
       }
     }
-    termination.complete(null);
   }
 }

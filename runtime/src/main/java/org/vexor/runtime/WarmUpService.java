@@ -7,12 +7,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.turbine.tvu.WarmUp;
 
 /// Makes the JIT compile the receive path, and those of [NodeContext#addWarmUp], before traffic
 /// needs them.
 final class WarmUpService implements Service {
-  private static final Duration STOP_TIMEOUT = Duration.ofMillis(300);
 
   private final Duration delay;
   private final Consumer<BooleanSupplier> receivePath;
@@ -77,10 +77,6 @@ final class WarmUpService implements Service {
   public void close() {
     closed.countDown();
     executor.shutdown();
-    try {
-      boolean _ = executor.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    Shutdown.await("the warm-up", executor::awaitTermination);
   }
 }

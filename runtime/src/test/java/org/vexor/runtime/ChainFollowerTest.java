@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
@@ -52,6 +54,8 @@ final class ChainFollowerTest {
   private final List<String> events = new ArrayList<>();
   private long nowNs = 7_000_000_000_000L;
   private long clusterSlot;
+  private boolean isCancelled;
+  private Runnable onTransaction = () -> {};
   private ShredStore store;
   private StoreRecorder recorder;
 
@@ -111,9 +115,13 @@ final class ChainFollowerTest {
         store.content(),
         firstSlot,
         new ChainFollower.Consumers(
-            (_, slot) -> events.add("T" + slot),
+            (_, slot) -> {
+              events.add("T" + slot);
+              onTransaction.run();
+            },
             slot -> events.add("E" + slot),
-            gap -> events.add("G" + gap.firstSlot() + "-" + gap.lastSlot())),
+            gap -> events.add("G" + gap.firstSlot() + "-" + gap.lastSlot()),
+            () -> isCancelled),
         () -> clusterSlot,
         () -> nowNs);
   }
@@ -245,5 +253,40 @@ final class ChainFollowerTest {
         assertThrows(
             IllegalStateException.class, () -> follower.deliverNext(() -> Optional.of("Tower")));
     assertEquals("cannot deliver finalized transactions: Tower", failure.getMessage());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void nothingFollowsACancelledTransaction(int transactions) throws IOException {
+    storeAndRecord(block(10, 9, transactions));
+    record(new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE));
+    onTransaction = () -> isCancelled = true;
+    assertEquals("T10", drain(follower(10)));
+  }
+
+  @Test
+  void anInterruptFailsDeliveryWithoutEndingTheBlock() throws IOException {
+    storeAndRecord(block(10, 9, 1));
+    onTransaction = Thread.currentThread()::interrupt;
+    assertThrows(IllegalStateException.class, () -> drain(follower(10)));
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of("T10"), events);
+  }
+
+  @Test
+  void theLedgerIsWrittenWhenClosedOnAnInterruptedThread(@TempDir Path directory)
+      throws IOException {
+    recorder.onClose();
+    open(directory);
+    Block block = block(10, 9, 1);
+    for (byte[] shred : block.shreds()) {
+      store.append(1, shred, 0, shred.length);
+    }
+    recorder.finalized(block.entry());
+    Thread.currentThread().interrupt();
+    recorder.onClose();
+    assertTrue(Thread.interrupted());
+    open(directory);
+    assertEquals("T10 E10", drain(follower(10)));
   }
 }

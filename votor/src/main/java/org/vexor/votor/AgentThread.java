@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 
 /// Runs a [VotorAgent] on its own thread with the system clock. Thread-safe; only [#close] blocks.
 @API(status = API.Status.MAINTAINED)
@@ -76,7 +77,7 @@ public final class AgentThread implements AutoCloseable {
       runSafely(votorAgent -> votorAgent.doWork(System.nanoTime()));
       try {
         Consumer<VotorAgent> task = tasks.poll(sleepMs, TimeUnit.MILLISECONDS);
-        for (int count = 1; task != null; count++) {
+        for (int count = 1; task != null && !closed; count++) {
           runSafely(task);
           task = count < MAX_BATCH ? tasks.poll() : null;
         }
@@ -100,10 +101,6 @@ public final class AgentThread implements AutoCloseable {
   public void close() {
     // Do not interrupt the thread: that would close the vote history's FileChannel during a write.
     closed = true;
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    Shutdown.join(thread);
   }
 }

@@ -1,5 +1,5 @@
-/// Socket reads with a deadline ([DeadlineInputStream]), file checks ([StoredFiles]) and metric
-/// declarations ([Metrics]). Not a public API.
+/// Socket reads with a deadline ([DeadlineInputStream]), file checks ([StoredFiles]), the waits of
+/// `close()` ([Shutdown]) and metric declarations ([Metrics]). Not a public API.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.base.internal;

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.internal.DeadlineInputStream;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 
@@ -31,6 +32,7 @@ public final class IpEchoServer implements AutoCloseable {
 
   private final ServerSocket server;
   private final int shredVersion;
+  private final Thread acceptor = Thread.ofVirtual().name("ip-echo").unstarted(this::accept);
   private final Semaphore connectionPermits = new Semaphore(MAXIMUM_CONNECTIONS);
   private final AtomicLong answered = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
@@ -54,7 +56,7 @@ public final class IpEchoServer implements AutoCloseable {
       throw new IOException("IP echo cannot listen on TCP " + bind + ": " + e.getMessage(), e);
     }
     var server = new IpEchoServer(socket, shredVersion);
-    Thread.ofVirtual().name("ip-echo").start(server::accept);
+    server.acceptor.start();
     return server;
   }
 
@@ -148,5 +150,8 @@ public final class IpEchoServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot close the IP echo server: {0}", e.getMessage());
     }
+    // The port stays bound until the pending accept() has returned.
+    acceptor.interrupt();
+    Shutdown.join(acceptor);
   }
 }

@@ -386,9 +386,10 @@ public final class GossipNode implements AutoCloseable {
     return table;
   }
 
-  /// Closes the port.
+  /// Closes the port, and stops calling the listener.
   @Override
   public void close() {
+    dispatcher.removeListener();
     port.close();
   }
 }

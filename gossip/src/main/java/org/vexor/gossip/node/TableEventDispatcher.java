@@ -10,13 +10,17 @@ import org.vexor.gossip.table.TableListener;
 
 /// Dispatches table changes to the [GossipListener] by value type, and queues new values for push.
 final class TableEventDispatcher implements TableListener {
-  private final GossipListener listener;
+  private GossipListener listener;
   private final DuplicateProofAssembler proofs = new DuplicateProofAssembler();
   private Consumer<CrdsEntry> pushQueue = entry -> {};
   private Runnable countRemoval = () -> {};
 
   TableEventDispatcher(GossipListener listener) {
     this.listener = listener;
+  }
+
+  void removeListener() {
+    listener = GossipListener.NONE;
   }
 
   /// Sets the push queue and the counters. They are not constructor arguments because the push

@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ForwardOnlyClock;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.base.text.UserFile;
 import org.vexor.gossip.bootstrap.ContactFile;
 import org.vexor.gossip.crds.CrdsValue;
@@ -56,7 +57,6 @@ public final class GossipService implements AutoCloseable {
   private static final long FIRST_SAVE_MS = 5_000;
 
   private static final long MAX_SAVE_INTERVAL_MS = 60_000;
-  private static final long JOIN_TIMEOUT_MS = 2_000;
 
   private final PacketEngine engine;
   private final VerifyQueue queue;
@@ -329,21 +329,20 @@ public final class GossipService implements AutoCloseable {
   /// Stops the threads, saves the contacts, and closes the port and the engine.
   @Override
   public void close() {
-    if (closed.getAndSet(true)) {
-      return;
-    }
     if (nodeThread.getState() == Thread.State.NEW) {
-      release();
+      if (!closed.getAndSet(true)) {
+        release();
+      }
       return;
     }
     stopped = true;
     engine.wakeup();
     LockSupport.unpark(verifierThread);
-    try {
-      nodeThread.join(JOIN_TIMEOUT_MS);
-      verifierThread.join(JOIN_TIMEOUT_MS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (nodeThread.equals(Thread.currentThread())) {
+      // The listener is the caller. The rest is released when it returns.
+      node.close();
     }
+    Shutdown.join(nodeThread);
+    Shutdown.join(verifierThread);
   }
 }

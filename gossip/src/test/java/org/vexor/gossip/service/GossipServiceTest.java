@@ -11,13 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.Bootstrap;
 import org.vexor.gossip.bootstrap.ContactFile;
+import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipCount;
 import org.vexor.gossip.node.GossipListener;
@@ -68,7 +71,9 @@ final class GossipServiceTest {
     start(1, List.of(entrypoint), Optional.empty());
     GossipService savingService = start(2, List.of(entrypoint), Optional.of(file));
     Await.until(() -> savingService.node().contacts().size() == 2);
+    Thread.currentThread().interrupt();
     savingService.close();
+    assertTrue(Thread.interrupted());
     assertTrue(Files.exists(file));
     services.remove(savingService);
     services.removeFirst().close(); // stop the entrypoint
@@ -190,5 +195,18 @@ final class GossipServiceTest {
             file);
     services.add(service);
     return service;
+  }
+
+  @Test
+  void theIpEchoPortIsFreeAfterClose() throws IOException {
+    Endpoint bind = Endpoint.loopback(0);
+    for (int i = 0; i < 50; i++) {
+      try (var server = IpEchoServer.start(bind, 7)) {
+        bind = server.localEndpoint();
+        assertInstanceOf(
+            Bootstrap.Outcome.Learned.class,
+            Bootstrap.discover(List.of(bind), OptionalInt.empty(), 60_000));
+      }
+    }
   }
 }

@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
@@ -200,7 +202,17 @@ public final class MasqueClient implements AutoCloseable {
   /// Closes all tunnels and connections.
   @Override
   public void close() {
-    CompletableFuture.runAsync(connections::close, controlLoop).join();
+    if (controlLoop.inEventLoop()) {
+      throw new IllegalStateException(
+          "cannot close a MASQUE client from its callback; close it on another thread");
+    }
+    try {
+      controlLoop.execute(connections::close);
+      Shutdown.await("the MASQUE client", controlLoop.submit(() -> {})::await);
+    } catch (RejectedExecutionException _) {
+      // The event loop has terminated, which closed its connections.
+      return;
+    }
     quicEndpoints.ifPresent(QuicEndpoints::close);
     tcpDialer.ifPresent(TcpDialer::close);
   }

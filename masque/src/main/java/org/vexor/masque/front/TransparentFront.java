@@ -21,13 +21,13 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.internal.AcceptErrorHandler;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.packet.Endpoint;
 
 /// A transparent proxy: accepts traffic that the kernel intercepts (TPROXY, or REDIRECT for TCP
@@ -142,10 +142,7 @@ public final class TransparentFront implements AutoCloseable {
     tcpListeners.forEach(serverChannel -> serverChannel.close().awaitUninterruptibly());
     udpListeners.forEach(TransparentUdp::close);
     var _ = connections.close().awaitUninterruptibly();
-    var _ =
-        loops
-            .shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-            .awaitUninterruptibly();
+    EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, loops);
   }
 
   private final class Acceptor extends ChannelInitializer<Channel> {

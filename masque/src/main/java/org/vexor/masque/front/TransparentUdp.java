@@ -13,6 +13,7 @@ import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 import org.vexor.linux.socket.AddressFamily;
@@ -164,11 +165,7 @@ final class TransparentUdp implements AutoCloseable {
   public void close() {
     closed = true;
     wakeup.signal();
-    try {
-      pollThread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Shutdown.join(pollThread);
     var _ = loop.submit(tunnels::close).awaitUninterruptibly();
     socket.close();
     rawReplies.ifPresent(RawReplies::close);

@@ -12,12 +12,12 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketOption;
 import org.vexor.linux.socket.UdpSocket;
+import org.vexor.netty.internal.EventLoops;
 
 /// Creates sockets with a firewall mark (SO_MARK). Policy routing uses the mark to keep the
 /// connection to the proxy out of the tunnel that this connection carries. An instance owns one
@@ -80,6 +80,6 @@ public final class MarkedSockets implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    EventLoops.shutDown(1_000, loops);
   }
 }

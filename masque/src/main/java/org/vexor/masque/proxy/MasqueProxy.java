@@ -40,6 +40,7 @@ import org.vexor.masque.proxy.tunnel.FrontDesk;
 import org.vexor.masque.proxy.tunnel.ProxyCounters;
 import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.netty.PacketChannelConfig;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
@@ -361,9 +362,6 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   private void shutDownLoops() {
-    var _ = sockets.loops().shutdownGracefully(0, SHUTDOWN_WAIT_MS, TimeUnit.MILLISECONDS);
-    var _ = tcpLoops.shutdownGracefully(0, SHUTDOWN_WAIT_MS, TimeUnit.MILLISECONDS);
-    sockets.loops().terminationFuture().awaitUninterruptibly();
-    tcpLoops.terminationFuture().awaitUninterruptibly();
+    EventLoops.shutDown(SHUTDOWN_WAIT_MS, sockets.loops(), tcpLoops);
   }
 }

@@ -1,5 +1,5 @@
-/// Netty code that Vexor's modules share. Not a public API. Entry types: [AcceptErrorHandler] and
-/// [PacketLoops].
+/// Netty code that Vexor's modules share. Not a public API. Entry types: [AcceptErrorHandler],
+/// [EventLoops] and [PacketLoops].
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.netty.internal;

@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 import org.vexor.base.host.FileDescriptors;
+import org.vexor.base.internal.Shutdown;
 
 /// Serves the status socket: writes the status document to each client of a Unix socket, and closes
 /// the connection. Only this process's user and root are served. A single thread serves one client
@@ -174,11 +175,9 @@ public final class StatusServer implements AutoCloseable {
     try {
       serverChannel.close();
       Files.deleteIfExists(socket);
-      thread.join(2 * WRITE_TIMEOUT_NS / 1_000_000);
+      Shutdown.join(thread);
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot remove the status socket " + socket + ": " + e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,7 +1,6 @@
 package org.vexor.runtime.supervisor;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +18,7 @@ import org.agrona.concurrent.Agent;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.internal.Metrics;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -33,13 +33,15 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
 
   private final LongSupplier clockNs;
   private final NodeLog log;
-  private final List<Runner> runners = new ArrayList<>();
+  private final List<Runner> runners = new CopyOnWriteArrayList<>();
   private final List<Heartbeat> heartbeats = new CopyOnWriteArrayList<>();
   private final List<Runnable> ticks = new CopyOnWriteArrayList<>();
   private final CompletableFuture<NodeFailure> failure = new CompletableFuture<>();
   private final Runner monitor;
   private long nextTickNs;
   private boolean wasStalled;
+  private boolean isClosed;
+  private volatile boolean hasInterrupted;
 
   /// @param clockNs monotonic nanoseconds
   public Supervisor(LongSupplier clockNs, NodeLog log) {
@@ -57,7 +59,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
   private final class Runner {
     private Worker worker;
     private final Heartbeat heartbeat;
-    private @Nullable Thread thread;
+    private volatile @Nullable Thread thread;
     private volatile boolean isStopped;
 
     private Runner(Worker worker) {
@@ -114,6 +116,10 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
       }
     }
 
+    private boolean isCurrentThread() {
+      return Thread.currentThread().equals(thread);
+    }
+
     private void stop() {
       isStopped = true;
       Thread running = thread;
@@ -123,22 +129,16 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
       }
       worker.wakeup().run();
       LockSupport.unpark(running);
-      if (worker.policy() == Worker.Policy.BLOCKING) {
+      if (worker.policy() == Worker.Policy.BLOCKING && !isCurrentThread()) {
         running.interrupt();
       }
-      boolean isInterrupted = Thread.interrupted();
-      try {
-        if (!running.equals(Thread.currentThread()) && !running.join(STOP_TIMEOUT)) {
-          log.warn(
-              "thread %s did not stop within %d s"
-                  .formatted(heartbeat.name(), STOP_TIMEOUT.toSeconds()));
-          running.interrupt();
-        }
-      } catch (InterruptedException _) {
-        isInterrupted = true;
-      }
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
+      if (!Shutdown.join(running, STOP_TIMEOUT)) {
+        log.warn(
+            "thread %s did not stop within %d s; interrupting it"
+                .formatted(heartbeat.name(), STOP_TIMEOUT.toSeconds()));
+        hasInterrupted = true;
+        running.interrupt();
+        Shutdown.join(running);
       }
     }
   }
@@ -190,19 +190,21 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
   public void start() {
     heartbeats.forEach(heartbeat -> heartbeat.beat(clockNs.getAsLong()));
     for (Runner runner : runners) {
-      runner.thread =
+      Thread thread =
           Thread.ofPlatform()
               .name(runner.heartbeat.name())
               .daemon()
               .uncaughtExceptionHandler((_, cause) -> runner.died(cause))
-              .start(runner::run);
+              .unstarted(runner::run);
+      runner.thread = thread;
+      thread.start();
     }
   }
 
   /// Runs one duty cycle of every worker on the calling thread, instead of [#start].
   public int doWork() {
     int work = 0;
-    for (int i = runners.size() - 1; i >= 0 && !failure.isDone(); i--) {
+    for (int i = runners.size() - 1; i >= 0 && !isClosed && !failure.isDone(); i--) {
       work += Math.max(0, runners.get(i).cycle());
     }
     return work;
@@ -289,10 +291,26 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
             metrics));
   }
 
-  /// Stops the workers and closes their agents, in reverse order.
+  /// Whether the calling thread is a worker's.
+  @API(status = API.Status.INTERNAL)
+  public boolean isWorkerThread() {
+    return runners.stream().anyMatch(Runner::isCurrentThread);
+  }
+
+  /// Whether [#close] has interrupted a worker that did not stop in time. Unlike the interrupt
+  /// status, a callback cannot clear this.
+  @API(status = API.Status.INTERNAL)
+  public boolean hasInterrupted() {
+    return hasInterrupted;
+  }
+
+  /// Stops the workers and closes their agents, in reverse order. A worker that takes over 3 s is
+  /// interrupted.
   @Override
   public void close() {
-    runners.reversed().forEach(Runner::stop);
-    runners.clear();
+    if (!isClosed) {
+      isClosed = true;
+      runners.reversed().forEach(Runner::stop);
+    }
   }
 }

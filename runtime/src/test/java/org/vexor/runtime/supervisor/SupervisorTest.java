@@ -1,11 +1,16 @@
 package org.vexor.runtime.supervisor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 final class SupervisorTest {
@@ -41,5 +46,43 @@ final class SupervisorTest {
     assertEquals(
         "thread loop has terminated",
         supervisor.failure().toCompletableFuture().join().getMessage());
+  }
+
+  @Test
+  void closeInterruptsABlockedWorkerAndWaitsForIt() {
+    var thread = new CompletableFuture<Thread>();
+    var wasTold = new AtomicBoolean();
+    supervisor.add(
+        Worker.parking(
+            Worker.agent("blocked", () -> 0),
+            () -> {
+              thread.complete(Thread.currentThread());
+              while (!Thread.interrupted()) {
+                LockSupport.park();
+              }
+              wasTold.set(supervisor.hasInterrupted());
+            }));
+    supervisor.start();
+    Thread worker = thread.join();
+    Thread.currentThread().interrupt();
+    supervisor.close();
+    assertTrue(Thread.interrupted());
+    assertFalse(worker.isAlive());
+    assertTrue(wasTold.get());
+  }
+
+  @Test
+  void noWorkerRunsAfterOneHasClosedTheSupervisor() {
+    supervisor.add(Worker.parking(Worker.agent("later", () -> 1), () -> {}));
+    supervisor.add(
+        Worker.parking(
+            Worker.agent(
+                "closing",
+                () -> {
+                  supervisor.close();
+                  return 0;
+                }),
+            () -> {}));
+    assertEquals(0, supervisor.doWork());
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.quic.tls.TcpTlsContext;
 
 /// An HTTP/1.1 server that serves an [HttpSite] on one or more addresses. It has one event loop,
@@ -114,6 +115,6 @@ public final class HttpPort implements AutoCloseable {
   public void close() {
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());
     acceptor.closeConnections();
-    var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
+    EventLoops.shutDown(1_000, eventLoop);
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
@@ -102,10 +103,6 @@ final class CaptureFeed implements Feed, DatagramSink {
   @Override
   public void close() {
     thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Shutdown.join(thread);
   }
 }

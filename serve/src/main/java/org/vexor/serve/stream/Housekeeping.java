@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.internal.Shutdown;
 
 /// Runs file I/O tasks, such as reloading tokens and saving checkpoints, on a separate thread so
 /// that they do not delay the streams. A failure is logged unless the task's previous run failed
@@ -19,7 +20,7 @@ final class Housekeeping implements AutoCloseable {
   }
 
   private static final System.Logger LOG = System.getLogger(Housekeeping.class.getName());
-  private static final int CLOSE_TIMEOUT_SECONDS = 5;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("stream-files").factory());
@@ -64,12 +65,8 @@ final class Housekeeping implements AutoCloseable {
   @Override
   public void close() {
     executor.shutdown();
-    try {
-      if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        executor.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Shutdown.await(CLOSE_TIMEOUT, executor::awaitTermination)) {
+      executor.shutdownNow();
     }
   }
 }

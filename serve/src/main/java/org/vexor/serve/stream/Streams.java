@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.base.MemoryBudget;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcServer;
@@ -229,10 +230,7 @@ final class Streams implements ComponentSource, AutoCloseable {
     grpc.ifPresent(GrpcServer::close);
     replayExecutor.shutdownNow();
     for (EventLoopGroup group : List.of(grpcLoops, sseLoop, streamThread)) {
-      boolean _ =
-          group
-              .shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-              .awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      EventLoops.shutDown(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_SECONDS), group);
     }
     tables.close();
     housekeeping.close();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.vexor.base.internal.Shutdown;
 
 /// Chooses among the URLs of a client, and demotes those that fail or lag. Thread-safe.
 final class Failover {
@@ -135,6 +136,7 @@ final class Failover {
   /// Abandons a comparison that is in progress.
   void close() {
     comparison.ifPresent(Thread::interrupt);
+    comparison.ifPresent(Shutdown::join);
   }
 
   private void compareAll(Request<Long> request) {

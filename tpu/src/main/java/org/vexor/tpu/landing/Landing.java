@@ -2,6 +2,7 @@ package org.vexor.tpu.landing;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -49,6 +51,9 @@ public final class Landing implements AutoCloseable {
   /// The slot subscription is opened after this delay, or with the first transaction if that comes
   /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
+
+  /// How long [#close] waits for an RPC call or a callback before it interrupts the RPC thread.
+  private static final Duration RPC_GRACE = Duration.ofMillis(200);
 
   /// The size above which `landedEarlier` drops the signatures that the history has evicted. It is
   /// twice the history's capacity, so that each scan removes at least half of the entries.
@@ -126,7 +131,15 @@ public final class Landing implements AutoCloseable {
             System::nanoTime,
             () -> feed.map(ClusterFeed::newestSlot).orElse(-1L),
             Optional.of(
-                new SendDriver.Rpc(rpcFollower, gossip, this::runPeriodicTask, problemListener)));
+                new SendDriver.Rpc(
+                    rpcFollower,
+                    gossip,
+                    this::runPeriodicTask,
+                    problem -> {
+                      if (!closed) {
+                        problemListener.accept(problem);
+                      }
+                    })));
   }
 
   /// @deprecated use the constructor that takes [SendOptions]
@@ -360,6 +373,11 @@ public final class Landing implements AutoCloseable {
     closed = true;
     LockSupport.unpark(sendThread);
     LockSupport.unpark(rpcThread);
+    Shutdown.join(sendThread);
+    if (!Shutdown.join(rpcThread, RPC_GRACE)) {
+      rpcThread.interrupt();
+      Shutdown.join(rpcThread);
+    }
     feed.ifPresent(ClusterFeed::close);
     slotFeed.ifPresent(SlotFeed::close);
     service.close();

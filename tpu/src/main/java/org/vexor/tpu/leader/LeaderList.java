@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 
@@ -39,6 +40,8 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   private final Consumer<String> log;
   private final LongSupplier clockNs;
   private final boolean isReloadable;
+  private final Thread poller =
+      Thread.ofPlatform().daemon().name("leader-list").unstarted(this::pollUntilClosed);
   private final LongAdder reloadFailures = new LongAdder();
   private volatile Set<Pubkey> identities;
   private volatile Optional<String> reloadFailure = Optional.empty();
@@ -91,7 +94,7 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   private LeaderList start() {
     problem().ifPresent(why -> log.accept("warning: " + why));
     if (isReloadable) {
-      Thread.ofPlatform().daemon().name("leader-list").start(this::pollUntilClosed);
+      poller.start();
     }
     return this;
   }
@@ -190,5 +193,7 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    LockSupport.unpark(poller);
+    Shutdown.join(poller);
   }
 }

@@ -21,6 +21,7 @@ import java.util.zip.CRC32C;
 import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.LockedFile;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
@@ -392,7 +393,7 @@ public final class ShredStore implements Closeable {
   public void close() throws IOException {
     try (lock) {
       try {
-        commit();
+        Shutdown.deferInterrupt(this::commit);
       } finally {
         file.close();
       }

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
@@ -309,6 +310,10 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   @Override
   public void onClose() {
+    Shutdown.deferInterrupt(this::flushAndClose);
+  }
+
+  private void flushAndClose() {
     backoffUntilNs = clockNs.getAsLong();
     nextCheckpointNs = backoffUntilNs;
     while (doWork() > 0) {}

@@ -10,7 +10,6 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
@@ -24,6 +23,7 @@ import org.vexor.masque.link.QuicEndpoints;
 import org.vexor.masque.link.TcpDialer;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.netty.internal.EventLoops;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
@@ -168,9 +168,7 @@ public final class ProxyDoctor implements AutoCloseable {
   @Override
   public void close() {
     endpoints.close();
-    var _ =
-        tcp.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-            .awaitUninterruptibly();
+    EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, tcp);
     packets.close();
   }
 }

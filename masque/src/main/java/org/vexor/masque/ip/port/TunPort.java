@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.process.EventFd;
@@ -57,11 +58,7 @@ public final class TunPort implements IpPort {
     stopReader =
         () -> {
           wakeup.signal();
-          try {
-            thread.join();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
+          Shutdown.join(thread);
           wakeup.close();
         };
   }

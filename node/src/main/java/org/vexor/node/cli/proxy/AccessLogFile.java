@@ -11,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.node.log.LineOutput;
@@ -104,11 +105,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    try {
-      boolean _ = writerThread.join(Duration.ofMillis(CLOSE_TIMEOUT_MS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Shutdown.join(writerThread, Duration.ofMillis(CLOSE_TIMEOUT_MS));
     out.flush();
   }
 }

@@ -3,6 +3,7 @@ package org.vexor.packet.xdp.device;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.function.LongSupplier;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Change;
 import org.vexor.linux.netlink.ChangeEvents;
@@ -136,11 +137,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
       closed = true;
       wakeupEvent.signal();
     }
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Shutdown.join(thread);
     events.close();
     reader.close();
     wakeupEvent.close();

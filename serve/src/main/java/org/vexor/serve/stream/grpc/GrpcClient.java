@@ -23,11 +23,13 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
@@ -163,11 +165,7 @@ public final class GrpcClient implements AutoCloseable {
   /// Cancels all calls, closes the channel and stops its thread.
   @Override
   public void close() {
-    try {
-      channel.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Shutdown.await(Duration.ofSeconds(1), channel.shutdownNow()::awaitTermination);
     var _ = eventLoop.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
   }
 }

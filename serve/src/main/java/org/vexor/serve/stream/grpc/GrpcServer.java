@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.internal.Problem;
@@ -44,7 +46,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final int MAX_CALLS_PER_CONNECTION = 256;
   private static final int KEEPALIVE_SECONDS = 30;
   private static final int IDLE_TIMEOUT_SECONDS = 120;
-  private static final int SHUTDOWN_TIMEOUT_MS = 500;
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMillis(500);
 
   private final GrpcConfig config;
   private final HealthStatusManager health = new HealthStatusManager();
@@ -193,13 +195,8 @@ public final class GrpcServer implements AutoCloseable {
   @Override
   public void close() {
     health.enterTerminalState();
-    try {
-      if (!server.shutdown().awaitTermination(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-        server.shutdownNow().awaitTermination(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException e) {
-      server.shutdownNow();
-      Thread.currentThread().interrupt();
+    if (!Shutdown.await(SHUTDOWN_TIMEOUT, server.shutdown()::awaitTermination)) {
+      boolean _ = Shutdown.await(SHUTDOWN_TIMEOUT, server.shutdownNow()::awaitTermination);
     }
   }
 }

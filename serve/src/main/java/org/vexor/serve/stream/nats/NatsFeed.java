@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.internal.Metrics;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
@@ -265,12 +266,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    try {
-      if (thread.isAlive() && !thread.join(DRAIN_TIMEOUT)) {
-        LOG.log(Level.WARNING, "NATS: exiting with " + queue.size() + " events still queued");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Shutdown.join(thread, DRAIN_TIMEOUT)) {
+      LOG.log(Level.WARNING, "NATS: exiting with " + queue.size() + " events still queued");
     }
     thread.interrupt();
   }

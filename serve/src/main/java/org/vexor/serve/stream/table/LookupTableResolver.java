@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
@@ -443,5 +444,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   @Override
   public void close() {
     fetcher.interrupt();
+    Shutdown.join(fetcher);
   }
 }
