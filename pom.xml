@@ -571,7 +571,7 @@
 
   <profiles>
     <profile>
-      <!-- The native jars hold their library under one name, so only one can be on the class path. -->
+      <!-- Corretto's jars hold their library under one name, so only one can be on the class path. The libraries depend on both of Netty's. -->
       <id>aarch64</id>
       <activation>
         <os>

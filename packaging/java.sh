@@ -54,11 +54,12 @@ unpack_native() (
   work=$(mktemp -d "$3.XXXXXX") || exit 1
   trap 'rm -rf "$work"' EXIT
   machine=$(uname -m | sed s/x86_64/amd64/)
+  [ "$machine" = amd64 ] && other=aarch_64 || other=x86_64
   for each in "$2"/*-linux[-_]*.jar "$2"/jblst-*.jar; do
     "$1/bin/jar" -J-XX:TieredStopAtLevel=1 -xf "$each" -C "$work/jars" || exit 1
   done
   mkdir -m 755 "$work/native" &&
-    find "$work/jars" -name '*.so' \( ! -name libblst.so -o -path "*/Linux/$machine/*" \) -exec install -m 644 -t "$work/native" {} + &&
+    find "$work/jars" -name '*.so' ! -name "*_$other.so" \( ! -name libblst.so -o -path "*/Linux/$machine/*" \) -exec install -m 644 -t "$work/native" {} + &&
     mv -T "$work/native" "$3"
 )
 

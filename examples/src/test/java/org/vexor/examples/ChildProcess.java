@@ -17,6 +17,7 @@ record ChildProcess(Process process, BufferedReader out) implements AutoCloseabl
         new ArrayList<>(
             List.of(
                 ProcessHandle.current().info().command().orElse("java"),
+                "--add-modules=jdk.incubator.vector",
                 "-cp",
                 System.getProperty("java.class.path"),
                 program.getName()));

@@ -1,5 +1,7 @@
 package org.vexor.quic;
 
+import io.netty.handler.codec.quic.Quic;
+import io.netty.util.internal.PlatformDependent;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +19,11 @@ final class NettyCompatibility {
 
   /// Returns whether direct packet I/O can be used. The first call runs the checks.
   ///
-  /// @throws IllegalStateException if QUIC does not work with this Netty version at all
+  /// @throws IllegalStateException if QUIC does not work at all
   static synchronized boolean directIo() {
     if (directIo == null) {
+      requireNativeLibrary();
+      requireOpenPackage();
       boolean isTestedVersion = NettyInternals.version().equals(NettyInternals.TESTED_VERSION);
       if (!isTestedVersion) {
         LOG.log(
@@ -36,6 +40,30 @@ final class NettyCompatibility {
                       .or(() -> isTestedVersion ? Optional.empty() : SelfTest.run(direct)));
     }
     return directIo;
+  }
+
+  private static void requireNativeLibrary() {
+    if (!Quic.isAvailable()) {
+      throw new IllegalStateException(
+          ("cannot load QUIC's native library: %s. It needs io.netty:netty-codec-native-quic with the classifier %s-%s,"
+                  + " glibc, and a java.io.tmpdir that is writable and not mounted noexec")
+              .formatted(
+                  Quic.unavailabilityCause(),
+                  PlatformDependent.normalizedOs(),
+                  PlatformDependent.normalizedArch()),
+          Quic.unavailabilityCause());
+    }
+  }
+
+  private static void requireOpenPackage() {
+    Module netty = Quic.class.getModule();
+    Module vexor = NettyCompatibility.class.getModule();
+    String name = Quic.class.getPackageName();
+    if (!netty.isOpen(name, vexor)) {
+      throw new IllegalStateException(
+          "QUIC cannot access Netty on the module path; start Java with --add-opens %s/%s=%s"
+              .formatted(netty.getName(), name, vexor.isNamed() ? vexor.getName() : "ALL-UNNAMED"));
+    }
   }
 
   /// Returns true if `check` passes with direct packet I/O, or false if it passes only without it.

@@ -1,6 +1,7 @@
 package org.vexor.packet.probe;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.linux.Syscall;
 
 /// The system calls for which this process's seccomp filter kills the process instead of returning
@@ -82,7 +85,7 @@ final class FatalSyscalls {
                 "-XX:-UsePerfData",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
-                System.getProperty("java.class.path", ""),
+                classPath(),
                 SyscallProbeProcess.class.getName()));
     calls.forEach(call -> command.add(call.name()));
     try {
@@ -109,5 +112,17 @@ final class FatalSyscalls {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
+  }
+
+  /// Returns the class path, and the jars of the module path.
+  private static String classPath() {
+    return Stream.concat(
+            Stream.of(System.getProperty("java.class.path", "")),
+            ModuleLayer.boot().configuration().modules().stream()
+                .flatMap(module -> module.reference().location().stream())
+                .filter(location -> "file".equals(location.getScheme()))
+                .map(URI::getPath))
+        .filter(entry -> !entry.isEmpty())
+        .collect(Collectors.joining(":"));
   }
 }

@@ -1,7 +1,9 @@
 package org.vexor.quic.quiche;
 
 import io.netty.handler.codec.quic.Quic;
+import io.netty.util.Version;
 import java.lang.invoke.MethodHandles;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apiguardian.api.API;
@@ -16,10 +18,18 @@ public final class NettyInternals {
   private NettyInternals() {}
 
   /// Returns the version of the Netty on the class path, or `unknown` if Netty was repackaged
-  /// without its manifest.
+  /// without its version files.
   public static String version() {
-    return Objects.requireNonNullElse(
-        Quic.class.getPackage().getImplementationVersion(), "unknown");
+    // The manifest is faster to read, but in a shaded jar it is the application's.
+    if (TESTED_VERSION.equals(Quic.class.getPackage().getImplementationVersion())) {
+      return TESTED_VERSION;
+    }
+    // A shaded jar keeps the version file of only one Netty artifact.
+    Map<String, Version> versions = Version.identify(Quic.class.getClassLoader());
+    return Optional.ofNullable(versions.get("netty-codec-classes-quic"))
+        .or(() -> versions.values().stream().findFirst())
+        .map(Version::artifactVersion)
+        .orElse("unknown");
   }
 
   /// Looks up the private Netty members without which QUIC cannot run. Returns a description of the

@@ -26,7 +26,8 @@ public final class BlsLibrary {
   /// @throws IllegalStateException if the library could not be loaded
   static void load() {
     if (LOAD_ERROR.isPresent()) {
-      throw new IllegalStateException("cannot load the BLS library: " + LOAD_ERROR.get());
+      throw new IllegalStateException(
+          "cannot load the native BLS library (tech.pegasys:jblst): " + LOAD_ERROR.get());
     }
   }
 

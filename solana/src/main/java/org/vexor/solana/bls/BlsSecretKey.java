@@ -35,6 +35,7 @@ public final class BlsSecretKey {
       throw new IllegalArgumentException(
           "a BLS key needs at least " + LENGTH + " bytes of key material, got " + secret.length);
     }
+    BlsLibrary.load();
     var scalar = new SecretKey();
     scalar.keygen(secret);
     return new BlsSecretKey(scalar);

@@ -67,6 +67,15 @@ final class Ed25519Provider {
     } catch (LinkageError e) {
       loadError = e;
     }
+    System.getLogger(Ed25519.class.getName())
+        .log(
+            System.Logger.Level.WARNING,
+            ("Ed25519 signatures use the JDK's much slower code, because Corretto's native library did not load: %s."
+                    + " Use software.amazon.cryptools:AmazonCorrettoCryptoProvider with the classifier linux-%s,"
+                    + " on Linux with glibc and a java.io.tmpdir that is writable and not mounted noexec")
+                .formatted(
+                    loadError,
+                    "aarch64".equals(System.getProperty("os.arch")) ? "aarch_64" : "x86_64"));
     return new Ed25519Provider(
         JDK.provider, "slow: the native provider is unavailable, " + loadError);
   }
