@@ -65,6 +65,7 @@ public final class Localnet {
   private final Supervisor supervisor;
   private final CompletableFuture<NodeFailure> failure;
   private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private boolean wasInterrupted;
   private OptionalLong begunNs = OptionalLong.empty();
   private boolean isStalled;
 
@@ -281,7 +282,7 @@ public final class Localnet {
         Worker.parking(agent, () -> LockSupport.parkNanos(idleNs)).with(Worker.Policy.CRITICAL));
   }
 
-  /// Runs until the last slot or [#stop], and closes everything. Call once.
+  /// Runs until the last slot, [#stop] or an interrupt, and closes everything. Call once.
   ///
   /// @throws IllegalStateException if a node or another thread failed
   public LocalnetSummary run() {
@@ -293,7 +294,7 @@ public final class Localnet {
       discover();
       while (!parts.leaders().isFinished() && !failure.isDone()) {
         poll();
-        LockSupport.parkNanos(POLL_NS);
+        pause();
       }
       await(() -> tracker.doWork() == 0 && tracker.isSettled(), DRAIN_TIMEOUT);
       network.stopTurbine();
@@ -301,6 +302,9 @@ public final class Localnet {
       sent = client.map(ClientAgent::totals);
     } finally {
       close();
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
     return finish(sent);
   }
@@ -320,10 +324,18 @@ public final class Localnet {
     startGate.atNs().ifPresent(atNs -> listener.discovered(atNs - begunNs.orElseThrow()));
   }
 
+  private void pause() {
+    LockSupport.parkNanos(POLL_NS);
+    if (Thread.interrupted()) {
+      wasInterrupted = true;
+      stop();
+    }
+  }
+
   private void await(BooleanSupplier condition, Duration timeout) {
     long deadlineNs = clockNs.getAsLong() + timeout.toNanos();
     while (!condition.getAsBoolean() && clockNs.getAsLong() - deadlineNs < 0 && !failure.isDone()) {
-      LockSupport.parkNanos(POLL_NS);
+      pause();
     }
   }
 

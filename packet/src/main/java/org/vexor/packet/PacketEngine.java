@@ -24,7 +24,8 @@ public interface PacketEngine extends AutoCloseable {
   int doWork();
 
   /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires. It may
-  /// also return earlier.
+  /// also return earlier, and does so within 100 ms of an interrupt. A virtual thread releases its
+  /// carrier, and may notice a datagram a millisecond later.
   void await(long timeoutNs);
 
   /// Makes the current or next [#await] return. Thread-safe.

@@ -1,7 +1,9 @@
 package org.vexor.packet;
 
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
@@ -15,7 +17,7 @@ import org.vexor.packet.select.Selection;
 /// ```
 ///
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
-/// [#stop] and [#report].
+/// [#stop], [#close] and [#report].
 @API(status = API.Status.STABLE)
 public final class UdpPort implements AutoCloseable {
   /// The maximum time that [#run] blocks at once, so that the engine's periodic work runs even
@@ -25,6 +27,10 @@ public final class UdpPort implements AutoCloseable {
   private final PacketEngine engine;
   private final PacketPort port;
   private volatile boolean stopped;
+  private volatile boolean closed;
+
+  /// Held during [#run] and [#poll], so that [#close] can wait for them.
+  private final ReentrantLock polling = new ReentrantLock();
 
   private UdpPort(PacketEngine engine, PacketPort port) {
     this.engine = engine;
@@ -63,10 +69,16 @@ public final class UdpPort implements AutoCloseable {
     return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
   }
 
-  /// Receives and sends datagrams until [#stop] is called.
+  /// Receives and sends datagrams until [#stop] or [#close] is called, or the thread is
+  /// interrupted. The interrupt status stays set.
   public void run() {
-    while (!stopped) {
-      var _ = poll(MAX_WAIT_NS);
+    polling.lock();
+    try {
+      while (!stopped && !Thread.currentThread().isInterrupted()) {
+        var _ = cycle(MAX_WAIT_NS);
+      }
+    } finally {
+      endPolling();
     }
   }
 
@@ -74,6 +86,30 @@ public final class UdpPort implements AutoCloseable {
   ///
   /// @return the number of datagrams received and sent
   public int poll(long timeoutNs) {
+    polling.lock();
+    try {
+      return cycle(timeoutNs);
+    } finally {
+      endPolling();
+    }
+  }
+
+  private void endPolling() {
+    try {
+      if (closed) {
+        engine.close();
+      }
+    } finally {
+      polling.unlock();
+    }
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck")
+  private int cycle(long timeoutNs) {
+    if (Thread.currentThread().isVirtual()) {
+      // Virtual threads are not preempted, and a busy port never waits.
+      Thread.yield();
+    }
     int work = engine.doWork();
     if (work == 0 && !stopped) {
       engine.await(timeoutNs);
@@ -103,9 +139,19 @@ public final class UdpPort implements AutoCloseable {
     return engine;
   }
 
+  /// Ends [#run] or [#poll], waits for the handler, and frees the port.
   @Override
   public void close() {
-    stopped = true;
-    engine.close();
+    closed = true;
+    stop();
+    Shutdown.await(
+        "the handler of UDP port " + port.localEndpoint(),
+        (timeout, unit) -> {
+          boolean isLocked = polling.tryLock(timeout, unit);
+          if (isLocked) {
+            endPolling();
+          }
+          return isLocked;
+        });
   }
 }

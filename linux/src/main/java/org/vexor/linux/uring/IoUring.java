@@ -76,7 +76,17 @@ public final class IoUring implements AutoCloseable {
   /// @param completions the completion queue size, a power of two above the largest burst
   /// @throws KernelException if io_uring is unavailable or disabled for this process
   public static IoUring open(int submissions, int completions) {
-    UringSetup setup = UringSetup.create(submissions, completions);
+    return of(UringSetup.create(submissions, completions, true));
+  }
+
+  /// Opens a ring that different threads may enter, one at a time. It is slower than that of
+  /// [#open].
+  @API(status = API.Status.INTERNAL)
+  public static IoUring openUnowned(int submissions, int completions) {
+    return of(UringSetup.create(submissions, completions, false));
+  }
+
+  private static IoUring of(UringSetup setup) {
     IoUring opened = null;
     try {
       opened = new IoUring(setup);

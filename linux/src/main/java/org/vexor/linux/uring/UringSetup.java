@@ -46,13 +46,13 @@ record UringSetup(
   private static final int REQUIRED_FEATURES =
       UringLayout.FEAT_SINGLE_MMAP | UringLayout.FEAT_NODROP | UringLayout.FEAT_EXT_ARG;
 
-  static UringSetup create(int submissions, int completions) {
+  static UringSetup create(int submissions, int completions, boolean isSingleIssuer) {
     String what =
         "io_uring with " + submissions + " submission and " + completions + " completion entries";
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment params = arena.allocate(UringLayout.PARAMS_BYTES, 8);
       long result = -Errno.EINVAL;
-      for (int attempt = 0;
+      for (int attempt = isSingleIssuer ? 0 : FLAG_CANDIDATES.length - 1;
           attempt < FLAG_CANDIDATES.length && result == -Errno.EINVAL;
           attempt++) {
         params.fill((byte) 0);

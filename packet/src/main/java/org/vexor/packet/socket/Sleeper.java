@@ -1,6 +1,7 @@
 package org.vexor.packet.socket;
 
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
@@ -14,6 +15,11 @@ import org.vexor.linux.process.PollSet;
 /// only while the owner is waiting.
 @API(status = API.Status.MAINTAINED)
 public final class Sleeper implements AutoCloseable {
+  /// An interrupt does not end a system call, so a longer wait is divided.
+  private static final long INTERRUPT_CHECK_NS = 100_000_000;
+
+  private static final long VIRTUAL_THREAD_PAUSE_NS = 1_000_000;
+
   private final EventFd event = new EventFd();
   private PollSet watchedFiles = pollSet(List.of());
 
@@ -56,10 +62,11 @@ public final class Sleeper implements AutoCloseable {
   }
 
   /// Waits until a descriptor is ready or [#wakeup] is called, for at most `timeoutNs`. Returns at
-  /// once if the timeout is not positive, or if [#wakeup] was called since the last wait.
+  /// once if the timeout is not positive, or if [#wakeup] was called since the last wait. An
+  /// interrupt ends the wait within 100 ms.
   public void await(long timeoutNs) {
     if (begin() && timeoutNs > 0) {
-      int readyCount = watchedFiles.await(timeoutNs);
+      int readyCount = poll(timeoutNs);
       if (readyCount < 0 && readyCount != -Errno.EINTR) {
         throw new KernelException("ppoll", -readyCount, "waiting for datagrams", "");
       }
@@ -68,6 +75,25 @@ public final class Sleeper implements AutoCloseable {
       }
     }
     end();
+  }
+
+  private int poll(long timeoutNs) {
+    Thread thread = Thread.currentThread();
+    long startNs = System.nanoTime();
+    long leftNs = timeoutNs;
+    do {
+      // A virtual thread keeps its carrier during a system call, so it parks between polls.
+      int readyCount =
+          watchedFiles.await(thread.isVirtual() ? 0 : Math.min(leftNs, INTERRUPT_CHECK_NS));
+      if (readyCount != 0) {
+        return readyCount;
+      }
+      if (thread.isVirtual()) {
+        LockSupport.parkNanos(Math.min(leftNs, VIRTUAL_THREAD_PAUSE_NS));
+      }
+      leftNs = timeoutNs - (System.nanoTime() - startNs);
+    } while (leftNs > 0 && !thread.isInterrupted());
+    return 0;
   }
 
   /// Begins a wait that the owner implements itself. The owner must stop waiting when the [#event]

@@ -32,7 +32,7 @@ import org.vexor.packet.socket.SocketPorts;
 /// The io_uring belongs to the first thread that calls [#doWork] or [#await], and is recreated if
 /// another thread starts calling them. While the owning thread is alive, other threads cannot
 /// cancel its receive requests. A port that another thread closes therefore stays bound until the
-/// io_uring is recreated or closed, and for a few milliseconds after that.
+/// io_uring is recreated or the engine is closed.
 @API(status = API.Status.MAINTAINED)
 public final class UringEngine implements SocketEngine {
   private final Instant createdAt;
@@ -108,20 +108,13 @@ public final class UringEngine implements SocketEngine {
     if (ports.isClosed()) {
       return;
     }
-    if (ports.awaitsNothingElse()) {
-      if (receiver.prepareToWait()) {
-        if (ports.beginSleep() && timeoutNs > 0) {
-          receiver.sleep(timeoutNs);
-        }
-        ports.endSleep();
-      }
-    } else {
-      receiver.setSignalling(true);
-      if (receiver.prepareToWait()) {
-        ports.await(timeoutNs);
-      }
-      receiver.setSignalling(false);
+    // A wait in io_uring_enter would count as iowait, and keep the carrier of a virtual thread.
+
+    receiver.setSignalling(true);
+    if (receiver.prepareToWait()) {
+      ports.await(timeoutNs);
     }
+    receiver.setSignalling(false);
   }
 
   @Override

@@ -2,18 +2,24 @@ package org.vexor.packet.uring;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.EventFd;
-import org.vexor.linux.process.PollSet;
 import org.vexor.linux.socket.PacketInfo;
 import org.vexor.linux.uring.IoUring;
 import org.vexor.linux.uring.MultishotReceive;
 import org.vexor.packet.DropReason;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
 import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.socket.BoundSocket;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams through io_uring for all ports of an engine, with one multishot recvmsg
@@ -36,9 +42,7 @@ final class UringReceiver {
   /// event loop), [#receive] returns so that the send queues can be flushed.
   private static final int MAX_PER_CYCLE = 256;
 
-  /// The `user_data` of the poll request on the wakeup eventfd. The IDs of port requests count up
-  /// from 0.
-  private static final long WAKEUP_REQUEST_ID = -1;
+  private static final Duration UNBIND_TIMEOUT = Duration.ofSeconds(2);
 
   private final MultishotReceive multishot = new MultishotReceive(Arena.ofAuto());
   private final EventFd wakeupEvent;
@@ -57,8 +61,8 @@ final class UringReceiver {
 
   private boolean closed;
 
-  /// Whether the poll request on the wakeup eventfd is armed.
-  private boolean wakeupPollArmed;
+  /// The addresses of closed ports whose requests belong to another thread, and keep them bound.
+  private final List<Endpoint> stillBound = new ArrayList<>();
 
   /// Opens the ring and its buffers.
   ///
@@ -104,6 +108,8 @@ final class UringReceiver {
     if (request.isArmed() && enter()) {
       int _ = ring.cancel(request.id());
       boolean _ = enter();
+    } else if (request.isArmed()) {
+      stillBound.add(port.localEndpoint());
     }
     int undeliveredCount = 0;
     for (int i = 0; i < ring.available(); i++) {
@@ -155,15 +161,6 @@ final class UringReceiver {
     return ring.available() == 0;
   }
 
-  /// Waits in io_uring_enter for a datagram, a wakeup or the timeout. The kernel receives the
-  /// datagrams during the same system call.
-  void sleep(long timeoutNs) {
-    if (!wakeupPollArmed) {
-      wakeupPollArmed = ring.poll(wakeupEvent.file(), PollSet.POLLIN, WAKEUP_REQUEST_ID);
-    }
-    int _ = ring.enter(1, timeoutNs);
-  }
-
   /// Refills the buffer ring, rearms ended requests, and enters the ring if it has work. If
   /// entering fails because the ring belongs to another thread, the ring is recreated once its
   /// completions have been handled.
@@ -208,14 +205,18 @@ final class UringReceiver {
 
   /// Recreates the ring for the calling thread.
   private void recreateRing() {
-    IoUring newRing = IoUring.open(SUBMISSION_ENTRIES, COMPLETION_ENTRIES);
+    // A virtual thread keeps changing its carrier, which is the thread that the kernel sees.
+    IoUring newRing =
+        Thread.currentThread().isVirtual()
+            ? IoUring.openUnowned(SUBMISSION_ENTRIES, COMPLETION_ENTRIES)
+            : IoUring.open(SUBMISSION_ENTRIES, COMPLETION_ENTRIES);
     ring.close();
     ring = newRing;
     buffers.moveTo(newRing);
     newRing.signal(wakeupEvent);
     requests.forEach(request -> request.setArmed(false));
     allArmed = false;
-    wakeupPollArmed = false;
+    stillBound.clear();
     newRing.enable();
   }
 
@@ -238,11 +239,7 @@ final class UringReceiver {
 
   /// Handles one completion, and returns 1 if it carried a datagram for an open port, or else 0.
   private int handleCompletion(long requestId, int result, int flags, long receivedNs) {
-    if (requestId == WAKEUP_REQUEST_ID) {
-      wakeupPollArmed = false;
-      boolean _ = wakeupEvent.drain();
-      return 0;
-    }
+
     int frame = IoUring.bufferId(flags);
     if (frame >= 0) {
       buffers.onCompletion(frame);
@@ -335,6 +332,21 @@ final class UringReceiver {
       closed = true;
       ring.close();
       buffers.close();
+      boolean _ = Shutdown.await(UNBIND_TIMEOUT, this::awaitUnbound);
     }
+  }
+
+  /// The kernel cancels the requests of a closed ring in the background, without a notification.
+  private boolean awaitUnbound(long timeout, TimeUnit unit) throws InterruptedException {
+    long deadlineNs = System.nanoTime() + unit.toNanos(timeout);
+    while (!stillBound.isEmpty() && System.nanoTime() - deadlineNs < 0) {
+      try {
+        BoundSocket.open(PortOptions.bind(stillBound.getLast()).withReusePort()).close();
+        stillBound.removeLast();
+      } catch (PortException _) {
+        Thread.sleep(1);
+      }
+    }
+    return stillBound.isEmpty();
   }
 }

@@ -1,0 +1,93 @@
+package org.vexor.packet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.testkit.Await;
+
+/// A port on an application's threads.
+final class UdpPortTest {
+  private static UdpPort openEcho() {
+    return UdpPort.open(
+        "127.0.0.1:0",
+        (port, datagram) ->
+            port.send(datagram.segment(), datagram.offset(), datagram.length(), datagram.source()));
+  }
+
+  private static void assertEchoes(UdpPort udp, int count) throws IOException {
+    try (var socket = new DatagramSocket()) {
+      socket.setSoTimeout(60_000);
+      socket.connect(udp.port().localEndpoint().toSocketAddress());
+      for (int i = 0; i < count; i++) {
+        socket.send(new DatagramPacket(new byte[] {(byte) i}, 1));
+        var reply = new DatagramPacket(new byte[1], 1);
+        socket.receive(reply);
+        assertEquals((byte) i, reply.getData()[0]);
+      }
+    }
+  }
+
+  private static void closeAndRebind(UdpPort udp) throws IOException {
+    Thread.currentThread().interrupt();
+    udp.close();
+    assertTrue(Thread.interrupted());
+    new DatagramSocket(udp.port().localEndpoint().toSocketAddress()).close();
+  }
+
+  @Test
+  void portsOnVirtualThreadsShareTheirCarriers() throws IOException {
+    List<UdpPort> ports =
+        Stream.generate(UdpPortTest::openEcho)
+            .limit(Math.min(16, Runtime.getRuntime().availableProcessors() + 1))
+            .toList();
+    ports.forEach(udp -> Thread.startVirtualThread(udp::run));
+    for (UdpPort udp : ports) {
+      assertEchoes(udp, 100);
+    }
+    for (UdpPort udp : ports) {
+      closeAndRebind(udp);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInterruptEndsRunAndPoll(boolean isVirtual) throws IOException {
+    Thread.Builder threads = isVirtual ? Thread.ofVirtual() : Thread.ofPlatform();
+    UdpPort udp = openEcho();
+    Thread thread =
+        threads.start(
+            () -> {
+              udp.run();
+              int _ = udp.poll(Await.LONG_SLEEP_NS);
+            });
+    assertEchoes(udp, 1);
+    thread.interrupt();
+    Await.until(() -> !thread.isAlive());
+    closeAndRebind(udp);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherThreadCanCloseThePort(boolean stopsFirst) throws Exception {
+    try (var executor = Executors.newSingleThreadExecutor()) {
+      UdpPort udp = openEcho();
+      var running = executor.submit(udp::run);
+      assertEchoes(udp, 1);
+      if (stopsFirst) {
+        udp.stop();
+        running.get();
+      }
+      closeAndRebind(udp);
+      running.get();
+    }
+  }
+}
