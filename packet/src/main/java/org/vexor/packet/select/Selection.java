@@ -19,6 +19,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 ///   [PacketEngines#confirm] has been called, so that the program cannot lock an operator out of a
 ///   remote host; 0 disables the timeout
 /// @param engine the engine's buffer sizes
+/// @param busyPollMicros the `SO_BUSY_POLL` time of AF_XDP sockets; 0 disables busy polling
 @API(status = API.Status.STABLE)
 public record Selection(
     BackendPreference preference,
@@ -27,7 +28,21 @@ public record Selection(
     DeviceMode xdpMode,
     QueueChoice queues,
     int confirmSeconds,
-    EngineOptions engine) {
+    EngineOptions engine,
+    int busyPollMicros) {
+
+  /// Creates criteria without busy polling.
+  public Selection(
+      BackendPreference preference,
+      Endpoint bind,
+      Optional<String> networkInterface,
+      DeviceMode xdpMode,
+      QueueChoice queues,
+      int confirmSeconds,
+      EngineOptions engine) {
+    this(preference, bind, networkInterface, xdpMode, queues, confirmSeconds, engine, 0);
+  }
+
   /// Returns the default criteria, which select the fastest available backend for this address.
   public static Selection automatic(Endpoint bind) {
     return new Selection(
@@ -42,32 +57,68 @@ public record Selection(
 
   /// Returns a copy that requests another backend.
   public Selection withPreference(BackendPreference newValue) {
-    return new Selection(newValue, bind, networkInterface, xdpMode, queues, confirmSeconds, engine);
+    return new Selection(
+        newValue, bind, networkInterface, xdpMode, queues, confirmSeconds, engine, busyPollMicros);
   }
 
   public Selection withInterface(String name) {
     return new Selection(
-        preference, bind, Optional.of(name), xdpMode, queues, confirmSeconds, engine);
+        preference,
+        bind,
+        Optional.of(name),
+        xdpMode,
+        queues,
+        confirmSeconds,
+        engine,
+        busyPollMicros);
   }
 
   public Selection withXdpMode(DeviceMode newValue) {
     return new Selection(
-        preference, bind, networkInterface, newValue, queues, confirmSeconds, engine);
+        preference,
+        bind,
+        networkInterface,
+        newValue,
+        queues,
+        confirmSeconds,
+        engine,
+        busyPollMicros);
   }
 
   public Selection withQueues(QueueChoice newValue) {
     return new Selection(
-        preference, bind, networkInterface, xdpMode, newValue, confirmSeconds, engine);
+        preference,
+        bind,
+        networkInterface,
+        xdpMode,
+        newValue,
+        confirmSeconds,
+        engine,
+        busyPollMicros);
   }
 
   /// Returns a copy with another [#confirmSeconds] timeout.
   public Selection withConfirmation(int seconds) {
-    return new Selection(preference, bind, networkInterface, xdpMode, queues, seconds, engine);
+    return new Selection(
+        preference, bind, networkInterface, xdpMode, queues, seconds, engine, busyPollMicros);
   }
 
   public Selection withEngine(EngineOptions newValue) {
     return new Selection(
-        preference, bind, networkInterface, xdpMode, queues, confirmSeconds, newValue);
+        preference,
+        bind,
+        networkInterface,
+        xdpMode,
+        queues,
+        confirmSeconds,
+        newValue,
+        busyPollMicros);
+  }
+
+  /// Returns a copy with another [#busyPollMicros] time.
+  public Selection withBusyPoll(int micros) {
+    return new Selection(
+        preference, bind, networkInterface, xdpMode, queues, confirmSeconds, engine, micros);
   }
 
   /// @deprecated use the constructor that takes a [BackendPreference]

@@ -105,6 +105,7 @@ final class XdpCandidate implements Candidate {
     return XdpOptions.on(interfaceName)
         .withMode(selection.xdpMode())
         .withQueues(queues)
+        .withBusyPoll(selection.busyPollMicros())
         .withRings(ringEntries, 2 * ringEntries, TRANSMIT_RING_ENTRIES)
         .withConfirmation(selection.confirmSeconds());
   }
