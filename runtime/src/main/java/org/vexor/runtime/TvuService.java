@@ -1,8 +1,8 @@
 package org.vexor.runtime;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -19,6 +19,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.FormatWatch;
 import org.vexor.runtime.status.TvuRow;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.TvuWatch;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
@@ -41,6 +42,12 @@ final class TvuService extends ReportingService {
   /// Large enough for the backlog during JIT compilation at start-up. Without CAP_NET_ADMIN,
   /// net.core.rmem_max caps it.
   private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
+
+  /// So that timers run without traffic.
+  private static final long MAX_QUEUE_WAIT_NS = 20_000_000;
+
+  /// Far less than the work in a congested queue.
+  private static final long BACK_PRESSURE_PAUSE_NS = 200_000;
 
   private static final String OVERLOAD_ADVICE =
       "verification is overloaded; add CPU with --verify-threads N";
@@ -97,25 +104,40 @@ final class TvuService extends ReportingService {
   }
 
   private void addWorkers(NodeContext node, List<PacketEngine> engines, ShredSenders senders) {
-    NodeConfig config = node.config;
     List<Agent> stages = receiver.stages();
-    List<StageIdle> downstream = new ArrayList<>();
+
     // Stages are added in reverse, so that they stop in pipeline order.
     for (int i = stages.size() - 1; i >= 0; i--) {
-      boolean isReceiveStage = i < engines.size();
-      var queueIdle = new StageIdle(config.idle);
-      IntConsumer idle = isReceiveStage ? config.idle.forEngine(engines.get(i))::idle : queueIdle;
-      for (StageIdle next : downstream) {
-        idle = next.wokenBy(idle);
-      }
-      if (!isReceiveStage) {
-        downstream.add(queueIdle);
-      }
-      Runnable wakeup = isReceiveStage ? engines.get(i)::wakeup : () -> {};
+      IntConsumer idle = idleStrategy(i, node.config.idle, engines);
+      Runnable wakeup = i < engines.size() ? engines.get(i)::wakeup : () -> {};
       Agent stage =
           i == 0 ? senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
       node.supervisor().add(new Worker(stage, idle, wakeup, Worker.Policy.CRITICAL));
     }
+  }
+
+  private IntConsumer idleStrategy(int stage, IdleMode mode, List<PacketEngine> engines) {
+    if (mode != IdleMode.SLEEP) {
+      return mode.forQueue()::idle;
+    }
+    IntConsumer awaitInput =
+        receiver
+            .input(stage)
+            .<IntConsumer>map(
+                queue ->
+                    work -> {
+                      if (work == 0) {
+                        queue.await(MAX_QUEUE_WAIT_NS);
+                      }
+                    })
+            .orElseGet(() -> mode.forEngine(engines.get(stage))::idle);
+    return work -> {
+      if (work == 0 && receiver.isBackPressured(stage)) {
+        LockSupport.parkNanos(BACK_PRESSURE_PAUSE_NS);
+      } else {
+        awaitInput.accept(work);
+      }
+    };
   }
 
   private void addRows(NodeContext node) {

@@ -127,6 +127,12 @@ public final class ByteRing {
     return messageCount;
   }
 
+  /// Returns whether more than half of the capacity is in use. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public boolean isHalfFull() {
+    return writePosition.get() - readPosition.get() > capacity / 2;
+  }
+
   /// Returns whether every claimed message has been read.
   public boolean isEmpty() {
     return writePosition.get() == readPosition.get();

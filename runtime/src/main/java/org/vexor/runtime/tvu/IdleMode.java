@@ -12,7 +12,7 @@ import org.vexor.packet.PacketEngine;
 @API(status = API.Status.MAINTAINED)
 public enum IdleMode {
   /// Blocks until a packet arrives, with short pauses at high rates; see [ModeratedWait]. A thread
-  /// that reads a queue backs off.
+  /// that reads a queue is woken by its producer.
   SLEEP("sleep"),
   /// Spins, then yields, then sleeps for up to a millisecond.
   BACKOFF("backoff"),

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
+import java.util.Optional;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -68,6 +69,11 @@ final class AssembleAgent implements Stage {
   @Override
   public int doWork() {
     return ring.read(onMessage, MAX_SHREDS_PER_POLL) + stage.poll();
+  }
+
+  @Override
+  public Optional<ByteRing> input() {
+    return Optional.of(ring);
   }
 
   @Override

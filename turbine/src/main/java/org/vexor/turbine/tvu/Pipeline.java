@@ -5,7 +5,7 @@ import java.util.List;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
-import org.vexor.packet.frame.FrameQueue;
+import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.shred.ShredLayout;
@@ -13,8 +13,6 @@ import org.vexor.turbine.verify.ShredVerifier;
 
 /// Creates and connects the stages of a [TvuReceiver], and opens its ports.
 final class Pipeline {
-  /// The capacity of the verification queue: 80 ms at 100,000 shreds per second.
-  static final int QUEUE_CAPACITY = 8192;
 
   private final TvuReceiver.Wiring wiring;
   private final SlotWindow window;
@@ -45,24 +43,15 @@ final class Pipeline {
                 datagram.receivedNs());
     return List.of(
         new SharedAgent(
-            openReceiveAgent(wiring.engine(), wiring.port(), counters, next), verification));
+            openReceiveAgent(wiring.engine(), wiring.port(), counters, next, StageOutputs.NONE),
+            verification));
   }
 
   /// Returns a receive stage and a stage that verifies and assembles, connected by a queue.
   List<Stage> dedicated() {
-    var queue = new FrameQueue(wiring.engine(), QUEUE_CAPACITY);
-    IntakeCounters stageCounters = counters.forAnotherThread();
-    ReceiveAgent.Next next =
-        (datagram, _) -> {
-          switch (queue.offer(datagram)) {
-            case TAKEN -> {}
-            case FULL -> stageCounters.shed(ShedReason.VERIFY_QUEUE_FULL);
-            case NOT_RETAINED -> stageCounters.shed(ShedReason.NO_FRAME_TO_SPARE);
-          }
-        };
+    var verify = new VerifyAgent(window, verification, counters);
     return List.of(
-        openReceiveAgent(wiring.engine(), wiring.port(), stageCounters, next),
-        new VerifyAgent(queue, window, verification, counters));
+        openDistributingAgent(wiring.engine(), wiring.port(), List.of(verify.queue)), verify);
   }
 
   /// Returns one receive stage per engine, one stage per verifier, and an assembly stage.
@@ -72,12 +61,14 @@ final class Pipeline {
     for (SignatureVerifier signatures : parallelism.verifiers()) {
       workers.add(
           new VerifyWorker(
+              1 + parallelism.moreEngines().size(),
               new ShredVerifier(wiring.leaders(), signatures),
               window,
               assemble,
               counters.forAnotherThread(),
               wiring.clockNs()));
     }
+    List<ShredQueue> queues = workers.stream().map(worker -> worker.queue).toList();
     List<Stage> stages = new ArrayList<>();
     PortOptions options =
         parallelism.moreEngines().isEmpty() ? wiring.port() : wiring.port().withReusePort();
@@ -86,41 +77,48 @@ final class Pipeline {
       // SO_REUSEPORT, both nodes would silently share the port.
       wiring.engine().open(wiring.port(), (_, _) -> {}).close();
     }
-    stages.add(openDistributingAgent(wiring.engine(), options, workers));
+    stages.add(openDistributingAgent(wiring.engine(), options, queues));
     for (PacketEngine engine : parallelism.moreEngines()) {
-      stages.add(openDistributingAgent(engine, options.withBind(port().localEndpoint()), workers));
+      stages.add(openDistributingAgent(engine, options.withBind(port().localEndpoint()), queues));
     }
     stages.addAll(workers);
     stages.add(assemble);
     return stages;
   }
 
-  /// Creates a receive stage that sends all shreds of an FEC set to the same worker.
+  /// Creates a receive stage that sends all shreds of an FEC set to the same queue.
   private ReceiveAgent openDistributingAgent(
-      PacketEngine engine, PortOptions options, List<VerifyWorker> workers) {
+      PacketEngine engine, PortOptions options, List<ShredQueue> queues) {
     IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
         (datagram, headers) -> {
           long set = headers.slot() + headers.fecSetIndex() / ShredLayout.SET_SHREDS;
-          if (!workers.get(Math.floorMod(set, workers.size())).offer(datagram, headers.length())) {
+          if (!queues.get(Math.floorMod(set, queues.size())).offer(datagram, headers.length())) {
             stageCounters.shed(ShedReason.VERIFY_QUEUE_FULL);
           }
         };
-    return openReceiveAgent(engine, options, stageCounters, next);
+    return openReceiveAgent(
+        engine,
+        options,
+        stageCounters,
+        next,
+        new StageOutputs(queues.stream().map(queue -> queue.ring).toArray(ByteRing[]::new)));
   }
 
   private ReceiveAgent openReceiveAgent(
       PacketEngine engine,
       PortOptions options,
       IntakeCounters stageCounters,
-      ReceiveAgent.Next next) {
+      ReceiveAgent.Next next,
+      StageOutputs outputs) {
     var agent =
         new ReceiveAgent(
             engine,
             window,
             stageCounters,
             new FloodFilter(wiring.shredVersion(), wiring.clockNs()),
-            next);
+            next,
+            outputs);
     PacketPort port = engine.open(options, agent);
     // Another thread may enable the XDP shred filter for all receive queues. Passing -1 leaves the
     // filter off, but makes this port collect the filter's drop counts for its own queues.

@@ -21,6 +21,7 @@ final class ReceiveAgent implements Stage, DatagramHandler {
   private final IntakeCounters counters;
   private final FloodFilter floodFilter;
   private final Next next;
+  private final StageOutputs outputs;
   private final ShredView headers = new ShredView();
 
   ReceiveAgent(
@@ -28,7 +29,9 @@ final class ReceiveAgent implements Stage, DatagramHandler {
       SlotWindow window,
       IntakeCounters counters,
       FloodFilter floodFilter,
-      Next next) {
+      Next next,
+      StageOutputs outputs) {
+    this.outputs = outputs;
     this.engine = engine;
     this.window = window;
     this.counters = counters;
@@ -56,7 +59,14 @@ final class ReceiveAgent implements Stage, DatagramHandler {
   @Override
   public int doWork() {
     floodFilter.tick();
-    return engine.doWork();
+    int work = outputs.isCongested() ? 0 : engine.doWork();
+    outputs.signal();
+    return work;
+  }
+
+  @Override
+  public StageOutputs outputs() {
+    return outputs;
   }
 
   @Override

@@ -9,8 +9,7 @@ import org.apiguardian.api.API;
 public enum ShedReason {
   /// The verification queue was full.
   VERIFY_QUEUE_FULL,
-  /// The packet engine had no spare receive buffer, so the shred could not be queued for
-  /// verification.
+  /// Unused, since queued shreds hold no receive buffer.
   NO_FRAME_TO_SPARE,
   /// Invalid shreds had used up the rate limit on signature checks, and no other shred of the same
   /// FEC set was verified in time.

@@ -8,8 +8,6 @@ import org.apiguardian.api.API;
 public enum ThreadingMode {
   /// All stages run on one thread.
   SHARED,
-  /// One thread receives and filters shreds, and another verifies them and assembles blocks. A
-  /// burst then waits in the packet engine's own buffers, which hold more than the kernel's socket
-  /// buffer.
+  /// One thread receives and filters shreds, and another verifies them and assembles blocks.
   DEDICATED
 }

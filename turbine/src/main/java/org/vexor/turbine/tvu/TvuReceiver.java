@@ -9,6 +9,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.frame.ByteRing;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockAssembler;
@@ -40,12 +41,12 @@ public final class TvuReceiver implements Agent {
   private final SlotWindow window;
   private final IntakeCounters counters;
   private final List<Stage> stages;
+  private final Runnable wakeup;
   private final ShredSources sources;
 
   /// The dependencies of a receiver. The sinks are called on the thread that assembles blocks.
   ///
-  /// @param engine polled and closed by the receiver. For [ThreadingMode#DEDICATED], size it with
-  ///   [#engineOptions]
+  /// @param engine polled and closed by the receiver. Size it with [#engineOptions]
   /// @param clockNs a monotonic clock
   /// @param recovered receives every shred that erasure coding recovers
   /// @param kept receives every verified shred of an open slot that was neither received nor
@@ -193,19 +194,15 @@ public final class TvuReceiver implements Agent {
       stages = threading == ThreadingMode.SHARED ? pipeline.shared() : pipeline.dedicated();
     }
     port = pipeline.port();
+    wakeup = stages.getLast().input().<Runnable>map(ring -> ring::wakeup).orElse(engine::wakeup);
     wiring.repair().ifPresent(desk -> desk.onRepaired(this::wakeup));
   }
 
-  /// Returns engine options with enough frames for reception and, in this threading mode, for the
-  /// verification queue.
+  /// Returns engine options with enough frames for reception, in any threading mode.
   public static EngineOptions engineOptions(ThreadingMode threading) {
     EngineOptions options = EngineOptions.DEFAULT;
-    int queued =
-        switch (threading) {
-          case SHARED -> 0;
-          case DEDICATED -> Pipeline.QUEUE_CAPACITY;
-        };
-    return options.withFrames(RECEIVE_FRAMES + queued, options.sendFrames());
+
+    return options.withFrames(RECEIVE_FRAMES, options.sendFrames());
   }
 
   /// Returns the agents of the stages in pipeline order; the first drives the engine. Run each on
@@ -213,6 +210,20 @@ public final class TvuReceiver implements Agent {
   @API(status = API.Status.INTERNAL)
   public List<Agent> stages() {
     return List.copyOf(stages);
+  }
+
+  /// Returns the queue that one of the [#stages] reads, on which its thread can wait; empty for a
+  /// receive stage.
+  @API(status = API.Status.INTERNAL)
+  public Optional<ByteRing> input(int stage) {
+    return stages.get(stage).input();
+  }
+
+  /// Returns whether one of the [#stages] leaves its input unread until a later stage has caught
+  /// up.
+  @API(status = API.Status.INTERNAL)
+  public boolean isBackPressured(int stage) {
+    return stages.get(stage).outputs().isCongested();
   }
 
   /// Calls `doWork` of every stage once.
@@ -248,12 +259,10 @@ public final class TvuReceiver implements Agent {
     return engine;
   }
 
-  /// Wakes the receiver if it runs on one thread and is blocked in the engine. Call it after
-  /// offering a datagram to an additional source. Thread-safe.
+  /// Wakes the thread that assembles blocks. Call it after offering a datagram to an additional
+  /// source. Thread-safe.
   public void wakeup() {
-    if (stages.size() == 1) {
-      engine.wakeup();
-    }
+    wakeup.run();
   }
 
   /// Returns the statistics of each shred source. Thread-safe.

@@ -1,31 +1,32 @@
 package org.vexor.turbine.tvu;
 
 import java.lang.foreign.MemorySegment;
-import org.vexor.packet.frame.FrameQueue;
+import java.util.Optional;
+import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 /// The second stage in [ThreadingMode#DEDICATED]: takes the shreds that passed the filter from a
 /// queue, verifies them, and assembles blocks.
-final class VerifyAgent implements Stage, FrameQueue.Taker {
+final class VerifyAgent implements Stage {
   /// The maximum number of shreds per call of [#doWork]. Each takes a few microseconds.
   private static final int MAX_SHREDS_PER_POLL = 256;
 
-  private final FrameQueue queue;
+  final ShredQueue queue = new ShredQueue(1, this::onShred);
   private final SlotWindow window;
   private final VerifyStage stage;
   private final IntakeCounters counters;
   private final ShredView headers = new ShredView();
 
-  VerifyAgent(FrameQueue queue, SlotWindow window, VerifyStage stage, IntakeCounters counters) {
-    this.queue = queue;
+  VerifyAgent(SlotWindow window, VerifyStage stage, IntakeCounters counters) {
+
     this.window = window;
     this.stage = stage;
     this.counters = counters;
   }
 
-  @Override
-  public void onFrame(MemorySegment segment, long offset, int length, long receivedNs) {
+  private void onShred(
+      MemorySegment segment, long offset, int length, long sender, long receivedNs) {
     ShredRefusal refusal = headers.parseHeaders(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
       // Filter again, because the range of accepted slots may have moved while the shred was
@@ -33,7 +34,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
-      stage.onShred(headers, segment, offset, queue.source(), receivedNs);
+      stage.onShred(headers, segment, offset, sender, receivedNs);
     } else {
       counters.countRefused(refusal);
     }
@@ -41,7 +42,12 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
 
   @Override
   public int doWork() {
-    return queue.drain(this, MAX_SHREDS_PER_POLL) + stage.poll();
+    return queue.drain(MAX_SHREDS_PER_POLL) + stage.poll();
+  }
+
+  @Override
+  public Optional<ByteRing> input() {
+    return Optional.of(queue.ring);
   }
 
   @Override
@@ -52,10 +58,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
   /// Verifies the queued shreds and abandons all open slots. Close the previous stage first.
   @Override
   public void onClose() {
-    queue.close();
-    while (queue.drain(this, MAX_SHREDS_PER_POLL) > 0) {
-      // The loop ends, because a closed queue accepts no new shreds.
-    }
+    int _ = queue.drain(Integer.MAX_VALUE);
     stage.finish();
   }
 }

@@ -9,12 +9,15 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Backend;
@@ -26,6 +29,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
@@ -33,6 +37,7 @@ import org.vexor.packet.uring.UringEngine;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.testkit.Allocations;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
@@ -71,10 +76,14 @@ final class DedicatedStagesTest {
   }
 
   private static TvuReceiver receiver(PacketEngine engine, Endpoint bind) {
+    return receiver(engine, bind, 0);
+  }
+
+  private static TvuReceiver receiver(PacketEngine engine, Endpoint bind, int verifiers) {
     return new TvuReceiver(
         new TvuReceiver.Wiring(
             engine,
-            PortOptions.bind(bind),
+            PortOptions.bind(bind).withReceiveBufferBytes(64 << 20),
             VERSION,
             SlotLeaders.always(LEADER.publicKey()),
             new Ed25519Verifier(),
@@ -88,7 +97,10 @@ final class DedicatedStagesTest {
               public void abandoned(BlockSummary partial, AbandonReason reason) {}
             },
             ShredSink.NONE),
-        ThreadingMode.DEDICATED);
+        ThreadingMode.DEDICATED,
+        new Parallelism(
+            List.of(),
+            Stream.<SignatureVerifier>generate(Ed25519Verifier::new).limit(verifiers).toList()));
   }
 
   /// Generates slots of three FEC sets each.
@@ -159,29 +171,59 @@ final class DedicatedStagesTest {
     assertEquals(0, receiver.port().counters().dropped(DropReason.RECEIVE_NO_FRAME));
   }
 
-  /// Without a verifying thread, the overflow is counted as shed and reception continues.
+  /// The burst is larger than all queues together, and a later stage runs only when the earlier
+  /// ones cannot.
   @ParameterizedTest
-  @EnumSource(Sockets.class)
-  void shedsWhenVerifyQueueIsFull(Sockets sockets) {
-    generateSlots(100, 45); // 8640 shreds
-    TvuReceiver receiver = receiver(sockets.open(), Endpoint.loopback(0));
-    try (var sender = new BatchEngine(EngineOptions.DEFAULT)) {
-      PacketPort from = sender.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
-      Agent reception = receiver.stages().get(0);
-      var failures = new ArrayList<Throwable>();
-      long sent;
-      try (var _ = start(reception, failures)) {
-        sent = sendAll(sender, from, receiver);
-        Await.until(() -> receiver.counters().datagrams() == sent);
-        // The last datagram is counted as received before it is counted as shed.
-        Await.until(() -> receiver.counters().unaccounted() <= 8192);
-        assertEquals(8192, receiver.counters().unaccounted(), "in the queue");
+  @ValueSource(ints = {0, 1, 2})
+  void aBurstWaitsInTheReceiveBufferWhileAQueueIsFull(int verifiers) {
+    generateSlots(100, 100);
+    var network = new MemoryNetwork(1, System::nanoTime);
+    TvuReceiver receiver =
+        receiver(
+            network.engine(EngineOptions.DEFAULT.withFrames(32_768, 64)),
+            Endpoint.loopback(1),
+            verifiers);
+    try (PacketEngine sender = network.engine(EngineOptions.DEFAULT)) {
+      PacketPort from = sender.open(PortOptions.bind(Endpoint.loopback(2)), (_, _) -> {});
+      for (MemorySegment shred : shreds) {
+        assertTrue(from.send(shred, 0, (int) shred.byteSize(), Endpoint.loopback(1)));
+        sender.doWork();
       }
-      receiver.stages().get(1).onClose();
-      assertEquals(sent - 8192, receiver.counters().shedCount(ShedReason.VERIFY_QUEUE_FULL));
-      assertEquals(sent - 8192, receiver.counters().drops().get("verify_queue_full"));
-      assertEquals(0, receiver.counters().unaccounted());
-      assertEquals(List.of(), failures);
+    }
+    while (receiver.stages().stream().anyMatch(stage -> ((Stage) stage).doWork() > 0)) {}
+    assertEquals(shreds.size(), receiver.counters().datagrams());
+    assertEquals(0, receiver.counters().shedCount(ShedReason.VERIFY_QUEUE_FULL));
+    assertEquals(100, receiver.finishedBlocks());
+    receiver.onClose();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aStageWakesTheNext(int verifiers) {
+    generateSlots(100, 3);
+    TvuReceiver receiver = receiver(Sockets.BATCH.open(), Endpoint.loopback(0), verifiers);
+    List<Thread> threads =
+        IntStream.range(1, receiver.stages().size())
+            .mapToObj(
+                stage ->
+                    Thread.ofPlatform()
+                        .daemon()
+                        .start(
+                            () -> {
+                              while (!Thread.interrupted()) {
+                                receiver.input(stage).orElseThrow().await(Await.LONG_SLEEP_NS);
+                                ((Stage) receiver.stages().get(stage)).doWork();
+                              }
+                            }))
+            .toList();
+    Await.until(
+        () -> threads.stream().allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING));
+    try (var sender = new BatchEngine(EngineOptions.DEFAULT);
+        var _ = start(receiver.stages().getFirst(), new ArrayList<>())) {
+      sendAll(sender, sender.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {}), receiver);
+      Await.until(() -> receiver.finishedBlocks() > 0);
+    } finally {
+      threads.forEach(Thread::interrupt);
     }
   }
 

@@ -14,16 +14,13 @@ import picocli.CommandLine.Option;
 /// The options for the threading and idle strategy of the TVU, the pipeline that receives shreds,
 /// verifies them and assembles blocks.
 final class ThreadOptions {
-  /// The minimum number of cores at which `--threads auto` selects dedicated threads: two for the
-  /// TVU, one for garbage collection and the other threads, and one for the kernel.
-  private static final int CORES_FOR_DEDICATED = 4;
 
   @Option(
       names = "--threads",
       paramLabel = "MODE",
       defaultValue = "auto",
       description = {
-        "Threads that receive and verify shreds: shared (one for both tasks), dedicated (one for each), or auto (dedicated with at least 4 cores, or else shared) (default ${DEFAULT-VALUE})",
+        "Threads that receive and verify shreds: shared (one for both tasks), dedicated (one for each), or auto, which is shared (default ${DEFAULT-VALUE})",
         "Ignored if --verify-threads is above 0 or --receive-threads is above 1"
       })
   private String threadingModeName = "auto";
@@ -77,9 +74,7 @@ final class ThreadOptions {
 
   ThreadingMode threading() throws UserException {
     if (threadingModeName.equals("auto")) {
-      return Runtime.getRuntime().availableProcessors() >= CORES_FOR_DEDICATED
-          ? ThreadingMode.DEDICATED
-          : ThreadingMode.SHARED;
+      return ThreadingMode.SHARED;
     }
     return BackendOptions.parseChoice(
         "--threads",
