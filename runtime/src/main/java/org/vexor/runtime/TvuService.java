@@ -7,7 +7,9 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
+import org.vexor.base.MemoryBudget;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.packet.Backend;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
@@ -228,7 +230,7 @@ final class TvuService extends ReportingService {
               PacketEngines.groupView(engines),
               PortOptions.bind(node.bindAddress())
                   .withSenders(config.tvuSenders)
-                  .withReceiveBufferBytes(RECEIVE_BUFFER_BYTES),
+                  .withReceiveBufferBytes(receiveBufferBytes(engines.getFirst())),
               node.shredVersion(),
               node.leaders().orElse(SlotLeaders.always(Pubkey.ZERO)),
               node.leaders().isPresent() ? node.environment().verifier() : ACCEPT_ALL,
@@ -246,6 +248,16 @@ final class TvuService extends ReportingService {
       engines.forEach(PacketEngine::close);
       throw e;
     }
+  }
+
+  /// With AF_XDP the socket takes the overflow of a ring, and drivers then spend a page on each
+  /// packet.
+  private static int receiveBufferBytes(PacketEngine engine) {
+    boolean hasMemory =
+        MemoryBudget.HEAP_BYTES >= MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB);
+    return hasMemory && engine.report().backend() == Backend.AF_XDP
+        ? 2 * RECEIVE_BUFFER_BYTES
+        : RECEIVE_BUFFER_BYTES;
   }
 
   private Worker decoder(DecodeQueue queue) {

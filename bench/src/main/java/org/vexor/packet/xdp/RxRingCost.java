@@ -64,6 +64,7 @@ public final class RxRingCost {
       cost.run(
           new Receiver(
               cost.memory,
+              0,
               ports,
               new FrameParser(true),
               EngineOptions.DEFAULT.maxPayloadBytes(),

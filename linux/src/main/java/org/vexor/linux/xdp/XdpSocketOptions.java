@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// @param frames the number of UMEM frames; enough for the rings, or they starve each other
 /// @param frameBytes 2048, or 4096 for packets over 1792 bytes and for some drivers; a received
 ///   packet starts 256 bytes (XDP_PACKET_HEADROOM) into its frame
-/// @param fillEntries less than `frames`; twice `receiveEntries` absorbs a pause
+/// @param fillEntries twice `receiveEntries` absorbs a pause
 /// @param completionEntries at least `transmitEntries`, so that a full TX ring can always complete
 /// @param receiveEntries 0 for a send-only socket
 /// @param transmitEntries 0 for a receive-only socket
@@ -38,12 +38,7 @@ public record XdpSocketOptions(
     if (frameBytes < 2048 || frameBytes > 4096) {
       throw new IllegalArgumentException("frameBytes must be 2048 or 4096, not " + frameBytes);
     }
-    if (fillEntries >= frames) {
-      throw new IllegalArgumentException(
-          ("fillEntries (%d) must be less than frames (%d), because some frames are"
-                  + " always in use")
-              .formatted(fillEntries, frames));
-    }
+
     if (completionEntries < transmitEntries) {
       throw new IllegalArgumentException(
           "completionEntries (%d) must be at least transmitEntries (%d)"

@@ -53,8 +53,7 @@ final class XdpLayoutsTest {
   void rejectsInvalidSizes() {
     assertThrows(
         IllegalArgumentException.class, () -> new XdpSocketOptions(4096, 2048, 1000, 64, 64, 64));
-    assertThrows(
-        IllegalArgumentException.class, () -> new XdpSocketOptions(64, 2048, 64, 64, 64, 64));
+    assertEquals(64, new XdpSocketOptions(64, 2048, 64, 64, 64, 64).fillEntries());
     assertThrows(
         IllegalArgumentException.class, () -> new XdpSocketOptions(4096, 1024, 64, 64, 64, 64));
     assertThrows(

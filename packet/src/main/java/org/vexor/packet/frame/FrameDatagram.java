@@ -9,6 +9,7 @@ import org.vexor.packet.Datagram;
 public final class FrameDatagram implements Datagram {
   private final MemorySegment frames;
   private final FrameLedger ledger;
+  private final long tag;
   private int frame;
   private long offset;
   private int length;
@@ -25,6 +26,13 @@ public final class FrameDatagram implements Datagram {
   /// @param frames the memory of all frames
   /// @param ledger the pool in which [#retain] retains the frame
   public FrameDatagram(MemorySegment frames, FrameLedger ledger) {
+    this(frames, ledger, 0);
+  }
+
+  /// Creates a datagram whose [#retain] sets the bits of `tag` in its result, to identify the pool.
+  @API(status = API.Status.INTERNAL)
+  public FrameDatagram(MemorySegment frames, FrameLedger ledger, long tag) {
+    this.tag = tag;
     this.frames = frames;
     this.ledger = ledger;
   }
@@ -105,6 +113,6 @@ public final class FrameDatagram implements Datagram {
 
   @Override
   public long retain() {
-    return ledger.retain(frame) ? frame : NOT_RETAINED;
+    return ledger.retain(frame) ? tag | frame : NOT_RETAINED;
   }
 }

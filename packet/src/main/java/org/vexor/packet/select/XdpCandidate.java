@@ -111,10 +111,7 @@ final class XdpCandidate implements Candidate {
   }
 
   private static XdpSizes sizes(Selection selection, List<Integer> queues, DeviceFacts device) {
-    NicLayout nic = NicLayout.read(device.link().name());
-    int activeQueues =
-        new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
-            .inUse(queues);
+    int activeQueues = NicLayout.read(device.link().name()).inUse(queues);
     return XdpSizes.of(
         selection.engine().receiveFrames(),
         activeQueues,

@@ -1,5 +1,6 @@
 package org.vexor.packet.xdp;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
@@ -10,7 +11,8 @@ import org.vexor.packet.xdp.device.RingSizes;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// The layout of an engine's UMEM, the packet memory that it shares with the kernel for AF_XDP.
+/// The layout of an engine's packet memory. Each queue has its own UMEM, because the kernel would
+/// allocate 128 bytes for every frame of a shared one on each queue (xp_create_and_assign_umem).
 ///
 /// @param receiveFrames the number of receive frames
 /// @param transmitFrames the number of transmit frames, in addition to the receive frames
@@ -24,6 +26,9 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
 
   /// The space that the kernel leaves before each received packet (XDP_PACKET_HEADROOM).
   private static final int KERNEL_HEADROOM_BYTES = 256;
+
+  /// The receive frames of a queue that becomes active after the engine has opened.
+  private static final int LATE_QUEUE_FRAMES = 2048;
 
   /// Computes the layout for the given options.
   public static MemoryPlan of(XdpOptions xdpOptions, EngineOptions options) {
@@ -52,19 +57,30 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     return nic.inUse(xdpOptions.queues()) * nic.hostFrames(xdpOptions.mode());
   }
 
-  /// Allocates the UMEM. Some receive frames are reserved, so that handlers cannot retain them: an
-  /// eighth of the requested frames, plus all that were added for the driver in zero-copy mode.
-  PacketMemory allocate(EngineOptions options) {
-    int reservedFrames =
-        receiveFrames - options.receiveFrames() + Math.max(1, options.receiveFrames() / 8);
-    return new PacketMemory(receiveFrames, transmitFrames, reservedFrames, frameBytes);
-  }
-
-  /// Creates the engine's queues. Each is filled with at most an equal share of the receive frames,
-  /// which are divided among the active queues.
-  List<XdpQueue> queues(XdpOptions xdpOptions, PacketMemory memory) {
+  /// Creates the engine's queues. The active ones divide the receive frames, and the first also has
+  /// the transmit frames.
+  List<XdpQueue> queues(XdpOptions xdpOptions) {
     NicLayout nic = NicLayout.read(xdpOptions.networkInterface());
     int hostFrames = nic.hostFrames(xdpOptions.mode());
+    int share = Math.max(2, (receiveFrames / nic.inUse(xdpOptions.queues()) - hostFrames) & ~1);
+    List<XdpQueue> queues = new ArrayList<>();
+    for (int number : xdpOptions.queues()) {
+      int ownFrames =
+          queues.isEmpty() || number < nic.queues() ? share : Math.min(share, LATE_QUEUE_FRAMES);
+      int transmit = queues.isEmpty() ? transmitFrames : 0;
+      // Handlers cannot retain these, so that reception continues.
+      int reserved = hostFrames + Math.max(1, ownFrames / 8);
+      queues.add(
+          new XdpQueue(
+              number,
+              ringSizes(xdpOptions, ownFrames, hostFrames),
+              hostFrames,
+              () -> new PacketMemory(ownFrames + hostFrames, transmit, reserved, frameBytes)));
+    }
+    return List.copyOf(queues);
+  }
+
+  private RingSizes ringSizes(XdpOptions xdpOptions, int ownFrames, int hostFrames) {
     // Round the requested entries plus the driver's frames up to a power of two, but keep the fill
     // ring smaller than the total number of frames.
     int fillRingEntries =
@@ -79,17 +95,12 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
                 fillRingEntries - fillRingEntries / 4,
                 Math.min(fillRingEntries, xdpOptions.receiveEntries()))
             + hostFrames;
-    int framesPerQueue = Math.max(1, receiveFrames / nic.inUse(xdpOptions.queues()));
-    var sizes =
-        new RingSizes(
-            xdpOptions.receiveEntries(),
-            fillRingEntries,
-            xdpOptions.transmitEntries(),
-            Math.min(targetFilledFrames, framesPerQueue),
-            xdpOptions.busyPollMicros());
-    return xdpOptions.queues().stream()
-        .map(number -> new XdpQueue(number, memory, sizes, hostFrames))
-        .toList();
+    return new RingSizes(
+        xdpOptions.receiveEntries(),
+        fillRingEntries,
+        xdpOptions.transmitEntries(),
+        Math.min(targetFilledFrames, ownFrames + hostFrames),
+        xdpOptions.busyPollMicros());
   }
 
   /// Returns the total number of frames.
@@ -99,8 +110,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
 
   /// Returns the number of bytes of UMEM that count against RLIMIT_MEMLOCK.
   ///
-  /// @param engines the number of engines with this layout. Each has one UMEM, which its sockets
-  ///   share
+  /// @param engines the number of engines with this layout
   public long lockedBytes(int engines) {
     return (long) engines * frames() * frameBytes;
   }

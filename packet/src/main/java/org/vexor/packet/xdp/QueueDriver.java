@@ -1,22 +1,22 @@
 package org.vexor.packet.xdp;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.xdp.XdpStatistics;
 import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// Manages one AF_XDP queue on the engine's thread: it counts kernel drops, detects transmit
-/// stalls, and advances the lifecycle of the queue's socket (its [QueueSession]). The other
-/// lifecycle steps run on the control thread of the [XdpDevice]. Not thread-safe.
+/// Manages one AF_XDP queue on the engine's thread: it receives, counts kernel drops, detects
+/// transmit stalls, and advances the lifecycle of the queue's socket (its [QueueSession]). The
+/// other lifecycle steps run on the control thread of the [XdpDevice]. Not thread-safe.
 ///
 /// An *attachment* is the generation number of the interface's XDP program, which changes when the
 /// program is reloaded. A session of an earlier generation is *stale*.
@@ -48,8 +48,17 @@ final class QueueDriver {
 
   private TrafficCounters filterDropCounters;
   private int stalledTicks;
+  private final Supplier<Receiver> newReceiver;
 
-  QueueDriver(XdpQueue queue, XdpDevice device, TrafficCounters counters) {
+  /// Created with the first session, when the queue has memory.
+  private @Nullable Receiver receiver;
+
+  /// Whether the [QueuePoller] has this queue on its list.
+  boolean isScheduled;
+
+  QueueDriver(
+      XdpQueue queue, XdpDevice device, TrafficCounters counters, Supplier<Receiver> newReceiver) {
+    this.newReceiver = newReceiver;
     this.queue = queue;
     this.device = device;
     this.counters = counters;
@@ -106,9 +115,43 @@ final class QueueDriver {
     return Optional.empty();
   }
 
+  void setDevice(DeviceState state) {
+    if (receiver != null) {
+      receiver.setDevice(state, device.driver());
+    }
+  }
+
+  /// Receives a batch from the session that [#poll] returned, and returns its size.
+  int receive(QueueSession session) {
+    if (receiver == null) {
+      receiver = newReceiver.get();
+    }
+    int _ = queue.memory().receive().reclaim();
+    int received = receiver.receive(session.rings());
+    session.grantCredit();
+    if (received == 0) {
+      int _ = session.wakeReceive();
+    }
+    return received;
+  }
+
+  /// Returns whether the RX ring has a packet, after waking the NIC driver if needed.
+  boolean hasPacket() {
+    Optional<QueueSession> session = queue.session();
+    if (session.isEmpty() || session.get().state() != QueueSession.State.BOUND) {
+      return false;
+    }
+    int _ = session.get().wakeReceive();
+    return session.get().rings().available(1) > 0;
+  }
+
   /// Returns the attachment of the session in use, or 0 if there is none.
   int activeAttachment() {
     return activeAttachment;
+  }
+
+  boolean isSessionStale() {
+    return isSessionStale;
   }
 
   /// Hands the session back to the control thread for closing if [#poll] found it stale. No thread
@@ -121,20 +164,9 @@ final class QueueDriver {
     }
   }
 
-  /// Adds the descriptor of the session in use, if any, to `descriptors`.
-  void addDescriptorTo(List<FileDescriptor> descriptors) {
-    if (activeAttachment != 0) {
-      queue.session().ifPresent(session -> descriptors.add(session.descriptor()));
-    }
-  }
-
-  /// Makes the socket engine's `await` also return when one of these queues has a packet.
-  static void updatePollSet(QueueDriver[] drivers, SocketEngine socketEngine) {
-    List<FileDescriptor> descriptors = new ArrayList<>();
-    for (QueueDriver driver : drivers) {
-      driver.addDescriptorTo(descriptors);
-    }
-    socketEngine.alsoAwait(descriptors);
+  /// Returns the descriptor of the session in use, if any.
+  Optional<FileDescriptor> descriptor() {
+    return queue.session().filter(_ -> activeAttachment != 0).map(QueueSession::descriptor);
   }
 
   /// Counts the kernel's drops and checks for a transmit stall. Called once per second.

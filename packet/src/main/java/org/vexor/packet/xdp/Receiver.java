@@ -10,8 +10,8 @@ import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueRings;
 import org.vexor.packet.xdp.header.FrameParser;
 
-/// Reads packets from the RX rings of an engine's AF_XDP queues, and passes each datagram to the
-/// handler of its port. Not thread-safe. Does not allocate.
+/// Reads packets from the RX ring of an AF_XDP queue, and passes each datagram to the handler of
+/// its port. Not thread-safe. Does not allocate.
 final class Receiver {
   /// The maximum number of packets per batch. The ring indexes are published once per batch.
   private static final int BATCH_SIZE = 64;
@@ -19,7 +19,7 @@ final class Receiver {
   /// No further batch is read from a queue once this many packets have been read from it in one
   /// duty cycle (one iteration of the engine's event loop), so that the other queues are served
   /// too.
-  private static final int MAX_PER_CYCLE = 256;
+  static final int MAX_PER_CYCLE = 256;
 
   private final MemorySegment frames;
   private final PortTable ports;
@@ -36,9 +36,11 @@ final class Receiver {
 
   /// Creates a receiver for the ports in `ports`.
   ///
+  /// @param frameTag identifies the queue in the handles of retained frames
   /// @param engineCounters counts the drops that cannot be attributed to a port
   Receiver(
       PacketMemory memory,
+      long frameTag,
       PortTable ports,
       FrameParser parser,
       int maxPayloadBytes,
@@ -48,7 +50,7 @@ final class Receiver {
     this.parser = parser;
     this.maxPayloadBytes = maxPayloadBytes;
     this.engineCounters = engineCounters;
-    datagram = new FrameDatagram(memory.segment(), memory.receive());
+    datagram = new FrameDatagram(memory.segment(), memory.receive(), frameTag);
   }
 
   /// Sets the receiving interface, and decides from its driver and XDP mode whether to verify UDP

@@ -14,7 +14,7 @@ import org.vexor.packet.PacketPort;
 /// (UMEM).
 final class SocketHandlerAdapter implements DatagramHandler, Datagram {
   /// The bit that is set in the handle of a retained frame of the socket engine. The handles of
-  /// UMEM frames are small non-negative numbers, so they never have it.
+  /// UMEM frames never have it.
   static final long SOCKET_FRAME_TAG = 1L << 62;
 
   private final DatagramHandler handler;

@@ -74,6 +74,11 @@ final class SocketTrafficMonitor {
   /// The number of datagrams received through AF_XDP between the last two decays.
   private long lastIntervalXdpCount;
 
+  private long previousOverflowed;
+
+  /// Overflow packets that may still be in the socket.
+  private long pendingOverflow;
+
   private int faultySeconds;
   private int elapsedSeconds;
 
@@ -137,9 +142,11 @@ final class SocketTrafficMonitor {
 
   /// Updates the note and checks for a fault. Called once per second.
   ///
+  /// @param overflowed the packets that full rings have sent to the kernel sockets of any engine
   /// @return true if this call completes [#FAULT_SECONDS] consecutive faulty seconds, which means
   ///   that AF_XDP receives nothing
-  boolean tick() {
+  boolean tick(long overflowed) {
+    discountOverflow(overflowed);
     long xdpCount = totalCounters.received() - socketCounters.received();
     long unexplainedCount = countsByReason[Reason.NONE.ordinal()];
     boolean isFaulty =
@@ -155,6 +162,18 @@ final class SocketTrafficMonitor {
       decay(xdpCount);
     }
     return faultySeconds == FAULT_SECONDS;
+  }
+
+  /// The overflow of a burst is expected, and says nothing about the usual path.
+  private void discountOverflow(long overflowed) {
+    long added = Math.max(0, overflowed - previousOverflowed);
+    previousOverflowed = overflowed;
+    long arrived =
+        Math.min(
+            pendingOverflow + added,
+            countsByReason[Reason.NONE.ordinal()] - previousUnexplainedCount);
+    countsByReason[Reason.NONE.ordinal()] -= arrived;
+    pendingOverflow = added + arrived == 0 ? 0 : pendingOverflow + added - arrived;
   }
 
   private void decay(long xdpCount) {

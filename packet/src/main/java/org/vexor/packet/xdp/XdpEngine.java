@@ -4,7 +4,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.packet.BackendReport;
@@ -20,7 +20,6 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
-import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.SharedNumber;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
@@ -64,20 +63,23 @@ public final class XdpEngine implements PacketEngine {
 
   private final EngineOptions engineOptions;
   private final SocketEngine socketEngine;
+
+  /// The UMEM of the first queue, which has the transmit frames.
   private final PacketMemory memory;
+
   private final List<XdpQueue> queues;
   private final QueueDriver[] drivers;
 
-  /// The [QueueDriver]s of the queues that are active or still have an AF_XDP socket.
-  private QueueDriver[] activeDrivers;
+  private final QueuePoller poller;
 
   private final long[] nextHopBuffer = new long[2 * MAX_NEXT_HOPS];
   private final XdpDevice device;
   private final Destinations destinations;
   private final Transmitter transmitter;
-  private final Receiver receiver;
+
   private final SocketTrafficMonitor trafficMonitor;
   private final PortTable ports = new PortTable();
+  private final FrameParser parser = new FrameParser(false);
   private final TrafficCounters counters = new TrafficCounters();
   private DeviceState deviceState;
   private long lastDeviceTick;
@@ -90,39 +92,46 @@ public final class XdpEngine implements PacketEngine {
   private XdpEngine(
       SocketEngine socketEngine,
       EngineOptions engineOptions,
-      PacketMemory memory,
       List<XdpQueue> queues,
       XdpDevice device) {
     this.socketEngine = socketEngine;
     this.engineOptions = engineOptions;
-    this.memory = memory;
+    memory = queues.getFirst().memory();
     this.queues = queues;
     this.device = device;
     drivers =
-        queues.stream()
-            .map(queue -> new QueueDriver(queue, device, counters))
+        IntStream.range(0, queues.size())
+            .mapToObj(
+                index ->
+                    new QueueDriver(queues.get(index), device, counters, () -> newReceiver(index)))
             .toArray(QueueDriver[]::new);
     deviceState = device.state();
-    activeDrivers = findActiveDrivers();
     lastDeviceTick = device.ticks();
     destinations = new Destinations(deviceState.network(), deviceState.link());
     transmitter = new Transmitter(memory, queues.getFirst(), destinations, deviceState);
     trafficMonitor = new SocketTrafficMonitor(counters, socketEngine.counters(), deviceState);
-    receiver =
+    poller = new QueuePoller(socketEngine);
+    poller.setDrivers(findActiveDrivers(), deviceState.attachment());
+  }
+
+  /// The handle of a retained frame has the index of its queue in the upper half.
+  private Receiver newReceiver(int index) {
+    var receiver =
         new Receiver(
-            memory, ports, new FrameParser(false), engineOptions.maxPayloadBytes(), counters);
+            queues.get(index).memory(),
+            (long) index << Integer.SIZE,
+            ports,
+            parser,
+            engineOptions.maxPayloadBytes(),
+            counters);
     receiver.setDevice(deviceState, device.driver());
-    // Poll the queues now, so that a packet can end an await() that precedes the first doWork().
-    for (QueueDriver driver : activeDrivers) {
-      Optional<QueueSession> _ = driver.poll(deviceState.attachment());
-    }
-    QueueDriver.updatePollSet(activeDrivers, socketEngine);
+    return receiver;
   }
 
   /// Opens an engine in the calling thread's network namespace.
   ///
   /// @param socketEngine the socket engine. On success, this engine owns and closes it
-  /// @param options the buffer sizes. The receive frames are shared by all queues
+  /// @param options the buffer sizes. The receive frames are divided among the queues
   /// @throws PortException if AF_XDP is unavailable, with the cause and, if one is known, a fix.
   ///   The caller then still owns `socketEngine`, and nothing else stays open
   public static XdpEngine open(XdpOptions xdp, SocketEngine socketEngine, EngineOptions options) {
@@ -133,9 +142,7 @@ public final class XdpEngine implements PacketEngine {
   public static XdpEngine open(
       XdpOptions xdp, SocketEngine socketEngine, EngineOptions options, Clock clock) {
     try {
-      MemoryPlan plan = MemoryPlan.of(xdp, options);
-      PacketMemory memory = plan.allocate(options);
-      List<XdpQueue> queues = plan.queues(xdp, memory);
+      List<XdpQueue> queues = MemoryPlan.of(xdp, options).queues(xdp);
       XdpDevice device =
           XdpDevice.join(
               xdp.networkInterface(),
@@ -145,7 +152,7 @@ public final class XdpEngine implements PacketEngine {
               socketEngine::wakeup,
               clock);
       try {
-        return new XdpEngine(socketEngine, options, memory, queues, device);
+        return new XdpEngine(socketEngine, options, queues, device);
       } catch (RuntimeException e) {
         device.leave(queues);
         throw e;
@@ -225,31 +232,15 @@ public final class XdpEngine implements PacketEngine {
       deviceState = latestState;
       transmitter.setDevice(latestState);
       trafficMonitor.setDevice(latestState);
-      receiver.setDevice(latestState, device.driver());
-      activeDrivers = findActiveDrivers();
+      for (QueueDriver driver : drivers) {
+        driver.setDevice(latestState);
+      }
+      poller.setDrivers(findActiveDrivers(), latestState.attachment());
     }
     if (device.ticks() != lastDeviceTick) {
       tick();
     }
-    int _ = memory.receive().reclaim();
-    int work = 0;
-    for (QueueDriver driver : activeDrivers) {
-      int previousAttachment = driver.activeAttachment();
-      Optional<QueueSession> session = driver.poll(deviceState.attachment());
-      if (driver.activeAttachment() != previousAttachment) {
-        QueueDriver.updatePollSet(activeDrivers, socketEngine);
-      }
-      driver.giveUpIfStale();
-      if (session.isPresent()) {
-        int received = receiver.receive(session.get().rings());
-        session.get().grantCredit();
-        if (received == 0) {
-          int _ = session.get().wakeReceive();
-        }
-        work += received;
-      }
-    }
-    work += send();
+    int work = poller.receive(deviceState.attachment()) + send();
     int socketWork = pollSockets();
     // Send replies to socket traffic now, rather than after the next poll of the rings.
     return socketWork == 0 ? work : work + socketWork + send();
@@ -265,13 +256,13 @@ public final class XdpEngine implements PacketEngine {
     return work;
   }
 
-  private QueueDriver[] findActiveDrivers() {
+  private List<QueueDriver> findActiveDrivers() {
     int activeQueueCount = device.queues();
     return Arrays.stream(drivers)
         .filter(
             driver ->
                 driver.queue().number() < activeQueueCount || driver.queue().session().isPresent())
-        .toArray(QueueDriver[]::new);
+        .toList();
   }
 
   /// Polls the kernel sockets. While AF_XDP is active, idle ones are polled at a limited rate.
@@ -297,10 +288,11 @@ public final class XdpEngine implements PacketEngine {
 
   private void tick() {
     lastDeviceTick = device.ticks();
-    for (QueueDriver driver : activeDrivers) {
+    for (QueueDriver driver : poller.drivers()) {
+      poller.schedule(driver);
       driver.tick(deviceState.carrying());
     }
-    if (trafficMonitor.tick()) {
+    if (trafficMonitor.tick(device.overflowed())) {
       device.missing(
           "all datagrams for the open ports of "
               + device.name()
@@ -320,22 +312,11 @@ public final class XdpEngine implements PacketEngine {
     for (XdpPort port : ports.all()) {
       hasUnsentDatagrams |= port.queue().size() > 0;
     }
-    for (QueueDriver driver : activeDrivers) {
-      if (hasPacket(driver.queue().session())) {
-        return;
-      }
+    if (poller.hasPacket()) {
+      return;
     }
     hasWaitedSinceSocketPoll = true;
     socketEngine.await(hasUnsentDatagrams ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
-  }
-
-  /// Returns whether a bound session's RX ring has a packet, after waking the NIC driver if needed.
-  private static boolean hasPacket(Optional<QueueSession> session) {
-    if (session.isEmpty() || session.get().state() != QueueSession.State.BOUND) {
-      return false;
-    }
-    int _ = session.get().wakeReceive();
-    return session.get().rings().available(1) > 0;
   }
 
   @Override
@@ -360,7 +341,7 @@ public final class XdpEngine implements PacketEngine {
     if ((frame & SocketHandlerAdapter.SOCKET_FRAME_TAG) != 0) {
       socketEngine.release(frame & ~SocketHandlerAdapter.SOCKET_FRAME_TAG);
     } else {
-      memory.receive().release(Math.toIntExact(frame));
+      queues.get((int) (frame >>> Integer.SIZE)).memory().receive().release((int) frame);
     }
   }
 
@@ -393,7 +374,7 @@ public final class XdpEngine implements PacketEngine {
       port.close();
     }
     closed = true;
-    socketEngine.alsoAwait(List.of());
+    poller.close();
     device.leave(queues);
     for (QueueDriver driver : drivers) {
       driver.countDrops(driver.queue().statistics());

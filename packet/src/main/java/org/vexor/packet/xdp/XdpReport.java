@@ -56,7 +56,8 @@ final class XdpReport {
         socketReport.backend(), socketReport.mode(), nic, state.since(), attempts, kernelCounters);
   }
 
-  /// Sums `struct xdp_statistics` over the queues, under the kernel's field names.
+  /// Sums `struct xdp_statistics` over the queues, under the kernel's field names, and the XDP
+  /// program's counts for full rings.
   private static Map<String, Long> sumStatistics(List<XdpQueue> queues) {
     Map<String, Long> totals = new LinkedHashMap<>();
     for (XdpQueue queue : queues) {
@@ -67,6 +68,8 @@ final class XdpReport {
       totals.merge("rx_ring_full", statistics.rxRingFull(), Long::sum);
       totals.merge("rx_fill_ring_empty_descs", statistics.fillRingEmpty(), Long::sum);
       totals.merge("tx_ring_empty_descs", statistics.txRingEmpty(), Long::sum);
+      totals.merge("ring_overflow_passed", queue.overflowed(), Long::sum);
+      totals.merge("ring_overflow_dropped", queue.drops().noCredit(), Long::sum);
     }
     return totals;
   }

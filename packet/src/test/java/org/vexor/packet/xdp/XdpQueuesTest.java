@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.host.KernelVersion;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
@@ -108,6 +112,64 @@ final class XdpQueuesTest {
           () -> xdpPort.counters().filteredTooShort() == 16,
           "all 16 datagrams are counted as too short");
       assertEquals(List.of(), lab.received());
+    }
+  }
+
+  private static XdpLab labWithSixteenQueues() {
+    return new XdpLab(
+        VirtualHosts.Options.standard().withQueues(16),
+        options -> options.withQueues(IntStream.range(0, 16).boxed().toList()),
+        EngineOptions.DEFAULT.withFrames(1024, 64));
+  }
+
+  @Test
+  void aBurstOverflowsToTheKernelSocketAndLaterPacketsDoNot() {
+    try (XdpLab lab = labWithSixteenQueues()) {
+      PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
+      PacketPort peer = lab.openPeerPort("10.77.0.2", 0);
+      lab.exchange(peer, "first", xdpPort.localEndpoint());
+      for (int i = 0; i < 300; i++) {
+        XdpLab.send(peer, "burst", xdpPort.localEndpoint());
+        int _ = lab.peer().doWork();
+      }
+      lab.await(() -> xdpPort.counters().received() == 301, "the whole burst");
+      long overflow = XdpLab.socketCounters(xdpPort).received();
+      assertTrue(overflow > 200);
+      for (int i = 0; i < 300; i++) {
+        lab.exchange(peer, "later " + i, xdpPort.localEndpoint());
+      }
+      assertEquals(overflow, lab.xdp().report().kernelCounters().get("ring_overflow_passed"));
+    }
+  }
+
+  @Test
+  void anyQueueEndsAWaitAndGetsItsRetainedFramesBack() {
+    try (XdpLab lab = labWithSixteenQueues()) {
+      List<Long> frames = new ArrayList<>();
+      PacketPort xdpPort =
+          XdpLab.inNamespace(
+              lab.hosts().left(),
+              () ->
+                  lab.xdp()
+                      .open(
+                          PortOptions.bind(XdpLab.endpoint("10.77.0.1", 0)),
+                          (_, datagram) -> frames.add(datagram.retain())));
+      for (int flow = 0; flow < 32; flow++) {
+        PacketPort peer = lab.openPeerPort("10.77.0.2", 0);
+        for (int i = 0; i < 100; i++) {
+          XdpLab.send(peer, "retained", xdpPort.localEndpoint());
+          int _ = lab.peer().doWork();
+          Await.drive(
+              () -> "a datagram",
+              () -> !frames.isEmpty(),
+              () -> {
+                lab.xdp().await(Await.LONG_SLEEP_NS);
+                int _ = lab.xdp().doWork();
+              });
+          lab.xdp().release(frames.removeFirst());
+        }
+      }
+      assertEquals(0, XdpLab.socketCounters(xdpPort).received());
     }
   }
 }

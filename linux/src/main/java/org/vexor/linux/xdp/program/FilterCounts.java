@@ -11,8 +11,8 @@ import org.apiguardian.api.API;
 /// @param refused dropped because the sender is not on the allowlist
 @API(status = API.Status.MAINTAINED)
 public record FilterCounts(long taken, long unfinished, long refused) {
-  /// One cache line per queue, since each is served by its own CPU.
-  static final int BYTES = 64;
+  /// Whole cache lines per queue, since each is served by its own CPU.
+  static final int BYTES = 128;
 
   static final int TAKEN = 0;
   static final int UNFINISHED = 8;
@@ -24,6 +24,12 @@ public record FilterCounts(long taken, long unfinished, long refused) {
   /// Written by [RedirectCredit]: the value of `taken` at which redirecting stops, plus one. 0
   /// means unlimited.
   static final int LIMIT = 48;
+
+  /// Packets that were passed to the kernel for lack of credit.
+  static final int OVERFLOW = 56;
+
+  /// Written by [RedirectCredit]: the value of [#OVERFLOW] from which such packets are dropped.
+  static final int OVERFLOW_LIMIT = 64;
 
   /// All counters zero.
   public static final FilterCounts NONE = new FilterCounts(0, 0, 0);

@@ -19,7 +19,7 @@ import org.vexor.linux.bpf.BpfMap;
 /// partial checksum, in generic mode        -> PASS
 /// sender not on the port's allowlist       -> DROP
 /// shred check: too short or wrong version  -> DROP
-/// queue has no redirect credit             -> DROP
+/// queue has no redirect credit             -> PASS up to a limit, then DROP
 /// otherwise                                -> XSKMAP[rx queue], or PASS if empty
 /// ```
 ///
@@ -111,6 +111,7 @@ final class FilterVerdict {
     drop(a, maps, "refused", FilterCounts.REFUSED);
     drop(a, maps, "too short", FilterCounts.TOO_SHORT);
     drop(a, maps, "wrong version", FilterCounts.WRONG_VERSION);
+    passOverflow(a);
     drop(a, maps, "no credit", FilterCounts.NO_CREDIT);
     if (passPartialChecksums) {
       a.label("unfinished");
@@ -138,8 +139,20 @@ final class FilterVerdict {
         .plus(R1, 1)
         .load64(R2, R0, FilterCounts.LIMIT)
         .plus(R2, -1) // a limit of 0 wraps to unlimited
-        .jumpIfGreater(R1, R2, "no credit")
+        .jumpIfGreater(R1, R2, "overflow")
         .store64(R0, FilterCounts.TAKEN, R1);
+  }
+
+  /// Expects the queue's counters in r0.
+  private static void passOverflow(Assembler a) {
+    a.label("overflow")
+        .load64(R1, R0, FilterCounts.OVERFLOW)
+        .plus(R1, 1)
+        .load64(R2, R0, FilterCounts.OVERFLOW_LIMIT)
+        .jumpIfGreater(R1, R2, "no credit")
+        .store64(R0, FilterCounts.OVERFLOW, R1)
+        .move(R0, FilterProgram.XDP_PASS)
+        .exit();
   }
 
   private static void drop(Assembler a, FilterMaps maps, String label, int counter) {

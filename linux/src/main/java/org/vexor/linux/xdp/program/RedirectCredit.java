@@ -16,6 +16,7 @@ public final class RedirectCredit {
 
   private final MemorySegment counts;
   private long granted = -1;
+  private long overflowLimit;
 
   RedirectCredit(MemorySegment counts) {
     this.counts = counts;
@@ -32,6 +33,23 @@ public final class RedirectCredit {
     if (total != granted) {
       granted = total;
       LONG.setRelease(counts, (long) FilterCounts.LIMIT, total + 1);
+    }
+  }
+
+  /// Packets that were passed to the kernel for lack of credit. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public long overflowed() {
+    return (long) LONG.getAcquire(counts, (long) FilterCounts.OVERFLOW);
+  }
+
+  /// Lets the program pass the next `packets` that have no credit to the kernel, instead of
+  /// dropping them.
+  @API(status = API.Status.INTERNAL)
+  public void allowOverflow(int packets) {
+    long limit = overflowed() + packets;
+    if (limit != overflowLimit) {
+      overflowLimit = limit;
+      LONG.setRelease(counts, (long) FilterCounts.OVERFLOW_LIMIT, limit);
     }
   }
 }

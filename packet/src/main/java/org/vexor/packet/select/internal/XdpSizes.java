@@ -4,7 +4,7 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.packet.probe.Privileges;
 
 /// The number of receive frames (packet buffers) of an AF_XDP engine, and the size of each queue's
-/// receive ring. AF_XDP has no socket buffer, so the rings alone hold what arrives during a pause.
+/// receive ring. With one queue, the ring alone holds what arrives during a pause.
 public record XdpSizes(int receiveFrames, int ringEntries) {
   /// The minimum size of a receive ring. It does not shrink as the number of queues grows, because
   /// a burst from one peer is a single flow and arrives on a single queue.

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.program.FilterDrops;
+import org.vexor.linux.xdp.program.RedirectCredit;
 import org.vexor.linux.xdp.program.XdpFilter;
 
 /// One loaded instance of the XDP program of an interface, identified by a generation number. The
@@ -24,6 +26,7 @@ final class Attachment implements AutoCloseable {
   /// The program's cumulative drop counts by queue ID, as of the last [#reportDrops].
   private final Map<Integer, FilterDrops> reportedDrops = new HashMap<>();
 
+  private final Map<Integer, RedirectCredit> credits = new ConcurrentHashMap<>();
   private final int queuesBeforeAttach;
   private int queueCount;
   private final int programId;
@@ -138,6 +141,15 @@ final class Attachment implements AutoCloseable {
   String mode() {
     return (plan.attach() == XdpMode.GENERIC ? "generic" : "native")
         + (zeroCopy ? ", zero-copy" : ", copy");
+  }
+
+  RedirectCredit credit(int queue) {
+    return credits.computeIfAbsent(queue, filter::credit);
+  }
+
+  /// Returns how many packets went to kernel sockets because a ring was full. Thread-safe.
+  long overflowed() {
+    return credits.values().stream().mapToLong(RedirectCredit::overflowed).sum();
   }
 
   /// Returns the XDP program and its BPF maps.

@@ -7,6 +7,8 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.ethtool.Channels;
 import org.vexor.linux.ethtool.Ethtool;
 import org.vexor.linux.ethtool.Rings;
+import org.vexor.linux.netlink.Link;
+import org.vexor.linux.netlink.NetworkReader;
 
 /// The properties of a NIC that determine how much packet memory an AF_XDP engine needs.
 ///
@@ -23,7 +25,13 @@ public record NicLayout(int queues, int ringEntries) {
   public static NicLayout read(String interfaceName) {
     try (Ethtool ethtool = Ethtool.open()) {
       Optional<Channels> channels = ethtool.channels(interfaceName);
-      int queues = Math.max(1, channels.map(Channels::receiveQueues).orElse(1));
+      int queues =
+          Math.max(
+              1,
+              channels
+                  .map(Channels::receiveQueues)
+                  .filter(count -> count > 0)
+                  .orElseGet(() -> allocatedQueues(interfaceName)));
       if (channels.isPresent() && ModePolicy.driver(interfaceName).equals("virtio_net")) {
         // virtnet_xdp_set activates spare queues when a program is attached.
         queues = Math.max(queues, channels.get().maxCombined());
@@ -32,6 +40,12 @@ public record NicLayout(int queues, int ringEntries) {
           queues, ethtool.rings(interfaceName).map(Rings::receive).orElse(ASSUMED_RING_ENTRIES));
     } catch (KernelException _) {
       return new NicLayout(1, ASSUMED_RING_ENTRIES);
+    }
+  }
+
+  private static int allocatedQueues(String interfaceName) {
+    try (NetworkReader reader = NetworkReader.open()) {
+      return reader.read().link(interfaceName).map(Link::rxQueues).orElse(1);
     }
   }
 

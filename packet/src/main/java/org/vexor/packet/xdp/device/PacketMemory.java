@@ -1,13 +1,12 @@
 package org.vexor.packet.xdp.device;
 
 import java.lang.foreign.MemorySegment;
-import java.util.Optional;
 import org.apiguardian.api.API;
 import org.vexor.linux.xdp.Umem;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The UMEM of an engine (the packet memory that it shares with the kernel for AF_XDP), divided
-/// into receive and transmit frames.
+/// The UMEM of a queue (the packet memory that it shares with the kernel for AF_XDP), divided into
+/// receive and transmit frames.
 ///
 /// ```
 ///   | 0 … receiveFrames-1: FrameLedger | receiveFrames …: transmit pool |
@@ -30,10 +29,6 @@ public final class PacketMemory {
   private final int[] freeTransmitFrames;
   private int freeTransmitCount;
 
-  /// The session (AF_XDP socket) that last registered the UMEM with the kernel. The other sessions
-  /// of the same XDP program share that registration.
-  private Optional<QueueSession> registeringSession = Optional.empty();
-
   /// Maps the memory, and touches every page on the calling thread.
   ///
   /// @param reserve the number of receive frames that datagram handlers cannot retain, so that
@@ -53,28 +48,6 @@ public final class PacketMemory {
 
   Umem umem() {
     return umem;
-  }
-
-  int receiveFrames() {
-    return receiveFrames;
-  }
-
-  /// Returns the session that registered this UMEM. The result is empty if there is none, if it
-  /// belongs to another XDP program, or if it is about to be closed (GIVEN_UP) or is closed. The
-  /// caller must hold the lock of the device's [Supervisor].
-  ///
-  /// @param generation the generation number of the XDP program
-  Optional<QueueSession> registeringSession(int generation) {
-    return registeringSession.filter(
-        session ->
-            session.attachment() == generation
-                && session.state() != QueueSession.State.GIVEN_UP
-                && session.state() != QueueSession.State.CLOSED);
-  }
-
-  /// Records that the socket of `session` has registered this UMEM.
-  void registeredBy(QueueSession session) {
-    registeringSession = Optional.of(session);
   }
 
   /// Returns the memory of all frames.

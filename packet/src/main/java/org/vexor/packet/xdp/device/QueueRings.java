@@ -93,7 +93,8 @@ public final class QueueRings {
   ///   driver also receives the host's other traffic, such as SSH, into these frames
   int spareCapacity(int hostFrames) {
     // Leave space for packets that have been redirected but are not yet visible on the RX ring.
-    int entries = receiveRing.size() - Math.min(QueueSession.UNPUBLISHED, receiveRing.size() / 2);
+    int entries = Math.min(receiveRing.size(), hostFrames == 0 ? filledCount : Integer.MAX_VALUE);
+    entries -= Math.min(QueueSession.UNPUBLISHED, entries / 2);
     return Math.max(0, Math.min(entries, filledCount - hostFrames) - receiveRing.backlog());
   }
 

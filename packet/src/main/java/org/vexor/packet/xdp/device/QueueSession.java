@@ -52,11 +52,14 @@ public final class QueueSession {
   /// does so only if the TX ring's need-wakeup flag is set.
   private boolean kickAlways = true;
 
-  /// The limit on redirected packets, which is present only in zero-copy mode.
-  private Optional<RedirectCredit> credit = Optional.empty();
+  /// The limit on redirected packets, which is present in zero-copy mode or with an overflow.
+  private volatile Optional<RedirectCredit> credit = Optional.empty();
 
   /// The number of frames that must stay with the driver; see [#reserveForHost].
   private int hostFrames;
+
+  private int overflowPackets;
+  private long overflowedBefore;
 
   private volatile State state = State.OPENED;
 
@@ -74,14 +77,13 @@ public final class QueueSession {
     isBusyPollEnabled = sizes.busyPollMicros() > 0;
   }
 
-  /// Opens a socket on the engine's packet memory (UMEM), in the calling thread's network
-  /// namespace.
+  /// Opens a socket on the queue's packet memory (UMEM), in the calling thread's network namespace.
   ///
   /// @param generation the generation number of the XDP program that the session belongs to
   /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above
   ///   RLIMIT_MEMLOCK
   static QueueSession open(PacketMemory memory, RingSizes sizes, int generation) {
-    boolean registersUmem = memory.registeringSession(generation).isEmpty();
+
     var options =
         new XdpSocketOptions(
             memory.umem().frames(),
@@ -90,10 +92,7 @@ public final class QueueSession {
             sizes.transmit(),
             sizes.receive(),
             sizes.transmit());
-    XdpSocket socket =
-        registersUmem
-            ? XdpSocket.open(memory.umem(), options)
-            : XdpSocket.openBeside(memory.umem(), options);
+    XdpSocket socket = XdpSocket.open(memory.umem(), options);
     try {
       if (sizes.busyPollMicros() > 0) {
         socket.preferBusyPoll(sizes.busyPollMicros(), BUSY_POLL_BUDGET);
@@ -106,11 +105,7 @@ public final class QueueSession {
       socket.close();
       throw e;
     }
-    var session = new QueueSession(socket, memory, sizes, generation);
-    if (registersUmem) {
-      memory.registeredBy(session);
-    }
-    return session;
+    return new QueueSession(socket, memory, sizes, generation);
   }
 
   /// Returns the generation of the XDP program that this session belongs to.
@@ -147,33 +142,35 @@ public final class QueueSession {
 
   /// Limits the number of packets that the XDP program redirects to this socket to the number that
   /// [#grantCredit] allows.
-  void limitBy(RedirectCredit redirectCredit) {
+  ///
+  /// @param maxOverflow how many further packets of a burst go to the kernel sockets
+  void limitBy(RedirectCredit redirectCredit, int maxOverflow) {
+    overflowPackets = maxOverflow;
+    overflowedBefore = redirectCredit.overflowed();
     credit = Optional.of(redirectCredit);
     grantCredit();
   }
 
-  /// Updates the number of packets that the XDP program may redirect to this socket in zero-copy
-  /// mode, and does nothing in copy mode. The limit ensures that the RX ring does not overflow and
-  /// the driver keeps its reserved frames, even if the engine never runs again. Only the thread
-  /// that owns the session may call this.
+  /// Updates the number of packets that the XDP program may redirect to this socket, if that is
+  /// limited. The limit ensures that the RX ring does not overflow and the driver keeps its
+  /// reserved frames, even if the engine never runs again. Only the thread that owns the session
+  /// may call this.
   public void grantCredit() {
     if (credit.isPresent()) {
       // Read this count before the RX ring's backlog, so that a packet that arrives between the two
       // reads makes the limit lower rather than higher.
       long redirected = credit.get().redirected();
       credit.get().grantUpTo(redirected + rings.spareCapacity(hostFrames));
+      // Renewed only when the engine has caught up, so that a lasting flood is dropped cheaply.
+      if (rings.available(1) == 0) {
+        credit.get().allowOverflow(overflowPackets);
+      }
     }
   }
 
   /// Binds the socket. Only the thread that owns the session may call this.
-  ///
-  /// @param umemOwner the session that registered the UMEM: this one, or one that is already bound
-  void bind(int interfaceIndex, int queue, BindMode mode, QueueSession umemOwner) {
-    if (umemOwner == this) {
-      socket.bind(interfaceIndex, queue, mode);
-    } else {
-      socket.bindBeside(interfaceIndex, queue, umemOwner.socket);
-    }
+  void bind(int interfaceIndex, int queue, BindMode mode) {
+    socket.bind(interfaceIndex, queue, mode);
     kickAlways = !socket.zeroCopy();
   }
 
@@ -190,6 +187,12 @@ public final class QueueSession {
 
   /// Closes the socket and moves to CLOSED. The engine must have stopped using the session.
   void close() {
+    // The next socket of this queue may have no limit.
+    credit.ifPresent(
+        limit -> {
+          limit.grantUpTo(-1);
+          limit.allowOverflow(0);
+        });
     socket.close();
     state = State.CLOSED;
   }
@@ -229,5 +232,9 @@ public final class QueueSession {
 
   XdpStatistics statistics() {
     return socket.statistics();
+  }
+
+  long overflowed() {
+    return credit.map(limit -> limit.overflowed() - overflowedBefore).orElse(0L);
   }
 }

@@ -11,8 +11,4 @@ import org.apiguardian.api.API;
 ///   ring
 /// @param busyPollMicros the SO_BUSY_POLL time; 0 disables busy polling
 @API(status = API.Status.INTERNAL)
-public record RingSizes(int receive, int fill, int transmit, int filled, int busyPollMicros) {
-  RingSizes withFilled(int frames) {
-    return new RingSizes(receive, fill, transmit, frames, busyPollMicros);
-  }
-}
+public record RingSizes(int receive, int fill, int transmit, int filled, int busyPollMicros) {}

@@ -100,9 +100,9 @@ final class Sessions {
   }
 
   /// Performs one step of setting up the sockets. On each queue that may have a socket, it opens a
-  /// session if there is none, or binds the session once the engine has populated its fill ring and
-  /// [XdpQueue#mayBind] allows it. A queue whose old session the engine has not handed back yet is
-  /// skipped, and its traffic goes to the kernel sockets meanwhile.
+  /// session if there is none, or binds the session once the engine has populated its fill ring. A
+  /// queue whose old session the engine has not handed back yet is skipped, and its traffic goes to
+  /// the kernel sockets meanwhile.
   ///
   /// @return whether any session is bound for `program`
   /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound
@@ -114,7 +114,7 @@ final class Sessions {
         if (queue.session().isEmpty()) {
           queue.open(program, queues.size());
           member.wake().run();
-        } else if (queue.isInState(QueueSession.State.FILLED) && queue.mayBind(program)) {
+        } else if (queue.isInState(QueueSession.State.FILLED)) {
           queue.bind(program);
           member.wake().run();
         }

@@ -47,7 +47,7 @@ final class Supervisor implements AutoCloseable {
   private final RedirectRules redirectRules = new RedirectRules(this::state);
   private final Backoff backoff = new Backoff();
   private final ReceiveWatchdog watchdog = new ReceiveWatchdog();
-  private Optional<Attachment> attachment = Optional.empty();
+  private volatile Optional<Attachment> attachment = Optional.empty();
 
   /// The XDP program that is loaded but not yet attached during recovery.
   private Optional<Attachment> pendingAttachment = Optional.empty();
@@ -97,6 +97,10 @@ final class Supervisor implements AutoCloseable {
   /// Returns a counter that is incremented about once per second. Thread-safe.
   long ticks() {
     return ticks.get();
+  }
+
+  long overflowed() {
+    return attachment.map(Attachment::overflowed).orElse(0L);
   }
 
   String driver() {

@@ -188,6 +188,12 @@ public final class XdpDevice {
     return supervisor.bindableQueues();
   }
 
+  /// Returns how many packets the current XDP program has passed to the kernel because a ring was
+  /// full.
+  public long overflowed() {
+    return supervisor.overflowed();
+  }
+
   /// Returns notes for the operator about the current mode.
   public List<Note> notes() {
     return supervisor.notes();

@@ -1,7 +1,9 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.vexor.linux.xdp.XdpStatistics;
 import org.vexor.linux.xdp.program.FilterDrops;
 
@@ -16,16 +18,24 @@ public final class XdpQueue {
   /// The headroom that the kernel reserves before each received packet.
   private static final int XDP_PACKET_HEADROOM = 256;
 
+  /// Queues that divide an engine's frames have short rings, and one sender uses one ring. So this
+  /// many further packets go to the kernel socket: 218 ms at mainnet's limit for shreds.
+  private static final int MAX_OVERFLOW_PACKETS = 32_768;
+
   private static final XdpStatistics ZERO_STATISTICS = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   private final int number;
-  private final PacketMemory memory;
+  private final Supplier<PacketMemory> allocator;
+  private volatile @Nullable PacketMemory memory;
+  private boolean hasSiblings;
   private final RingSizes sizes;
   private volatile Optional<QueueSession> session = Optional.empty();
   private volatile XdpStatistics sampledStatistics = ZERO_STATISTICS;
 
   /// The sum of the final statistics of all closed sessions.
   private XdpStatistics closedSessionsTotal = ZERO_STATISTICS;
+
+  private long closedSessionsOverflow;
 
   /// The number of frames that must stay with the driver in zero-copy mode.
   private final int hostFrames;
@@ -43,15 +53,30 @@ public final class XdpQueue {
   /// @param hostFrames the number of frames that must stay with the driver in zero-copy mode, so
   ///   that it can still receive the host's other traffic
   public XdpQueue(int number, PacketMemory memory, RingSizes sizes, int hostFrames) {
+    this(number, sizes, hostFrames, () -> memory);
+  }
+
+  /// Creates a queue whose memory is allocated on first use, since it may never become active.
+  public XdpQueue(int number, RingSizes sizes, int hostFrames, Supplier<PacketMemory> allocator) {
     this.hostFrames = hostFrames;
     this.number = number;
-    this.memory = memory;
+    this.allocator = allocator;
     this.sizes = sizes;
   }
 
   /// Returns the queue ID.
   public int number() {
     return number;
+  }
+
+  /// Returns the queue's own UMEM. Thread-safe after the first call, which allocates it.
+  public PacketMemory memory() {
+    PacketMemory allocated = memory;
+    if (allocated == null) {
+      allocated = allocator.get();
+      memory = allocated;
+    }
+    return allocated;
   }
 
   /// Returns the current session. Its state determines which thread may use it.
@@ -66,7 +91,7 @@ public final class XdpQueue {
 
   /// Returns the longest packet that fits in a frame.
   int maxFrameBytes() {
-    return memory.frameBytes() - XDP_PACKET_HEADROOM;
+    return memory().frameBytes() - XDP_PACKET_HEADROOM;
   }
 
   boolean isInState(QueueSession.State expectedState) {
@@ -94,38 +119,22 @@ public final class XdpQueue {
 
   /// Opens a session, but does not bind it yet.
   ///
-  /// @param activeQueueCount the number of the engine's active queues, which share its frames
+  /// @param activeQueueCount the number of the engine's active queues
   synchronized void open(Attachment attachment, int activeQueueCount) {
-    RingSizes queueSizes =
-        sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / activeQueueCount));
-    QueueSession newSession = QueueSession.open(memory, queueSizes, attachment.generation());
-    // Queues that became active later reduce each queue's share of the frames. If the share is no
-    // larger than `hostFrames`, reserve only half of the share.
-    newSession.reserveForHost(
-        queueSizes.filled() > hostFrames ? hostFrames : queueSizes.filled() / 2);
+    hasSiblings = activeQueueCount > 1;
+    QueueSession newSession = QueueSession.open(memory(), sizes, attachment.generation());
+    newSession.reserveForHost(hostFrames);
     session = Optional.of(newSession);
-  }
-
-  /// Returns whether [#bind] may be called: the session that registered the packet memory (UMEM) is
-  /// this queue's session, or is already bound.
-  boolean mayBind(Attachment attachment) {
-    Optional<QueueSession> umemOwner = memory.registeringSession(attachment.generation());
-    return umemOwner.isPresent()
-        && (umemOwner.equals(session) || umemOwner.get().state() == QueueSession.State.BOUND);
   }
 
   /// Binds the session, whose fill ring has been populated, and makes the XDP program redirect to
   /// it.
   void bind(Attachment attachment) {
     QueueSession filledSession = session.orElseThrow();
-    filledSession.bind(
-        attachment.interfaceIndex(),
-        number,
-        attachment.plan().bind(),
-        memory.registeringSession(attachment.generation()).orElse(filledSession));
+    filledSession.bind(attachment.interfaceIndex(), number, attachment.plan().bind());
     attachment.setZeroCopy(filledSession.zeroCopy());
-    if (filledSession.zeroCopy()) {
-      filledSession.limitBy(attachment.filter().credit(number));
+    if (filledSession.zeroCopy() || hasSiblings) {
+      filledSession.limitBy(attachment.credit(number), hasSiblings ? MAX_OVERFLOW_PACKETS : 0);
     }
     attachment.filter().setSocket(number, filledSession.socket());
     filledSession.markBound();
@@ -172,6 +181,7 @@ public final class XdpQueue {
     Optional<QueueSession> current = session;
     if (current.isPresent() && current.get().state() != QueueSession.State.CLOSED) {
       closedSessionsTotal = sum(closedSessionsTotal, current.get().statistics());
+      closedSessionsOverflow += current.get().overflowed();
       current.get().close();
     }
   }
@@ -182,6 +192,15 @@ public final class XdpQueue {
         .filter(current -> current.state() != QueueSession.State.CLOSED)
         .map(current -> sum(closedSessionsTotal, current.statistics()))
         .orElse(closedSessionsTotal);
+  }
+
+  /// Returns how many packets went to a kernel socket because the ring was full. Thread-safe.
+  public synchronized long overflowed() {
+    return closedSessionsOverflow
+        + session
+            .filter(current -> current.state() != QueueSession.State.CLOSED)
+            .map(QueueSession::overflowed)
+            .orElse(0L);
   }
 
   private static XdpStatistics sum(XdpStatistics a, XdpStatistics b) {
