@@ -57,24 +57,26 @@ user_overrides() {
   esac
 }
 
-# Short-lived commands exit before the C2 compiler pays off.
-options=
-node_heap='-XX:MaxRAMPercentage=45 -XX:MaxNewSize=48m -XX:ErgoHeapSizeLimit=2g'
+# The heap grows with live data, not with the host's RAM. JAVA_TOOL_OPTIONS=-Xmx4g raises its limit.
+# The young generation is capped, so a larger heap would only hold more garbage: the three ratios keep G1 from expanding it.
+# With one CPU or less than 2 GiB of RAM the JVM uses the serial collector, which resizes only in a full collection. Its young generation is a third of -Xms.
+growth='-XX:InitialRAMPercentage=0 -Xms128m -XX:MaxNewSize=48m -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50'
+options="$growth -XX:MaxRAMPercentage=45 -XX:ErgoHeapSizeLimit=2g"
 case ${1:-} in
-  # The heap grows with live data, not with the host's RAM. JAVA_TOOL_OPTIONS=-Xmx4g raises its limit.
-  # The young generation is capped, so a larger heap would only hold more garbage: the three ratios keep G1 from expanding it.
-  # With one CPU or less than 2 GiB of RAM the JVM uses the serial collector, which resizes only in a full collection. Its young generation is a third of -Xms.
   # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.
-  run) options="-XX:InitialRAMPercentage=0 -Xms128m $node_heap -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50 -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000" ;;
-  # These check whether a node's heap is large enough, so they get the same limit.
-  config | doctor) options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC $node_heap" ;;
-  transfer | send | status | keygen | version | help | completion | --*) options='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' ;;
+  run) options="$options -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000" ;;
+  # Their live data grows with the number of nodes or the size of a capture.
+  localnet | shreds | ledger) options=$growth ;;
+  # Short-lived commands exit before the C2 compiler pays off.
+  config | doctor | transfer | send | status | keygen | version | help | completion | --*) options="$options -XX:TieredStopAtLevel=1 -XX:+UseSerialGC" ;;
   # The profile is flat: less inlining halves the compilation time at the same throughput.
   proxy | tunnel)
     options='-XX:FreqInlineSize=100 -XX:TrimNativeHeapInterval=5000'
     # The live heap is small, so a small serial heap saves hundreds of megabytes.
     if ! user_selects_collector && ! user_sets -Xms -Xmn -Xmx InitialHeapSize= MinHeapSize= MaxHeapSize= InitialRAMPercentage= NewSize= NewRatio=; then
       options="$options -XX:+UseSerialGC -Xms48m -Xmn24m -Dvexor.heap.trim=true"
+    else
+      options="$options $growth"
     fi
     ;;
 esac

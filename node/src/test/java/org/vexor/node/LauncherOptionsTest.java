@@ -34,6 +34,8 @@ final class LauncherOptionsTest {
     "status, JAVA_TOOL_OPTIONS, -XX:SharedArchiveFile=own, -XX:SharedArchiveFile=own",
     "status, JAVA_TOOL_OPTIONS, -Xmx32m -Xmn64m, -XX:MaxHeapSize=33554432",
     "config, JAVA_TOOL_OPTIONS, -XX:MaxRAM=64g, -XX:MaxHeapSize=2147483648",
+    "aggregate, JAVA_TOOL_OPTIONS, -XX:MaxRAM=512g, -XX:MaxHeapSize=2147483648",
+    "localnet, JAVA_TOOL_OPTIONS, -XX:MaxRAM=512g, -XX:InitialHeapSize=134217728",
     "keygen, JDK_JAVA_OPTIONS, @arguments, -XX:+UseParallelGC",
     "proxy, _JAVA_OPTIONS, -XX:+UseParallelGC, -XX:+UseParallelGC",
     "proxy, JAVA_TOOL_OPTIONS, -XX:MaxHeapSize=32m, -XX:MaxHeapSize=33554432",
