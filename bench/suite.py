@@ -101,6 +101,8 @@ BENCHMARKS = {
         Run(STREAMS, label="One subscriber"),
         Run(STREAMS + " --gzip 50 --stalled 200", label="50 gzip, 200 stalled"),
         Run(STREAMS + " --replays 10", label="Replay run")]),
+    "many-cpus": Benchmark(6, "curl", [Run("bench/streams --servers --warm-up {25|2} --seconds {8|1} " + ROUNDS)]),
+    "many-queues": Benchmark(3, "root ip ethtool", [Run("bench/queues " + ROUNDS)]),
     "first-to-tell": Benchmark(7, "--proxy", [Run("bench/first-to-tell --warm-up {60|3} --seconds {10|1} " + ROUNDS)], baseline=True),
     "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
     "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),

@@ -13,7 +13,9 @@ remove() {
 trap remove EXIT
 ip netns add "$left"
 ip netns add "$right"
-ip link add v0 netns "$left" type veth peer name v1 netns "$right"
+# $max_queues, if set, is the number of queues at each end.
+queue_options=${max_queues:+numrxqueues $max_queues numtxqueues $max_queues}
+ip link add v0 netns "$left" $queue_options type veth peer name v1 netns "$right" $queue_options
 ip -n "$left" addr add 10.87.0.1/24 dev v0
 ip -n "$right" addr add 10.87.0.2/24 dev v1
 for each in "$left v0" "$right v1"; do
