@@ -79,7 +79,22 @@ public final class Ethtool implements AutoCloseable {
 
   /// Returns the offloads and other features, in the kernel's order.
   public List<Offload> offloads(String name) {
-    return OffloadTable.read(socket, name);
+    return OffloadTable.read(socket, name, "active");
+  }
+
+  /// Returns the names of the offloads that are configured, whether or not they are in effect.
+  @API(status = API.Status.INTERNAL)
+  public List<String> requestedOffloads(String name) {
+    return OffloadTable.read(socket, name, "requested").stream()
+        .filter(Offload::active)
+        .map(Offload::name)
+        .toList();
+  }
+
+  /// Turns an offload on, permanently.
+  @API(status = API.Status.INTERNAL)
+  public void requestOffload(String name, String offload) {
+    OffloadTable.request(socket, name, offload);
   }
 
   /// Returns the queue of each entry in the RSS indirection table, or an empty array if there is

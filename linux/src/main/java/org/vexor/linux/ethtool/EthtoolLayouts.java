@@ -23,6 +23,7 @@ final class EthtoolLayouts {
   static final int ETHTOOL_GSSET_INFO = 0x37;
   static final int ETHTOOL_GRXFHINDIR = 0x38;
   static final int ETHTOOL_GFEATURES = 0x3a;
+  static final int ETHTOOL_SFEATURES = 0x3b;
   static final int ETHTOOL_GCHANNELS = 0x3c;
   static final int ETHTOOL_SCHANNELS = 0x3d;
 

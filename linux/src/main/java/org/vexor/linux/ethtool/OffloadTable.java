@@ -18,7 +18,8 @@ final class OffloadTable {
 
   private OffloadTable() {}
 
-  static List<Offload> read(EthtoolSocket socket, String name) {
+  /// @param state the bits that make a feature count as enabled: `active` or `requested`
+  static List<Offload> read(EthtoolSocket socket, String name, String state) {
     try (Arena arena = Arena.ofConfined()) {
       List<String> names = names(socket, arena, name);
       int blocks = (names.size() + BITS - 1) / BITS;
@@ -37,11 +38,28 @@ final class OffloadTable {
           found.add(
               new Offload(
                   names.get(i),
-                  bit(block, "active", i % BITS),
+                  bit(block, state, i % BITS),
                   bit(block, "available", i % BITS) && !bit(block, "never_changed", i % BITS)));
         }
       }
       return found;
+    }
+  }
+
+  static void request(EthtoolSocket socket, String name, String feature) {
+    try (Arena arena = Arena.ofConfined()) {
+      List<String> names = names(socket, arena, name);
+      int blocks = (names.size() + BITS - 1) / BITS;
+      int index = names.indexOf(feature);
+      if (index < 0) {
+        throw new IllegalArgumentException(name + " has no offload " + feature);
+      }
+      // struct ethtool_sfeatures: cmd and size, then "valid" and "requested" for each block.
+      MemorySegment words = command(arena, 8L + 8L * blocks, EthtoolLayouts.ETHTOOL_SFEATURES);
+      words.setAtIndex(JAVA_INT, 1, blocks);
+      words.setAtIndex(JAVA_INT, 2L + 2L * (index / BITS), 1 << (index % BITS));
+      words.setAtIndex(JAVA_INT, 3L + 2L * (index / BITS), 1 << (index % BITS));
+      socket.change(arena, name, words, "enabling " + feature + " on " + name);
     }
   }
 

@@ -137,7 +137,7 @@ final class DeviceFindings {
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
       return finding(
-          "driver", State.OK, observation, "AF_XDP in generic mode, because " + policy.evidence());
+          "driver", State.OK, observation, "AF_XDP only on request, because " + policy.evidence());
     }
     return features.hasNativeXdp() && features.hasRedirect()
         ? finding("driver", State.OK, observation, "the driver allows AF_XDP in native mode")
@@ -145,7 +145,7 @@ final class DeviceFindings {
             "driver",
             State.WARN,
             observation,
-            "AF_XDP in generic mode: works, at a higher cost per packet",
+            "AF_XDP only on request, in generic mode, which slows the host's other traffic",
             nativeModeRemedies());
   }
 
@@ -194,7 +194,7 @@ final class DeviceFindings {
             "mtu",
             State.WARN,
             observation,
-            "exceeds the native XDP maximum of %d: generic mode is used"
+            "exceeds the native XDP maximum of %d: AF_XDP only on request, in generic mode"
                 .formatted(DeviceProbe.NATIVE_MTU),
             Remedy.command(
                     "ip link set dev " + quotedName + " mtu 1500",
@@ -257,7 +257,7 @@ final class DeviceFindings {
         "rss",
         State.OK,
         "RSS spreads over queues " + queueList,
-        "each of these queues needs an AF_XDP socket");
+        "a queue without an AF_XDP socket delivers through the kernel");
   }
 
   private Finding checkOffloads() {

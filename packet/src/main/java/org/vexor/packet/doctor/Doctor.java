@@ -16,6 +16,7 @@ import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.packet.xdp.XdpOptions;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
 /// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
@@ -35,6 +36,12 @@ public final class Doctor {
   /// @param selection the criteria for selecting a backend. If they name no interface, the
   ///   non-loopback interfaces that are up are checked, or those that are down if none is up
   public Diagnosis examine(Selection selection) {
+    return examine(selection, 1);
+  }
+
+  /// Like [#examine(Selection)], for a group of engines.
+  public Diagnosis examine(Selection selection, int receiveThreads) {
+    List<XdpOptions> engines = PacketEngines.xdpOptions(selection, receiveThreads);
     List<Finding> findings = new ArrayList<>();
     PrivilegeFindings privilegeFindings = new PrivilegeFindings(environment);
     findings.addAll(privilegeFindings.all());
@@ -43,6 +50,7 @@ public final class Doctor {
         new MemoryFindings(
                 environment,
                 selection.engine(),
+                engines,
                 MemoryBudget.HEAP_BYTES,
                 privilegeFindings.remedies())
             .all());
@@ -51,6 +59,7 @@ public final class Doctor {
       findings.add(FirewallFindings.of(port, FirewallRules.read()));
     }
     findings.addAll(checkInterfaces(selection.networkInterface()));
+    SteeringFinding.of(selection, engines).ifPresent(findings::add);
     return new Diagnosis(environment, findings, PacketEngines.availability(selection));
   }
 

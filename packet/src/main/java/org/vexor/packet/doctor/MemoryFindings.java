@@ -13,6 +13,7 @@ import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.internal.XdpSizes;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
+import org.vexor.packet.xdp.device.NicLayout;
 
 /// Checks the locked memory limit, huge pages and CPUs. Each check yields a [Finding], which
 /// consists of a topic, a severity, an observation, its consequence and any fixes.
@@ -22,22 +23,26 @@ final class MemoryFindings {
   private final Surroundings environment;
   private final Privileges privileges;
   private final EngineOptions engine;
+  private final List<XdpOptions> group;
   private final long heapBytes;
   private final List<Remedy> capabilityRemedies;
 
   /// Prepares the checks.
   ///
   /// @param engine the requested options of the AF_XDP engine
+  /// @param group the AF_XDP options of each receive thread; if empty, one queue is assumed
   /// @param heapBytes the node's maximum heap size
   /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
   MemoryFindings(
       Surroundings environment,
       EngineOptions engine,
+      List<XdpOptions> group,
       long heapBytes,
       List<Remedy> capabilityRemedies) {
     this.environment = environment;
     privileges = environment.privileges();
     this.engine = engine;
+    this.group = group.isEmpty() ? List.of(XdpOptions.on("")) : group;
     this.heapBytes = heapBytes;
     this.capabilityRemedies = capabilityRemedies;
   }
@@ -47,12 +52,24 @@ final class MemoryFindings {
     return List.of(checkLockedMemory(), checkHugePages(), checkCpus());
   }
 
-  /// Returns the size of the UMEM (the packet memory of AF_XDP) of an engine with one queue in copy
-  /// mode.
+  /// Returns the size of the UMEM (the packet memory of AF_XDP) of all queues.
   private long umemBytes(boolean allowsLongRings) {
-    int frames = XdpSizes.of(engine.receiveFrames(), 1, allowsLongRings).receiveFrames();
-    return MemoryPlan.of(XdpOptions.on(""), engine.withFrames(frames, engine.sendFrames()))
-        .lockedBytes(1);
+    long bytes = 0;
+    for (XdpOptions each : group) {
+      int frames =
+          XdpSizes.of(engine.receiveFrames(), activeQueues(each), allowsLongRings).receiveFrames();
+      bytes += MemoryPlan.of(each, engine.withFrames(frames, engine.sendFrames())).lockedBytes(1);
+    }
+    return bytes;
+  }
+
+  private static int activeQueues(XdpOptions options) {
+    return NicLayout.read(options.networkInterface()).inUse(options.queues());
+  }
+
+  private long transmitBytes() {
+    MemoryPlan plan = MemoryPlan.of(group.getFirst(), engine);
+    return (long) group.size() * plan.transmitFrames() * plan.frameBytes();
   }
 
   private static String formatSize(long bytes) {
@@ -107,9 +124,14 @@ final class MemoryFindings {
     HugePages pages = hugePageInfo.get();
     // The node usually has CAP_IPC_LOCK, even if the shell that runs the doctor does not.
     long umemBytes = umemBytes(XdpSizes.supportsLongRings(privileges, heapBytes));
+    int queues = group.stream().mapToInt(MemoryFindings::activeQueues).sum();
     String umem =
-        "the UMEM (" + formatSize(umemBytes) + " with CAP_IPC_LOCK and one queue in copy mode)";
-    long neededPages = (umemBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
+        "the UMEM (%s for %s with CAP_IPC_LOCK, and about a tenth more in the kernel)"
+            .formatted(formatSize(umemBytes), queues == 1 ? "one queue" : queues + " queues");
+    // Each queue has its own pages.
+    long neededPages =
+        queues * Math.ceilDiv(umemBytes - transmitBytes(), (long) queues * HUGE_PAGE_BYTES)
+            + Math.ceilDiv(transmitBytes(), HUGE_PAGE_BYTES);
     String observation =
         "%d of %d huge pages of 2 MiB are free; transparent: %s"
             .formatted(

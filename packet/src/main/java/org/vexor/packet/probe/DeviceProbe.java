@@ -1,6 +1,7 @@
 package org.vexor.packet.probe;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.vexor.base.text.ShellWord;
@@ -50,8 +51,7 @@ public final class DeviceProbe {
           "interface " + name + " has no carrier",
           "check the cable and the link partner");
     }
-    return DriverPolicy.of(device.driverName()).nativeMode()
-            && nativeMode(device) instanceof Probe.Supported
+    return automaticMode(device) instanceof Probe.Supported
         ? new Probe.Supported("native")
         : new Probe.Supported("generic");
   }
@@ -91,18 +91,16 @@ public final class DeviceProbe {
     if (device.link().isLoopback()) {
       return new Probe.Unsupported(Cause.DRIVER, "the loopback interface has no native XDP", "");
     }
-    if (device.features().isEmpty()) {
-      return new Probe.Unknown("XDP features are reported only from Linux 6.3");
-    }
-    NetdevFeatures features = device.features().get();
-    if (!features.hasNativeXdp() || !features.hasRedirect()) {
+    Optional<NetdevFeatures> features = device.features();
+    if (features.filter(each -> !each.hasNativeXdp() || !each.hasRedirect()).isPresent()) {
       return new Probe.Unsupported(
           Cause.DRIVER,
           driver + " has no native XDP as it is configured",
           NativeModeFix.of(device.driverName(), device.link().name()));
     }
     boolean multiBuffer =
-        features.hasFragments() && DriverPolicy.of(device.driverName()).multiBuffer();
+        features.filter(NetdevFeatures::hasFragments).isPresent()
+            && DriverPolicy.of(device.driverName()).multiBuffer();
     return device.link().mtu() > NATIVE_MTU && !multiBuffer
         ? new Probe.Unsupported(
             Cause.MTU,
@@ -110,7 +108,24 @@ public final class DeviceProbe {
                 .formatted(device.link().mtu(), device.link().name(), NATIVE_MTU),
             root.line(
                 "ip link set dev " + ShellWord.quoteIfNeeded(device.link().name()) + " mtu 1500"))
-        : new Probe.Supported("native");
+        : features.isPresent()
+            ? new Probe.Supported("native")
+            : new Probe.Unknown("XDP features are reported only from Linux 6.3");
+  }
+
+  /// Checks whether native XDP may be tried without a request, according to [DriverPolicy] and
+  /// [#nativeMode].
+  public Probe automaticMode(DeviceFacts device) {
+    DriverPolicy policy = DriverPolicy.of(device.driverName());
+    Probe support = nativeMode(device);
+    if (policy.nativeMode()) {
+      return support;
+    }
+    boolean mayWork = support.obstacle().isEmpty() && device.link().kind().isEmpty();
+    return new Probe.Unsupported(
+        Cause.DRIVER,
+        policy.evidence(),
+        mayWork ? "try --xdp-mode native, with console access to the host" : "");
   }
 
   /// Checks whether the driver supports zero-copy.

@@ -38,7 +38,7 @@ final class FallbackChain {
       try (var _ = EffectiveCapabilities.raise()) {
         Candidate.Opened opened = candidate.open(selection);
         attempts.addAll(opened.nestedAttempts());
-        return new SelectedEngine(opened.engine(), attempts);
+        return new SelectedEngine(opened.engine(), attempts, selection.xdpMode());
       } catch (PortException e) {
         attempts.add(new Attempt(backend, e.outcome(), e.remedy()));
         failure = Optional.of(e);

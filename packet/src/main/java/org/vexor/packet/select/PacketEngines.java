@@ -10,6 +10,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.socket.SocketEngine;
+import org.vexor.packet.xdp.XdpOptions;
 
 /// Factory methods that select a backend (I/O mechanism) and open a [PacketEngine] on it.
 @API(status = API.Status.STABLE)
@@ -95,6 +96,12 @@ public final class PacketEngines {
   /// [Prospect.Open] in it.
   public static List<Prospect> availability(Selection selection) {
     return fallbackChain().prospects(selection);
+  }
+
+  /// Returns the AF_XDP options of each engine of [#openGroup]; empty if AF_XDP would not be tried.
+  @API(status = API.Status.INTERNAL)
+  public static List<XdpOptions> xdpOptions(Selection selection, int threads) {
+    return XdpCandidate.plan(selection, threads);
   }
 
   /// @deprecated use [#availability]

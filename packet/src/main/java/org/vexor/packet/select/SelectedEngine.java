@@ -8,19 +8,22 @@ import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.xdp.XdpEngine;
+import org.vexor.packet.xdp.device.DeviceMode;
 
 /// A decorator that adds the failed attempts of the backend selection to the engine's own report.
 /// The two are merged on each call, because the engine's report may change at run time.
 final class SelectedEngine extends ForwardingEngine {
   private final List<Attempt> earlierAttempts;
+  private final DeviceMode requestedMode;
 
   /// Wraps the engine that was selected.
   ///
   /// @param earlierAttempts the attempts that failed or were skipped during selection. One is left
   ///   out of the report if its backend is not in use and the engine reports a newer attempt of
   ///   that backend
-  SelectedEngine(PacketEngine engine, List<Attempt> earlierAttempts) {
+  SelectedEngine(PacketEngine engine, List<Attempt> earlierAttempts, DeviceMode requestedMode) {
     super(engine);
+    this.requestedMode = requestedMode;
     this.earlierAttempts = List.copyOf(earlierAttempts);
   }
 
@@ -50,10 +53,20 @@ final class SelectedEngine extends ForwardingEngine {
     return new BackendReport(
         engineReport.backend(),
         engineReport.mode(),
-        engineReport.device(),
+        engineReport.device().map(this::withRequestedMode),
         engineReport.since(),
         attempts,
         engineReport.kernelCounters(),
         engineReport.notes());
+  }
+
+  /// The selection may have resolved `auto` before it opened the engine.
+  private BackendReport.Device withRequestedMode(BackendReport.Device device) {
+    return new BackendReport.Device(
+        device.networkInterface(),
+        device.driver(),
+        device.queues(),
+        requestedMode.label(),
+        device.modeObtained());
   }
 }

@@ -2,6 +2,7 @@ package org.vexor.packet.select;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.vexor.base.MemoryBudget;
 import org.vexor.linux.KernelException;
@@ -21,7 +22,9 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
+import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.NicLayout;
+import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on one interface, layered on the
 /// best available socket engine, whose kernel sockets reserve the port numbers and carry the
@@ -96,18 +99,36 @@ final class XdpCandidate implements Candidate {
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
   /// The fill ring is twice as large as the receive ring, unless [MemoryPlan] has fewer frames.
   ///
-  /// @throws PortException if a requested queue does not exist, or a Solana validator on this host
-  ///   needs the interface
+  /// @throws PortException if a requested queue does not exist, generic mode would need a request,
+  ///   or a Solana validator on this host needs the interface
   private static XdpOptions options(Selection selection, DeviceFacts device) {
+    if (isAutomatic(selection)) {
+      Optional<Probe.Unsupported> obstacle =
+          new DeviceProbe(Surroundings.here().root()).automaticMode(device).obstacle();
+      if (obstacle.isPresent()) {
+        throw new PortException(obstacle.get().why(), orGenericMode(obstacle.get().remedy()));
+      }
+    }
     String interfaceName = device.link().name();
     List<Integer> queues = queueIds(selection.queues(), device, interfaceName);
     int ringEntries = sizes(selection, queues, device).ringEntries();
     return XdpOptions.on(interfaceName)
-        .withMode(selection.xdpMode())
+        .withMode(isAutomatic(selection) ? DeviceMode.NATIVE : selection.xdpMode())
         .withQueues(queues)
         .withBusyPoll(selection.busyPollMicros())
         .withRings(ringEntries, 2 * ringEntries, TRANSMIT_RING_ENTRIES)
         .withConfirmation(selection.confirmSeconds());
+  }
+
+  /// Whether nothing requests AF_XDP, which rules out generic mode.
+  private static boolean isAutomatic(Selection selection) {
+    return selection.preference() == BackendPreference.AUTO
+        && selection.xdpMode() == DeviceMode.AUTO;
+  }
+
+  private static String orGenericMode(String remedy) {
+    return (remedy.isEmpty() ? "" : remedy + "; or ")
+        + "opt in to generic XDP with --backend af_xdp, which slows the host's other traffic";
   }
 
   private static XdpSizes sizes(Selection selection, List<Integer> queues, DeviceFacts device) {
@@ -145,6 +166,23 @@ final class XdpCandidate implements Candidate {
                     part * queues.size() / partCount, (part + 1) * queues.size() / partCount))
         .map(queuesOfPart -> selection.withQueues(new QueueChoice.Only(queuesOfPart)))
         .toList();
+  }
+
+  /// Returns the options of each engine of a group; empty if AF_XDP would not be tried.
+  static List<XdpOptions> plan(Selection selection, int engineCount) {
+    if (selection.preference().backend().orElse(Backend.AF_XDP) != Backend.AF_XDP) {
+      return List.of();
+    }
+    try {
+      if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
+        return List.of();
+      }
+      DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
+      return (engineCount == 1 ? List.of(selection) : split(selection, engineCount))
+          .stream().map(part -> options(part, device)).toList();
+    } catch (PortException | KernelException _) {
+      return List.of(); // prospect() reports the cause
+    }
   }
 
   private static Prospect.Closed unavailable(String outcome, String remedy) {
@@ -193,7 +231,12 @@ final class XdpCandidate implements Candidate {
           instanceof Prospect.Closed(Backend _, String cause, String remedy)) {
         throw new PortException(cause, remedy, e);
       }
-      throw e;
+      boolean isRefusedByDriver =
+          e.getCause() instanceof KernelException cause && cause.call().equals("bpf");
+      throw isAutomatic(selection) && isRefusedByDriver
+          ? new PortException(
+              e.outcome(), orGenericMode(NativeModeFix.of(device.driverName(), link.name())), e)
+          : e;
     }
   }
 

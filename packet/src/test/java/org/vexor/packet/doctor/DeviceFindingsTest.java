@@ -15,6 +15,7 @@ import org.vexor.linux.ethtool.Offload;
 import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
@@ -220,5 +221,15 @@ final class DeviceFindingsTest {
             Optional.of(NATIVE_XDP_FEATURES),
             List.of());
     assertEquals(new Probe.Supported("generic"), new DeviceProbe(AsRoot.SUDO).attach(ixgbe));
+  }
+
+  @Test
+  void aPortIsSteeredToAQueueOrToAnRssContext() {
+    assertEquals(
+        "ethtool -K eth0 ntuple on; ethtool -N eth0 flow-type udp4 dst-port 9004 action 3",
+        SteeringFinding.rule("eth0", Endpoint.loopback(9004), List.of(3)));
+    assertTrue(
+        SteeringFinding.rule("eth0", Endpoint.loopback(9004), List.of(2, 3, 5))
+            .contains("ethtool -X eth0 context new start 2 weight 1 1 0 1;"));
   }
 }

@@ -95,7 +95,11 @@ final class HostFindingsTest {
     Surroundings environment = surroundings(status(effective), java(Optional.empty(), true));
     return find(
         new MemoryFindings(
-                environment, ENGINE, HEAP_BYTES, new PrivilegeFindings(environment).remedies())
+                environment,
+                ENGINE,
+                List.of(),
+                HEAP_BYTES,
+                new PrivilegeFindings(environment).remedies())
             .all(),
         "memlock");
   }
@@ -155,7 +159,8 @@ final class HostFindingsTest {
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
     Surroundings environment = surroundings(status(0), java(Optional.empty(), true));
-    List<Finding> findings = new MemoryFindings(environment, ENGINE, HEAP_BYTES, List.of()).all();
+    List<Finding> findings =
+        new MemoryFindings(environment, ENGINE, List.of(), HEAP_BYTES, List.of()).all();
     // With its own limit, this process would have short rings.
     assertTrue(find(findings, "memlock").meaning().contains("needs 40 MiB"));
     Finding result = find(findings, "huge_pages");

@@ -15,6 +15,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.channel.ChannelEngine;
+import org.vexor.packet.xdp.device.DeviceMode;
 
 final class FallbackChainTest {
   private static final Selection AUTO = Selection.automatic(Endpoint.loopback(0));
@@ -135,7 +136,8 @@ final class FallbackChainTest {
         PacketEngine engine =
             new SelectedEngine(
                 new ReportingEngine(inner, () -> reportHolder.currentReport),
-                List.of(new Attempt(Backend.IO_URING, "EPERM", "sysctl")))) {
+                List.of(new Attempt(Backend.IO_URING, "EPERM", "sysctl")),
+                DeviceMode.AUTO)) {
       assertEquals(Backend.AF_XDP, engine.report().backend());
       var xdpFailure = new Attempt(Backend.AF_XDP, "link down", "ip link set dev v0 up");
       reportHolder.currentReport =

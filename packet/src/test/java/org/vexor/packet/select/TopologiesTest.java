@@ -305,7 +305,11 @@ final class TopologiesTest {
     VirtualHosts hosts = topology.create();
     try (var lab =
         new EchoLab(
-            hosts, () -> PacketEngines.open(Selection.automatic(Endpoint.parse("0.0.0.0:9004"))))) {
+            hosts,
+            () ->
+                PacketEngines.open(
+                    Selection.automatic(Endpoint.parse("0.0.0.0:9004"))
+                        .withPreference(BackendPreference.AF_XDP)))) {
       PacketPort port = lab.openEcho("0.0.0.0");
       topology.addresses().forEach(lab::warmUp);
       // Test one server address at a time.

@@ -1,11 +1,14 @@
 package org.vexor.packet.xdp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.host.HostFiles;
@@ -18,7 +21,9 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Prospect;
 import org.vexor.packet.select.Selection;
+import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
@@ -170,6 +175,39 @@ final class XdpQueuesTest {
         }
       }
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
+    }
+  }
+
+  @Test
+  void genericModeNeedsARequestAndRestoresLro() {
+    try (var hosts = VirtualHosts.create("packet-xdp")) {
+      VirtualHosts.Host host = hosts.left();
+      host.ip("link", "add", "name", "m0", "link", "v0", "up", "type", "macvlan");
+      // LRO cannot take effect above veth, but the kernel remembers the request.
+      host.run("sh", "-c", "ethtool -K m0 lro on || true");
+      BooleanSupplier requestsLro =
+          () ->
+              host.run("ethtool", "-k", "m0").contains("large-receive-offload: off [requested on]");
+      Selection automatic = Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("m0");
+      Prospect.Closed predicted =
+          assertInstanceOf(
+              Prospect.Closed.class,
+              XdpLab.inNamespace(host, () -> PacketEngines.availability(automatic)).getFirst());
+      assertTrue(predicted.remedy().contains("--backend af_xdp"));
+      try (PacketEngine engine = XdpLab.inNamespace(host, () -> PacketEngines.open(automatic))) {
+        assertEquals(predicted.outcome(), engine.report().attempts().getFirst().outcome());
+        assertTrue(requestsLro.getAsBoolean());
+      }
+      for (Selection request :
+          List.of(
+              automatic.withPreference(BackendPreference.AF_XDP),
+              automatic.withXdpMode(DeviceMode.GENERIC))) {
+        try (PacketEngine engine = XdpLab.inNamespace(host, () -> PacketEngines.open(request))) {
+          assertTrue(engine.report().notes().toString().contains("turns GRO off"));
+          assertFalse(requestsLro.getAsBoolean());
+        }
+        assertTrue(requestsLro.getAsBoolean());
+      }
     }
   }
 }

@@ -38,7 +38,7 @@ public final class BackendOptions implements OptionEffects.Conditional {
       defaultValue = "auto",
       description =
           "XDP mode: generic, native, zero-copy, or auto for native on drivers known to"
-              + " work and generic on others (default ${DEFAULT-VALUE})")
+              + " work. On others, auto is generic with --backend af_xdp, and otherwise uses no XDP (default ${DEFAULT-VALUE})")
   private String xdpMode = "auto";
 
   @Option(

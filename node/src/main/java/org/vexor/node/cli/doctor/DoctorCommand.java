@@ -224,7 +224,7 @@ public final class DoctorCommand implements Callable<Integer> {
       return output.finish();
     }
     if (format.fixScript) {
-      Diagnosis diagnosis = hostDoctor().examine(node.tvu());
+      Diagnosis diagnosis = hostDoctor().examine(node.tvu(), node.receiveThreads());
       output.print(out -> out.print(FixScript.of(diagnosis)));
       return diagnosis.isBest() ? 0 : 1;
     }
@@ -247,7 +247,7 @@ public final class DoctorCommand implements Callable<Integer> {
               || (masque.enabled() && masque.hasBoundPorts());
       boolean needsXdp =
           !namesProxy && !hasAny(options, CLUSTER_OPTIONS) && !(hasCluster && avoidsXdp);
-      examineHost(output, namesProxy ? "host" : "", node.tvu(), needsXdp);
+      examineHost(output, namesProxy ? "host" : "", node, needsXdp);
     }
     if (proxy.isPresent()) {
       examineProxy(output, namesProxy ? "" : "masque", proxy.get(), masque.echo());
@@ -284,8 +284,8 @@ public final class DoctorCommand implements Callable<Integer> {
   ///
   /// @param needsXdp whether it passes only with AF_XDP, instead of with any backend
   private static void examineHost(
-      DoctorOutput output, String field, Selection tvu, boolean needsXdp) throws UserException {
-    Diagnosis diagnosis = hostDoctor().examine(tvu);
+      DoctorOutput output, String field, NodeNetwork node, boolean needsXdp) throws UserException {
+    Diagnosis diagnosis = hostDoctor().examine(node.tvu(), node.receiveThreads());
     output.print(out -> DiagnosisText.print(out, diagnosis));
     output.add(
         needsXdp ? diagnosis.isBest() : diagnosis.choice().isPresent(),

@@ -30,6 +30,10 @@ public final class NodeNetwork {
     return tvu;
   }
 
+  public int receiveThreads() {
+    return Math.max(1, options.threads.receiveThreadCount);
+  }
+
   /// The entrypoints, the RPC nodes and the gossip address. Queries a localnet, without waiting.
   public ClusterConfig cluster() throws UserException {
     options.cluster.discoverLocalnet(Duration.ZERO, _ -> {});

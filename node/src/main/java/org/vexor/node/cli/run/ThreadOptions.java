@@ -41,7 +41,7 @@ final class ThreadOptions {
           "Number of threads that receive shreds. With AF_XDP the NIC's queues are divided"
               + " among them; otherwise they share the port with SO_REUSEPORT"
               + " (default ${DEFAULT-VALUE})")
-  private int receiveThreadCount = 1;
+  int receiveThreadCount = 1;
 
   @Option(
       names = "--verify-threads",

@@ -36,7 +36,7 @@ final class DoctorSituationsTest {
             System.getProperty("java.class.path", ""),
             mainClass));
     command.addAll(Arrays.asList(mainArguments));
-    command.addAll(List.of("doctor", "--json", "--interface", "lo"));
+    command.addAll(List.of("doctor", "--json", "--interface", "lo", "--xdp-mode", "generic"));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -82,6 +82,47 @@ final class RunOnXdpTest {
     }
   }
 
+  /// The burst comes from one sender, and is 200 ms at the protocol's limit.
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "dedicated"})
+  void aServerWith64CpusAndQueuesLosesNothingInAPause(String threads) throws Exception {
+    int slots =
+        (int)
+            Math.ceilDiv(
+                30_000, GeneratedCapture.write(tempDirectory.resolve("one.bin"), 1).shreds());
+    GeneratedCapture capture =
+        GeneratedCapture.write(tempDirectory.resolve("generated.bin"), slots);
+    try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(64));
+        var node =
+            VexorProcess.startWithWrapper(
+                List.of(
+                    "ip",
+                    "netns",
+                    "exec",
+                    hosts.right().namespace(),
+                    "env",
+                    "_JAVA_OPTIONS=-XX:ActiveProcessorCount=64 -Xmx2g"),
+                "run",
+                "--shred-version=" + GeneratedCapture.VERSION,
+                "--leader=" + capture.leader(),
+                "--threads=" + threads,
+                "--status-socket=none")) {
+      node.awaitErr("TVU started with AF_XDP acceleration"::equals);
+      hosts.left().run("ping", "-c1", hosts.right().ipv4());
+      hosts.right().run("kill", "-STOP", Long.toString(node.pid()));
+      try {
+        replay(hosts, capture, "50000");
+      } finally {
+        hosts.right().run("kill", "-CONT", Long.toString(node.pid()));
+      }
+      node.await(() -> node.out().size() == slots);
+      node.terminate();
+      String summary = node.awaitErr(line -> line.startsWith("datagrams "));
+      assertTrue(summary.endsWith("+ dropped 0"), summary);
+      assertEquals(OptionalLong.empty(), firstLoggedNumber("lost before that: (\\d+) .*", node));
+    }
+  }
+
   /// Returns the number of datagrams that the node has received or dropped.
   private long receivedOrDroppedCount() {
     try {

@@ -31,6 +31,7 @@ final class Attachment implements AutoCloseable {
   private int queueCount;
   private final int programId;
   private boolean zeroCopy;
+  private Optional<SavedOffloads> offloads = Optional.empty();
   private Optional<XdpLink> xdpLink = Optional.empty();
 
   private Attachment(
@@ -63,13 +64,21 @@ final class Attachment implements AutoCloseable {
   /// Attaches or reattaches the program.
   void attach() {
     detach();
-    xdpLink = Optional.of(filter.attach(interfaceIndex, plan.attach()));
+    Runnable attach = () -> xdpLink = Optional.of(filter.attach(interfaceIndex, plan.attach()));
+    if (plan.attach() == XdpMode.GENERIC) {
+      offloads = Optional.of(new SavedOffloads());
+      offloads.get().record(attach);
+    } else {
+      attach.run();
+    }
   }
 
   /// Detaches the program, so that all traffic goes to the kernel.
   void detach() {
     xdpLink.ifPresent(XdpLink::close);
     xdpLink = Optional.empty();
+    offloads.ifPresent(SavedOffloads::close);
+    offloads = Optional.empty();
   }
 
   /// Queries whether the program is still attached. The kernel sends no notification when it is

@@ -7,7 +7,8 @@ import org.apiguardian.api.API;
 /// packet.
 @API(status = API.Status.MAINTAINED)
 public enum DeviceMode {
-  /// Native or generic mode, as [DriverPolicy] decides for the driver and kernel.
+  /// Native or generic mode, as [DriverPolicy] decides for the driver and kernel. If the backend is
+  /// selected automatically too, sockets take the place of generic mode.
   AUTO,
   /// Native mode in which the NIC writes directly into the AF_XDP packet memory (UMEM). Requires
   /// driver support.
@@ -16,7 +17,7 @@ public enum DeviceMode {
   /// once.
   NATIVE,
   /// The XDP program runs on a socket buffer. This works with every driver, at the cost of another
-  /// copy.
+  /// copy, and of GRO for all traffic of the interface.
   GENERIC;
 
   /// Returns the name used in configuration: `auto`, `zero-copy`, `native` or `generic`.

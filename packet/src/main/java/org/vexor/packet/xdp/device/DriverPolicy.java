@@ -5,8 +5,9 @@ import org.apiguardian.api.API;
 /// The XDP features that [DeviceMode#AUTO] may use with a given driver and kernel, and the reason.
 ///
 /// Native XDP runs driver code whose bugs can crash the host, so it is used only where there is
-/// evidence that it works. Generic XDP runs the same kernel code on every NIC. Zero-copy is never
-/// selected automatically, because Vexor has not been tested with it on a physical NIC.
+/// evidence that it works. Generic XDP runs the same kernel code on every NIC, but slows the host's
+/// other traffic. Zero-copy is never selected automatically, because Vexor has not been tested with
+/// it on a physical NIC.
 ///
 /// @param nativeMode whether native XDP is used automatically
 /// @param multiBuffer whether a program that accepts jumbo frames may be attached in native mode
@@ -26,10 +27,13 @@ public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evide
     return switch (driver) {
       case "veth" -> new DriverPolicy(true, true, "covered by Vexor's tests");
       case "virtio_net", "igb" -> new DriverPolicy(true, true, "tested on an emulated NIC");
+      // With jumbo frames even the headers are in fragments, where the program cannot read them
+      // (mlx5e_skb_from_cqe_mpwrq_nonlinear).
       case "mlx5_core" ->
           ModePolicy.isAtLeast(kernelVersion, 6, 4) && !ModePolicy.isAtLeast(kernelVersion, 6, 5)
-              ? new DriverPolicy(false, true, "Firedancer avoids native XDP on mlx5 with Linux 6.4")
-              : new DriverPolicy(true, true, "Firedancer's default on mlx5");
+              ? new DriverPolicy(
+                  false, false, "Firedancer avoids native XDP on mlx5 with Linux 6.4")
+              : new DriverPolicy(true, false, "Firedancer's default on mlx5");
       // Multi-buffer stays off, because this driver has a multi-buffer bug that Agave also works
       // around.
       case "i40e" ->

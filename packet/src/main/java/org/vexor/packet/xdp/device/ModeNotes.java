@@ -2,6 +2,7 @@ package org.vexor.packet.xdp.device;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.vexor.base.text.ShellWord;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
@@ -11,8 +12,8 @@ import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// Creates notes for the operator about the XDP mode of an interface. In generic mode, a note says
-/// why native mode is not used and, if known, how to enable it. In native mode, a note warns if
-/// [DriverPolicy] does not consider that mode safe for the driver.
+/// why native mode is not used and, if known, how to enable it, and another states the cost. In
+/// native mode, a note warns if [DriverPolicy] does not consider that mode safe for the driver.
 final class ModeNotes {
   private ModeNotes() {}
 
@@ -26,6 +27,20 @@ final class ModeNotes {
           ? List.of()
           : List.of(new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"));
     }
+    var cost =
+        new Note(
+            isUpperDevice
+                ? "generic XDP slows all traffic on %s, and causes a kernel warning if a lower interface has more queues"
+                    .formatted(link.name())
+                : "generic XDP turns GRO off, so all TCP traffic on %s takes more CPU"
+                    .formatted(link.name()),
+            "--backend io_uring avoids that");
+    return Stream.concat(whyGeneric(modes, link, driver, isUpperDevice).stream(), Stream.of(cost))
+        .toList();
+  }
+
+  private static List<Note> whyGeneric(
+      ModeFallback modes, Link link, String driver, boolean isUpperDevice) {
     if (!modes.downgradeReason().isEmpty()) {
       return List.of(
           new Note("generic mode, because in native mode " + modes.downgradeReason(), ""));
@@ -41,7 +56,7 @@ final class ModeNotes {
     if (!isUpperDevice && ModePolicy.isNativeSupportedButDisallowed(link, driver)) {
       return List.of(
           new Note(
-              "generic mode, because " + policy.evidence(),
+              "generic mode, because " + DriverPolicy.of(driver).evidence(),
               "to try native mode, with console access to the host: --xdp-mode native"));
     }
     if (!isUpperDevice && ModePolicy.isNativeUnsupported(link)) {
