@@ -9,6 +9,7 @@ import org.vexor.node.cli.gossip.SpyCommand;
 import org.vexor.node.cli.keygen.KeygenCommand;
 import org.vexor.node.cli.ledger.LedgerCommand;
 import org.vexor.node.cli.localnet.LocalnetCommand;
+import org.vexor.node.cli.perf.PerfCommand;
 import org.vexor.node.cli.proxy.ProxyCommand;
 import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.cli.send.SendCommand;
@@ -49,6 +50,7 @@ record CommandGroup(String title, List<Class<?>> commands) {
                   GossipCommand.class,
                   ShredsCommand.class,
                   TpuCommand.class,
+                  PerfCommand.class,
                   CompletionCommand.class,
                   VersionCommand.class,
                   HelpCommand.class)));

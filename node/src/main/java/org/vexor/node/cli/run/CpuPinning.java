@@ -1,9 +1,8 @@
 package org.vexor.node.cli.run;
 
-import java.util.BitSet;
 import java.util.List;
 import org.agrona.concurrent.Agent;
-import org.vexor.linux.process.Affinity;
+import org.vexor.node.cli.common.CpuAffinity;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -14,14 +13,7 @@ import org.vexor.runtime.Service;
 record CpuPinning(List<Integer> cpus) implements Service {
   /// Creates the service after checking that this process may use each CPU.
   static CpuPinning of(List<Integer> cpus) throws UserException {
-    BitSet allowedCpus = Affinity.get();
-    for (int cpu : cpus) {
-      if (cpu < 0 || !allowedCpus.get(cpu)) {
-        throw new UserException(
-            "--tvu-cpus: CPU %d is not available; this process may use %s"
-                .formatted(cpu, allowedCpus));
-      }
-    }
+    CpuAffinity.requireAvailable("--tvu-cpus", cpus);
     return new CpuPinning(cpus);
   }
 
@@ -45,18 +37,18 @@ record CpuPinning(List<Integer> cpus) implements Service {
   /// An agent that pins its thread to one CPU in the first call of `doWork`.
   private static final class PinnedAgent implements Agent {
     private final Agent agent;
-    private final BitSet cpuMask = new BitSet();
+    private final int cpu;
     private boolean isPinned;
 
-    private PinnedAgent(Agent agent, int cpuNumber) {
+    private PinnedAgent(Agent agent, int cpu) {
       this.agent = agent;
-      cpuMask.set(cpuNumber);
+      this.cpu = cpu;
     }
 
     @Override
     public int doWork() throws Exception {
       if (!isPinned) {
-        Affinity.set(cpuMask);
+        CpuAffinity.pin(cpu);
         isPinned = true;
       }
       return agent.doWork();
