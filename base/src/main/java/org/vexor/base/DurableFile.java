@@ -125,7 +125,6 @@ public final class DurableFile {
   private static void write(Path file, Content content, FileAttribute<?>... attributes)
       throws IOException {
     FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
-
     try (channel) {
       var out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
       // Threads save their state while they shut down.

@@ -1,5 +1,6 @@
 package org.vexor.examples;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,5 +150,28 @@ final class SendersTest {
       assertTrue(command.line("signature").contains("has an invalid signature"));
       assertEquals(2, command.process().waitFor());
     }
+  }
+
+  @Test
+  void closeWaitsForACallbackWithoutInterruptingIt() throws Exception {
+    var message =
+        new MessageBuilder(payer.publicKey())
+            .add(SystemProgram.transfer(payer.publicKey(), to, 3_000_000))
+            .buildLegacy(rpc.latestBlockhash().blockhash());
+    var began = new CountDownLatch(1);
+    var finished = new AtomicBoolean();
+    try (var sender = ClusterSender.connect(url)) {
+      var _ =
+          sender
+              .sendAndConfirm(Transaction.sign(message, List.of(TransactionSigner.of(payer))))
+              .thenRun(
+                  () -> {
+                    began.countDown();
+                    assertDoesNotThrow(() -> Thread.sleep(1_000));
+                    finished.set(true);
+                  });
+      began.await();
+    }
+    assertTrue(finished.get());
   }
 }

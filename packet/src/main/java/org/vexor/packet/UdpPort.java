@@ -144,6 +144,11 @@ public final class UdpPort implements AutoCloseable {
   public void close() {
     closed = true;
     stop();
+    if (polling.isHeldByCurrentThread()) {
+      // The handler is the caller, so the engine is in use until it returns.
+      port.close();
+      return;
+    }
     Shutdown.await(
         "the handler of UDP port " + port.localEndpoint(),
         (timeout, unit) -> {

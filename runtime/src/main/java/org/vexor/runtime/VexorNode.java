@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.internal.Shutdown;
@@ -14,7 +15,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 
 /// A node that follows a Solana cluster: gossip, TVU, repair, verified finality and a ledger.
-/// Thread-safe, except for [#doWork].
+/// Thread-safe.
 ///
 /// ```
 /// NodeConfig config = NodeConfig.builder().entrypoint(address).rpc(url).listener(listener).build();
@@ -32,6 +33,9 @@ public final class VexorNode implements AutoCloseable {
   private final CompletableFuture<Void> termination = new CompletableFuture<>();
   private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  /// Held during [#doWork], so that [#close] can wait for it.
+  private final ReentrantLock dutyCycle = new ReentrantLock();
 
   private VexorNode(NodeConfig config, boolean hasThreads) {
     context = new NodeContext(config);
@@ -83,7 +87,12 @@ public final class VexorNode implements AutoCloseable {
     if (hasThreads) {
       throw new IllegalStateException("this node runs on its own threads; use startEmbedded");
     }
-    return context.supervisor().doWork();
+    dutyCycle.lock();
+    try {
+      return closer.get() == null ? context.supervisor().doWork() : 0;
+    } finally {
+      dutyCycle.unlock();
+    }
   }
 
   /// Completes when the node is closed, or exceptionally with a
@@ -118,8 +127,8 @@ public final class VexorNode implements AutoCloseable {
   /// Stops all threads, writes what is pending and closes all ports, also on an interrupted thread.
   /// No callback begins after it returns.
   ///
-  /// A callback that has not returned after 3 s is interrupted. If a callback is the caller, its
-  /// thread ends when it returns.
+  /// A callback that has not returned after 3 s is interrupted, unless it runs in [#doWork]. If a
+  /// callback is the caller, its thread ends when it returns.
   @Override
   public void close() {
     if (closer.compareAndSet(null, Thread.currentThread())) {
@@ -130,12 +139,22 @@ public final class VexorNode implements AutoCloseable {
         termination.complete(null);
       }
     } else if (!Thread.currentThread().equals(closer.get())
+        && !dutyCycle.isHeldByCurrentThread()
         && !context.supervisor().isWorkerThread()) {
       boolean _ = Shutdown.await(CONCURRENT_CLOSE_TIMEOUT, closed::await);
     }
   }
 
   private void closeServices() {
+    Shutdown.await(
+        "the caller of doWork()",
+        (timeout, unit) -> {
+          boolean isIdle = dutyCycle.tryLock(timeout, unit);
+          if (isIdle) {
+            dutyCycle.unlock();
+          }
+          return isIdle;
+        });
     boolean wasRunning = context.isRunning;
     context.isRunning = false;
     context.supervisor().close();

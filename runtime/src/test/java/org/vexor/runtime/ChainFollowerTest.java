@@ -289,4 +289,15 @@ final class ChainFollowerTest {
     open(directory);
     assertEquals("T10 E10", drain(follower(10)));
   }
+
+  @Test
+  void anInterruptedCommitLosesNoShred() throws IOException {
+    storeAndRecord(block(10, 9, 1));
+    Block block = block(11, 10, 1);
+    Thread.currentThread().interrupt();
+    store(block);
+    assertTrue(Thread.interrupted());
+    record(block.entry());
+    assertEquals("T10 E10 T11 E11", drain(follower(10)));
+  }
 }

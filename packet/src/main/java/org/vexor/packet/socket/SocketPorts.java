@@ -167,6 +167,9 @@ public final class SocketPorts implements AutoCloseable {
 
   /// Returns whether the engine has to wait only for incoming datagrams: there are no additional
   /// descriptors, no companions and no unsent datagrams.
+  ///
+  /// @deprecated use [#await]
+  @Deprecated(since = "0.5.0")
   public boolean awaitsNothingElse() {
     boolean nothingElse = extraDescriptors.isEmpty() && companions.isEmpty();
     for (SocketPort port : ports) {
@@ -191,12 +194,18 @@ public final class SocketPorts implements AutoCloseable {
   /// only if [#awaitsNothingElse] is true, and must be followed by [#endSleep].
   ///
   /// @return false if [#wakeup] was called, so the engine must not wait
+  ///
+  /// @deprecated use [#await]
+  @Deprecated(since = "0.5.0")
   public boolean beginSleep() {
     pollDropsIfDue();
     return sleeper.begin();
   }
 
   /// Ends the wait that [#beginSleep] started.
+  ///
+  /// @deprecated use [#await]
+  @Deprecated(since = "0.5.0")
   public void endSleep() {
     sleeper.end();
   }

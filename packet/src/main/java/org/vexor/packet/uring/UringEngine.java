@@ -109,7 +109,6 @@ public final class UringEngine implements SocketEngine {
       return;
     }
     // A wait in io_uring_enter would count as iowait, and keep the carrier of a virtual thread.
-
     receiver.setSignalling(true);
     if (receiver.prepareToWait()) {
       ports.await(timeoutNs);

@@ -239,7 +239,6 @@ final class UringReceiver {
 
   /// Handles one completion, and returns 1 if it carried a datagram for an open port, or else 0.
   private int handleCompletion(long requestId, int result, int flags, long receivedNs) {
-
     int frame = IoUring.bufferId(flags);
     if (frame >= 0) {
       buffers.onCompletion(frame);

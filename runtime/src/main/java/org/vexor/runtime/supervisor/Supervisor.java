@@ -40,7 +40,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
   private final Runner monitor;
   private long nextTickNs;
   private boolean wasStalled;
-  private boolean isClosed;
+  private volatile boolean isClosed;
   private volatile boolean hasInterrupted;
 
   /// @param clockNs monotonic nanoseconds
@@ -203,9 +203,15 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
 
   /// Runs one duty cycle of every worker on the calling thread, instead of [#start].
   public int doWork() {
+    boolean wasInterrupted = false;
     int work = 0;
     for (int i = runners.size() - 1; i >= 0 && !isClosed && !failure.isDone(); i--) {
+      // An interrupt is meant for the caller, and would close the workers' files.
+      wasInterrupted |= Thread.interrupted();
       work += Math.max(0, runners.get(i).cycle());
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
     return work;
   }

@@ -35,7 +35,6 @@ public final class VectorModule {
       return true;
     }
     try {
-
       Object module =
           Class.forName("jdk.internal.module.Modules")
               .getMethod("loadModule", String.class)

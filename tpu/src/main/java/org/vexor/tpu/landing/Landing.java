@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,9 +52,6 @@ public final class Landing implements AutoCloseable {
   /// The slot subscription is opened after this delay, or with the first transaction if that comes
   /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
-
-  /// How long [#close] waits for an RPC call or a callback before it interrupts the RPC thread.
-  private static final Duration RPC_GRACE = Duration.ofMillis(200);
 
   /// The size above which `landedEarlier` drops the signatures that the history has evicted. It is
   /// twice the history's capacity, so that each scan removes at least half of the entries.
@@ -374,14 +372,23 @@ public final class Landing implements AutoCloseable {
     LockSupport.unpark(sendThread);
     LockSupport.unpark(rpcThread);
     Shutdown.join(sendThread);
-    if (!Shutdown.join(rpcThread, RPC_GRACE)) {
-      rpcThread.interrupt();
-      Shutdown.join(rpcThread);
-    }
+    Shutdown.await("thread " + rpcThread.getName(), this::stopRpcThread);
     feed.ifPresent(ClusterFeed::close);
     slotFeed.ifPresent(SlotFeed::close);
     service.close();
     paths.close();
     loops.close();
+  }
+
+  /// Cancels the RPC call in progress, but lets the application's callbacks finish.
+  private boolean stopRpcThread(long timeout, TimeUnit unit) {
+    long deadlineNs = System.nanoTime() + unit.toNanos(timeout);
+    while (!Shutdown.join(rpcThread, Duration.ofMillis(20))) {
+      if (System.nanoTime() - deadlineNs >= 0) {
+        return false;
+      }
+      service.interruptUnlessDelivering(rpcThread);
+    }
+    return true;
   }
 }

@@ -3,10 +3,12 @@ package org.vexor.tpu.landing;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
@@ -70,8 +72,26 @@ final class Lifecycle {
     if (history.find(request.signature()).filter(Lifecycle::isInUnconfirmedBlock).isPresent()) {
       history.dropped(request.signature(), "submitted again");
     }
-    history.forgetIfEnded(request.signature());
-    return counted(client.submit(withoutSlotLimit(request)));
+    return submitWithNewHistory(request, each -> client.submit(withoutSlotLimit(each)));
+  }
+
+  /// Replaces a history that has ended. A refusal must not hide that an earlier copy may still
+  /// land.
+  private Submission submitWithNewHistory(
+      SendRequest request, Function<SendRequest, Submission> submit) {
+    Signature signature = request.signature();
+    Optional<TransactionStory> unresolved =
+        history.find(signature).filter(story -> story.stage() == Stage.ENDED);
+    history.forgetIfEnded(signature);
+    Submission submission = counted(submit.apply(request));
+    if (unresolved.isPresent()
+        && submission != Submission.ACCEPTED
+        && submission != Submission.DUPLICATE) {
+      history.forgetIfEnded(signature);
+      boolean _ = history.accepted(signature);
+      history.abandoned(signature, unresolved.get().reason());
+    }
+    return submission;
   }
 
   private static boolean isInUnconfirmedBlock(TransactionStory story) {
@@ -80,7 +100,10 @@ final class Lifecycle {
 
   /// Sends a transaction that the pool will not track.
   Submission sendOnce(SendRequest request) {
-    history.forgetIfEnded(request.signature());
+    return submitWithNewHistory(request, this::submitOnce);
+  }
+
+  private Submission submitOnce(SendRequest request) {
     boolean isNew = history.accepted(request.signature());
     Submission submission = sender.submitOnce(withoutSlotLimit(request));
     if (submission == Submission.ACCEPTED) {
@@ -91,7 +114,7 @@ final class Lifecycle {
     } else if (isNew) {
       history.rejected(request.signature(), submission.name());
     }
-    return counted(submission);
+    return submission;
   }
 
   private Submission counted(Submission submission) {

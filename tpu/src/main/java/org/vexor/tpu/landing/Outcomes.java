@@ -1,12 +1,15 @@
 package org.vexor.tpu.landing;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.vexor.base.internal.Shutdown;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.landing.internal.EndReason;
 
@@ -17,6 +20,9 @@ final class Outcomes {
 
   /// Drained by the thread that filled it, so it holds the outcomes of one pass over the pool.
   private final Queue<Report> reports = new ConcurrentLinkedQueue<>();
+
+  /// The threads that are running callbacks. Guarded by itself.
+  private final List<Thread> delivering = new ArrayList<>();
 
   private record Report(CompletableFuture<TransactionOutcome> future, TransactionOutcome outcome) {}
 
@@ -50,6 +56,31 @@ final class Outcomes {
 
   /// Completes the futures of the queued outcomes, in order. Must not be called with a lock held.
   void deliver() {
+    if (reports.isEmpty()) {
+      return;
+    }
+    synchronized (delivering) {
+      delivering.add(Thread.currentThread());
+    }
+    try {
+      Shutdown.deferInterrupt(this::completeFutures);
+    } finally {
+      synchronized (delivering) {
+        delivering.remove(Thread.currentThread());
+      }
+    }
+  }
+
+  /// Interrupts a thread in such a way that no callback of an outcome notices it.
+  void interruptUnlessDelivering(Thread thread) {
+    synchronized (delivering) {
+      if (!delivering.contains(thread)) {
+        thread.interrupt();
+      }
+    }
+  }
+
+  private void completeFutures() {
     for (Report report = reports.poll(); report != null; report = reports.poll()) {
       report.future().complete(report.outcome());
     }

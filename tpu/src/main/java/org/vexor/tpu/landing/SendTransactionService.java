@@ -395,6 +395,10 @@ public final class SendTransactionService implements AutoCloseable {
     return tracker.exclusions(clockNs.getAsLong());
   }
 
+  void interruptUnlessDelivering(Thread thread) {
+    outcomes.interruptUnlessDelivering(thread);
+  }
+
   boolean isTracked(Signature signature) {
     return pool.outcome(signature).isPresent();
   }

@@ -1,6 +1,7 @@
 package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.net.InetAddress;
@@ -31,6 +32,7 @@ import org.vexor.testkit.Await;
 import org.vexor.tpu.ClusterSender;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
@@ -114,6 +116,20 @@ final class FaultyProviderTest {
         assertEquals(cause, Objects.requireNonNull(failure.getCause()).getCause());
       }
       assertEquals(0, sender.landing().unconfirmedCount());
+    }
+  }
+
+  @Test
+  void aRefusedResubmissionLeavesTheOutcomeUnknown() throws Exception {
+    var unreachableAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    try (var provider =
+        new FaultyProvider(new TpuTarget(Keypair.generate().publicKey(), unreachableAddress))) {
+      var sender = ClusterSender.connect(provider.url().toString());
+      Transaction transfer = transfer(TransactionSigner.of(Keypair.generate()), 1);
+      var first = sender.sendAndConfirm(transfer);
+      sender.close();
+      assertInstanceOf(TransactionOutcome.Unknown.class, first.get());
+      assertInstanceOf(TransactionOutcome.Unknown.class, sender.sendAndConfirm(transfer).get());
     }
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +223,7 @@ public final class ShredStore implements Closeable {
     }
     if (!pending.isEmpty()) {
       try {
-        write(file, buffer.flip(), segment.length);
+        writeBuffer();
         publish();
         committed += pending.size();
         if (committed == pending.size()) {
@@ -386,6 +387,18 @@ public final class ShredStore implements Closeable {
   /// Returns a live, thread-safe view of the committed data.
   public StoreContent content() {
     return content;
+  }
+
+  private void writeBuffer() throws IOException {
+    try {
+      write(file, buffer.flip(), segment.length);
+    } catch (ClosedByInterruptException _) {
+      Shutdown.deferInterrupt(
+          () -> {
+            file = openSegment();
+            write(file, buffer.rewind(), segment.length);
+          });
+    }
   }
 
   /// Commits the buffered shreds, and releases the directory lock.
