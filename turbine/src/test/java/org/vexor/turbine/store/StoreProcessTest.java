@@ -27,6 +27,8 @@ final class StoreProcessTest {
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
+            "-Djava.util.logging.config.file="
+                + System.getProperty("java.util.logging.config.file"),
             "-cp",
             System.getProperty("java.class.path"),
             main.getName()));
