@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.vexor.packet.Backend;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
@@ -47,7 +46,7 @@ final class ShredSenders {
   /// The engine for a role; pass it to [#schedule].
   PacketEngine engine(NodeContext node, TvuReceiver receiver, String role) throws ConfigException {
     PacketEngine tvu = receiver.engine();
-    return tvu.report().backend() == Backend.AF_XDP && node.environment().isDirect(role)
+    return tvu.report().device().isPresent() && node.environment().isDirect(role)
         ? new BorrowedEngine(tvu)
         : node.environment().engine(role, EngineOptions.DEFAULT);
   }

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.vexor.base.MemoryBudget;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.packet.Backend;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
@@ -255,7 +254,7 @@ final class TvuService extends ReportingService {
   private static int receiveBufferBytes(PacketEngine engine) {
     boolean hasMemory =
         MemoryBudget.HEAP_BYTES >= MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB);
-    return hasMemory && engine.report().backend() == Backend.AF_XDP
+    return hasMemory && engine.report().device().isPresent()
         ? 2 * RECEIVE_BUFFER_BYTES
         : RECEIVE_BUFFER_BYTES;
   }

@@ -41,7 +41,6 @@ import org.vexor.masque.proxy.tunnel.ProxyCounters;
 import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.netty.PacketChannelConfig;
 import org.vexor.netty.internal.EventLoops;
-import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.quic.Application;
@@ -215,8 +214,7 @@ public final class MasqueProxy implements AutoCloseable {
             .withOption(PacketChannelConfig.UNFRAGMENTED, true);
     // ICMP errors reveal at once that a client has exited. AF_XDP does not report them, so with
     // that backend the client's connection times out instead.
-    if (sockets.all().stream()
-        .noneMatch(each -> each.engine().report().backend() == Backend.AF_XDP)) {
+    if (sockets.all().stream().noneMatch(each -> each.engine().report().device().isPresent())) {
       transport = transport.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
     }
     Application application = Http3Connection.server(Http3Options.SERVER, this::onAccepted);

@@ -7,7 +7,7 @@ import java.util.Optional;
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
   private static final String BYPASS_WARNING =
-      "the rules apply to io_uring and udp, but AF_XDP bypasses the firewall";
+      "the rules apply to io_uring, udp and bursts that overflow a ring; otherwise AF_XDP bypasses the firewall";
 
   private FirewallFindings() {}
 
@@ -38,6 +38,6 @@ final class FirewallFindings {
                 matchingRules.getFirst()),
         BYPASS_WARNING,
         Remedy.advice(
-            "with io_uring or udp, let the rules accept the cluster's UDP; with af_xdp, restrict senders with --tvu-allow CIDR"));
+            "let the rules accept the cluster's UDP; with af_xdp, restrict senders with --tvu-allow CIDR"));
   }
 }

@@ -1,7 +1,6 @@
 package org.vexor.packet.select;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
@@ -17,18 +16,19 @@ import org.vexor.packet.xdp.XdpOptions;
 public final class PacketEngines {
   private PacketEngines() {}
 
-  private static FallbackChain fallbackChain() {
-    List<Candidate> candidates = new ArrayList<>(linuxCandidates(UnaryOperator.identity()));
+  private static FallbackChain fallbackChain(List<Integer> queues) {
+    List<Candidate> candidates = new ArrayList<>(linuxCandidates(UnaryOperator.identity(), queues));
     candidates.add(new SocketCandidates.Channel());
     return new FallbackChain(candidates);
   }
 
   /// Returns the AF_XDP, io_uring and recvmmsg candidates, in order of preference. `wrapping`
   /// decorates each socket engine that they open.
-  private static List<Candidate> linuxCandidates(UnaryOperator<SocketEngine> wrapping) {
+  private static List<Candidate> linuxCandidates(
+      UnaryOperator<SocketEngine> wrapping, List<Integer> queues) {
     var uring = new SocketCandidates.Uring(wrapping);
     var batch = new SocketCandidates.Batch(wrapping);
-    return List.of(new XdpCandidate(List.of(uring, batch)), uring, batch);
+    return List.of(new XdpCandidate(List.of(uring, batch), queues), uring, batch);
   }
 
   /// Opens the requested backend, or the fastest available one. The engine's report lists each
@@ -36,7 +36,7 @@ public final class PacketEngines {
   ///
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection) {
-    return fallbackChain().open(selection);
+    return fallbackChain(List.of()).open(selection);
   }
 
   /// Like [#open(Selection)], but decorates the engine that uses kernel sockets (io_uring or
@@ -47,7 +47,7 @@ public final class PacketEngines {
   ///   selection, and the returned engine uses the result of the last call
   /// @throws org.vexor.packet.PortException if no backend that `selection` allows is available
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
-    return new FallbackChain(linuxCandidates(wrapping)).open(selection);
+    return new FallbackChain(linuxCandidates(wrapping, List.of())).open(selection);
   }
 
   /// Opens a group of engines, one per receive thread. AF_XDP engines divide the selected NIC
@@ -62,15 +62,11 @@ public final class PacketEngines {
             && availability(selection).getFirst()
                 instanceof Prospect.Open(Backend backend, String _)
             && backend == Backend.AF_XDP;
-    List<Selection> perEngineSelections =
-        isXdp ? XdpCandidate.split(selection, threads) : List.of();
+    List<List<Integer>> parts = isXdp ? XdpCandidate.split(selection, threads) : List.of();
     List<PacketEngine> engines = new ArrayList<>();
     try {
-      for (Selection engineSelection :
-          perEngineSelections.isEmpty()
-              ? Collections.nCopies(threads, selection)
-              : perEngineSelections) {
-        engines.add(open(engineSelection));
+      for (int i = 0; i < (parts.isEmpty() ? threads : parts.size()); i++) {
+        engines.add(fallbackChain(parts.isEmpty() ? List.of() : parts.get(i)).open(selection));
       }
       return List.copyOf(engines);
     } catch (RuntimeException e) {
@@ -95,7 +91,7 @@ public final class PacketEngines {
   /// list is ordered fastest first, and [#open] is expected to use the backend of the first
   /// [Prospect.Open] in it.
   public static List<Prospect> availability(Selection selection) {
-    return fallbackChain().prospects(selection);
+    return fallbackChain(List.of()).prospects(selection);
   }
 
   /// Returns the AF_XDP options of each engine of [#openGroup]; empty if AF_XDP would not be tried.

@@ -34,11 +34,14 @@ final class XdpCandidate implements Candidate {
   private static final int TRANSMIT_RING_ENTRIES = 2048;
 
   private final List<SocketCandidate> socketCandidates;
+  private final List<Integer> assignedQueues;
 
   /// Creates the candidate.
   ///
   /// @param socketCandidates the socket backends to layer AF_XDP on, in order of preference
-  XdpCandidate(List<SocketCandidate> socketCandidates) {
+  /// @param assignedQueues this engine's part of [#split]; empty for all queues of the selection
+  XdpCandidate(List<SocketCandidate> socketCandidates, List<Integer> assignedQueues) {
+    this.assignedQueues = assignedQueues;
     this.socketCandidates = List.copyOf(socketCandidates);
   }
 
@@ -65,7 +68,7 @@ final class XdpCandidate implements Candidate {
     }
   }
 
-  private static Prospect prospect(Selection selection, Link link, String choiceReason) {
+  private Prospect prospect(Selection selection, Link link, String choiceReason) {
     Surroundings environment = Surroundings.here();
     DeviceFacts device = DeviceFacts.read(link, environment.files());
     var deviceProbe = new DeviceProbe(environment.root());
@@ -75,7 +78,7 @@ final class XdpCandidate implements Candidate {
           case NATIVE -> deviceProbe.nativeMode(device);
           case ZERO_COPY -> deviceProbe.zeroCopy(device);
         };
-    XdpOptions options = options(selection, device);
+    XdpOptions options = options(selection, device, assignedQueues);
     int engineCount = 1;
     long lockedBytes =
         MemoryPlan.of(options, engineOptions(selection, options.queues(), device))
@@ -101,7 +104,8 @@ final class XdpCandidate implements Candidate {
   ///
   /// @throws PortException if a requested queue does not exist, generic mode would need a request,
   ///   or a Solana validator on this host needs the interface
-  private static XdpOptions options(Selection selection, DeviceFacts device) {
+  private static XdpOptions options(
+      Selection selection, DeviceFacts device, List<Integer> assignedQueues) {
     if (isAutomatic(selection)) {
       Optional<Probe.Unsupported> obstacle =
           new DeviceProbe(Surroundings.here().root()).automaticMode(device).obstacle();
@@ -110,7 +114,10 @@ final class XdpCandidate implements Candidate {
       }
     }
     String interfaceName = device.link().name();
-    List<Integer> queues = queueIds(selection.queues(), device, interfaceName);
+    List<Integer> queues =
+        assignedQueues.isEmpty()
+            ? queueIds(selection.queues(), device, interfaceName)
+            : assignedQueues;
     int ringEntries = sizes(selection, queues, device).ringEntries();
     return XdpOptions.on(interfaceName)
         .withMode(isAutomatic(selection) ? DeviceMode.NATIVE : selection.xdpMode())
@@ -147,25 +154,28 @@ final class XdpCandidate implements Candidate {
         sizes(selection, queueIds, device).receiveFrames(), requested.sendFrames());
   }
 
-  /// Divides the selected queues that are currently active among at most `engineCount` selections,
-  /// one for each engine. Returns an empty list if no interface can be chosen.
-  static List<Selection> split(Selection selection, int engineCount) {
+  /// Divides the selected queues among at most `engineCount` engines, of which each gets an active
+  /// one. That includes the queues that may become active later. Returns an empty list if no
+  /// interface can be chosen.
+  static List<List<Integer>> split(Selection selection, int engineCount) {
     if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
       return List.of();
     }
     DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
-    List<Integer> queues =
-        queueIds(selection.queues(), device, link.name()).stream()
-            .filter(queue -> queue < Math.max(1, device.receiveQueues()))
-            .toList();
-    int partCount = Math.min(engineCount, queues.size());
-    return IntStream.range(0, partCount)
-        .mapToObj(
-            part ->
-                queues.subList(
-                    part * queues.size() / partCount, (part + 1) * queues.size() / partCount))
-        .map(queuesOfPart -> selection.withQueues(new QueueChoice.Only(queuesOfPart)))
-        .toList();
+    List<Integer> queues = queueIds(selection.queues(), device, link.name());
+    int active =
+        (int) queues.stream().filter(queue -> queue < Math.max(1, device.receiveQueues())).count();
+    int partCount = Math.min(engineCount, active);
+    List<List<Integer>> parts = new ArrayList<>();
+    for (int part = 0; part < partCount; part++) {
+      parts.add(
+          new ArrayList<>(
+              queues.subList(part * active / partCount, (part + 1) * active / partCount)));
+      for (int i = active + part; i < queues.size(); i += partCount) {
+        parts.getLast().add(queues.get(i));
+      }
+    }
+    return parts;
   }
 
   /// Returns the options of each engine of a group; empty if AF_XDP would not be tried.
@@ -178,8 +188,9 @@ final class XdpCandidate implements Candidate {
         return List.of();
       }
       DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
-      return (engineCount == 1 ? List.of(selection) : split(selection, engineCount))
-          .stream().map(part -> options(part, device)).toList();
+      return split(selection, engineCount).stream()
+          .map(part -> options(selection, device, part))
+          .toList();
     } catch (PortException | KernelException _) {
       return List.of(); // prospect() reports the cause
     }
@@ -217,7 +228,7 @@ final class XdpCandidate implements Candidate {
   private Opened open(Selection selection, Link link, String choiceReason) {
     Surroundings environment = Surroundings.here();
     DeviceFacts device = DeviceFacts.read(link, environment.files());
-    XdpOptions options = options(selection, device);
+    XdpOptions options = options(selection, device, assignedQueues);
     List<Attempt> nestedAttempts = new ArrayList<>();
     SocketEngine sockets = openSocketEngine(selection, nestedAttempts);
     try {

@@ -2,12 +2,15 @@ package org.vexor.packet.xdp;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Datagram;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
+import org.vexor.packet.xdp.internal.OverflowBalance;
 
 /// Classifies the datagrams that an AF_XDP engine receives through its fallback kernel sockets, to
 /// distinguish expected ones from those that AF_XDP should have received. If most datagrams bypass
@@ -74,10 +77,8 @@ final class SocketTrafficMonitor {
   /// The number of datagrams received through AF_XDP between the last two decays.
   private long lastIntervalXdpCount;
 
-  private long previousOverflowed;
-
-  /// Overflow packets that may still be in the socket.
-  private long pendingOverflow;
+  private long previousOtherArrivals;
+  private volatile boolean isOverflowBlocked;
 
   private int faultySeconds;
   private int elapsedSeconds;
@@ -142,11 +143,11 @@ final class SocketTrafficMonitor {
 
   /// Updates the note and checks for a fault. Called once per second.
   ///
-  /// @param overflowed the packets that full rings have sent to the kernel sockets of any engine
+  /// @param overflow takes the number of packets that have reached the sockets since the last call
   /// @return true if this call completes [#FAULT_SECONDS] consecutive faulty seconds, which means
   ///   that AF_XDP receives nothing
-  boolean tick(long overflowed) {
-    discountOverflow(overflowed);
+  boolean tick(LongFunction<OverflowBalance.Settlement> overflow) {
+    settleOverflow(overflow);
     long xdpCount = totalCounters.received() - socketCounters.received();
     long unexplainedCount = countsByReason[Reason.NONE.ordinal()];
     boolean isFaulty =
@@ -165,15 +166,32 @@ final class SocketTrafficMonitor {
   }
 
   /// The overflow of a burst is expected, and says nothing about the usual path.
-  private void discountOverflow(long overflowed) {
-    long added = Math.max(0, overflowed - previousOverflowed);
-    previousOverflowed = overflowed;
-    long arrived =
-        Math.min(
-            pendingOverflow + added,
-            countsByReason[Reason.NONE.ordinal()] - previousUnexplainedCount);
-    countsByReason[Reason.NONE.ordinal()] -= arrived;
-    pendingOverflow = added + arrived == 0 ? 0 : pendingOverflow + added - arrived;
+  private void settleOverflow(LongFunction<OverflowBalance.Settlement> overflow) {
+    long unexplained = countsByReason[Reason.NONE.ordinal()] - previousUnexplainedCount;
+    long otherArrivals =
+        countsByReason[Reason.FRAGMENTS.ordinal()]
+            + socketCounters.dropped(DropReason.RECEIVE_BUFFER_FULL)
+            + socketCounters.dropped(DropReason.RECEIVE_TRUNCATED);
+    OverflowBalance.Settlement settled =
+        overflow.apply(unexplained + otherArrivals - previousOtherArrivals);
+    previousOtherArrivals = otherArrivals;
+    countsByReason[Reason.NONE.ordinal()] -= Math.min(unexplained, settled.arrived());
+    if (settled.lost() > 0) {
+      totalCounters.dropped(DropReason.RECEIVE_BUFFER_FULL, settled.lost());
+    }
+    if (settled.lost() + settled.arrived() > 0) {
+      isOverflowBlocked = settled.lost() > 0;
+    }
+  }
+
+  /// Returns a note if the latest overflow was lost. Thread-safe.
+  Optional<Note> overflowNote() {
+    return isOverflowBlocked
+        ? Optional.of(
+            new Note(
+                "a burst filled an AF_XDP ring, and the rest did not reach the kernel socket",
+                "open the UDP port in the host's firewall"))
+        : Optional.empty();
   }
 
   private void decay(long xdpCount) {

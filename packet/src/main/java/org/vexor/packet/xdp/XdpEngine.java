@@ -292,7 +292,7 @@ public final class XdpEngine implements PacketEngine {
       poller.schedule(driver);
       driver.tick(deviceState.carrying());
     }
-    if (trafficMonitor.tick(device.overflowed())) {
+    if (trafficMonitor.tick(packets -> device.overflow().report(queues, packets))) {
       device.missing(
           "all datagrams for the open ports of "
               + device.name()
@@ -349,6 +349,7 @@ public final class XdpEngine implements PacketEngine {
   public BackendReport report() {
     List<Note> notes = new ArrayList<>(device.notes());
     trafficMonitor.note().ifPresent(notes::add);
+    trafficMonitor.overflowNote().ifPresent(notes::add);
     if (Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
       notes.add(FIREWALL_BYPASS_NOTE);
     }

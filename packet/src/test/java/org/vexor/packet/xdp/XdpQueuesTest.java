@@ -210,4 +210,50 @@ final class XdpQueuesTest {
       }
     }
   }
+
+  @Test
+  void overflowThatAFirewallDropsIsCounted() {
+    try (XdpLab lab = labWithSixteenQueues()) {
+      PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
+      PacketPort peer = lab.openPeerPort("10.77.0.2", 0);
+      lab.exchange(peer, "first", xdpPort.localEndpoint());
+      lab.hosts()
+          .left()
+          .run(
+              "nft",
+              "add table ip t; add chain ip t c { type filter hook input priority 0; policy drop; }");
+      for (int i = 0; i < 300; i++) {
+        XdpLab.send(peer, "burst", xdpPort.localEndpoint());
+        int _ = lab.peer().doWork();
+      }
+      lab.await(
+          () -> xdpPort.counters().received() + lab.xdp().counters().totalDropped() == 301,
+          "the counters reconcile");
+      assertTrue(lab.xdp().report().notes().toString().contains("open the UDP port"));
+    }
+  }
+
+  @Test
+  void engineGroupBindsQueuesThatBecomeActive() {
+    try (var hosts =
+        VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(12))) {
+      hosts.right().run("ethtool", "-L", "v0", "tx", "2");
+      hosts.left().run("ethtool", "-L", "v0", "rx", "2");
+      Selection selection = Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("v0");
+      List<PacketEngine> group =
+          XdpLab.inNamespace(hosts.left(), () -> PacketEngines.openGroup(selection, 2));
+      try {
+        hosts.left().run("ethtool", "-L", "v0", "rx", "12");
+        PacketEngine view = PacketEngines.groupView(group);
+        Await.drive(
+            () -> view.report().toText(),
+            () ->
+                view.report().backend() == Backend.AF_XDP
+                    && view.report().device().orElseThrow().queues().size() == 12,
+            () -> group.forEach(PacketEngine::doWork));
+      } finally {
+        group.forEach(PacketEngine::close);
+      }
+    }
+  }
 }

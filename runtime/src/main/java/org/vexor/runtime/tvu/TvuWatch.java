@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
-import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
@@ -79,7 +78,7 @@ public final class TvuWatch {
     EngineStatus status = status();
     onBackendChange.accept(status.backend());
     print(TvuText.start(status));
-    if (status.backend().backend() == Backend.AF_XDP) {
+    if (status.backend().device().isPresent()) {
       int port = receiver.port().localEndpoint().port();
       FirewallRules.read()
           .ifPresent(rules -> print(TvuText.bypassedFirewallNote(rules.refusing(port), port)));

@@ -4,7 +4,7 @@
 ///
 /// ```
 ///  SHARED     PacketPort -> parse -> ShredFilter -> ShredVerifier -> BlockAssembler -> BlockListener
-///  DEDICATED  ReceiveAgent (headers, filter) ==FrameQueue==> VerifyAgent (verify, assemble)
+///  DEDICATED  ReceiveAgent (headers, filter) ==ShredQueue==> VerifyAgent (verify, assemble)
 ///  parallel   N ReceiveAgents ==by FEC set==> M VerifyWorkers ==> AssembleAgent
 /// ```
 ///

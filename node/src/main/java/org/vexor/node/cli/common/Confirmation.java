@@ -2,7 +2,6 @@ package org.vexor.node.cli.common;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import org.vexor.packet.Backend;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
@@ -15,11 +14,12 @@ public final class Confirmation {
 
   private Confirmation() {}
 
-  /// Prints the prompt if `engine` uses AF_XDP, and confirms the engine when a line is entered.
+  /// Prints the prompt if `engine` has attached XDP, even if that has reset the link, and confirms
+  /// the engine when a line is entered.
   ///
   /// @param timeoutSeconds the timeout that the engine enforces; 0 disables the prompt
   public static void prompt(int timeoutSeconds, PacketEngine engine, PrintWriter messages) {
-    if (timeoutSeconds == 0 || engine.report().backend() != Backend.AF_XDP) {
+    if (timeoutSeconds == 0 || engine.report().device().isEmpty()) {
       return;
     }
     messages.println(

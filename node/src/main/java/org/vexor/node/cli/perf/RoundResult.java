@@ -73,7 +73,8 @@ record RoundResult(
                 switch (limit()) {
                   case "sender" -> "the sender or the link; raise the sender's --threads or --rate";
                   case "receiver" -> "the receiver; raise its --threads, or pin them with --cpus";
-                  default -> "unknown; check the switch, and 'ethtool -S' on both hosts";
+                  default ->
+                      "unknown; check the switch, and 'ethtool -S' and 'tc -s qdisc' on both hosts";
                 });
     return notes.isEmpty() ? text : text + "\n  note: " + String.join("\n  note: ", notes);
   }

@@ -285,4 +285,22 @@ final class RunOnXdpTest {
         .findFirst()
         .orElseThrow();
   }
+
+  /// Attaching resets many NICs, so the node starts on its fallback.
+  @Test
+  void asksForConfirmationWhileTheLinkHasNoCarrier() throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun")) {
+      hosts.left().ip("link", "set", "v0", "down");
+      try (var node =
+          VexorProcess.startWithWrapper(
+              List.of("ip", "netns", "exec", hosts.right().namespace()),
+              "run",
+              "--shred-version=1",
+              "--interface=v0",
+              "--xdp-confirm=600",
+              "--status-socket=none")) {
+        node.awaitErr(line -> line.contains("press Enter within 600 s"));
+      }
+    }
+  }
 }

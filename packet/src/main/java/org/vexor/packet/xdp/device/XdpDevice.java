@@ -13,6 +13,7 @@ import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.xdp.internal.OverflowBalance;
 
 /// A network interface on which this process's engines use AF_XDP.
 ///
@@ -31,11 +32,13 @@ public final class XdpDevice {
   private final Key key;
   private final DeviceMode requestedMode;
   private final Supervisor supervisor;
+  private final OverflowBalance overflow;
 
   private XdpDevice(Key key, DeviceMode requestedMode, Supervisor supervisor) {
     this.key = key;
     this.requestedMode = requestedMode;
     this.supervisor = supervisor;
+    overflow = new OverflowBalance(supervisor::overflowed);
   }
 
   /// Registers an engine with an interface of the calling thread's network namespace. Opens an
@@ -80,6 +83,7 @@ public final class XdpDevice {
             "use the same XDP mode for all engines of an interface");
       }
       supervisor.add(member);
+      overflow.add(member.queues());
       if (isFirstEngine) {
         supervisor.start();
       }
@@ -103,6 +107,7 @@ public final class XdpDevice {
   /// Removes the engine that uses these queues, closing its sessions and reclaiming their frames.
   /// Called on the engine's thread.
   public void leave(List<XdpQueue> queues) {
+    overflow.remove(queues);
     boolean isLastEngine;
     synchronized (OPEN_DEVICES) {
       isLastEngine = supervisor.remove(queues);
@@ -188,10 +193,9 @@ public final class XdpDevice {
     return supervisor.bindableQueues();
   }
 
-  /// Returns how many packets the current XDP program has passed to the kernel because a ring was
-  /// full.
-  public long overflowed() {
-    return supervisor.overflowed();
+  /// Returns the balance of ring overflow, which knows an engine by its list of queues.
+  public OverflowBalance overflow() {
+    return overflow;
   }
 
   /// Returns notes for the operator about the current mode.

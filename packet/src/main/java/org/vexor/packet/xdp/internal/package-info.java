@@ -1,5 +1,5 @@
-/// Driver details that AF_XDP, the probes and the doctor share. Not a public API. The entry point
-/// is [org.vexor.packet.xdp.internal.NativeModeFix].
+/// Driver details that AF_XDP, the probes and the doctor share. Not a public API. The entry points
+/// are [NativeModeFix] and [OverflowBalance].
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.internal;
