@@ -24,6 +24,7 @@ public final class VexorToml {
           "gossip",
           "ledger",
           "localnet",
+          "perf",
           MASQUE,
           PROXY,
           "run",
