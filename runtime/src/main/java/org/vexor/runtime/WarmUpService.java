@@ -14,6 +14,9 @@ import org.vexor.turbine.tvu.WarmUp;
 /// needs them.
 final class WarmUpService implements Service {
 
+  /// Short, because the warm-up uses none of the node's ports, files or listeners.
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
   private final Duration delay;
   private final Consumer<BooleanSupplier> receivePath;
   private final ExecutorService executor;
@@ -77,6 +80,6 @@ final class WarmUpService implements Service {
   public void close() {
     closed.countDown();
     executor.shutdown();
-    Shutdown.await("the warm-up", executor::awaitTermination);
+    boolean _ = Shutdown.await(STOP_TIMEOUT, executor::awaitTermination);
   }
 }
