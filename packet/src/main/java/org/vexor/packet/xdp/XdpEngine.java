@@ -87,6 +87,7 @@ public final class XdpEngine implements PacketEngine {
   private long socketPollIntervalNs = MIN_SOCKET_POLL_NS;
   private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
   private boolean hasWaitedSinceSocketPoll;
+  private boolean wereSocketsDrained;
   private volatile boolean closed;
 
   private XdpEngine(
@@ -281,6 +282,7 @@ public final class XdpEngine implements PacketEngine {
       lastSocketWorkNs = now;
       socketPollIntervalNs = MIN_SOCKET_POLL_NS;
     } else {
+      wereSocketsDrained = true;
       socketPollIntervalNs = Math.min(2 * socketPollIntervalNs, MAX_SOCKET_POLL_NS);
     }
     return work;
@@ -292,12 +294,14 @@ public final class XdpEngine implements PacketEngine {
       poller.schedule(driver);
       driver.tick(deviceState.carrying());
     }
-    if (trafficMonitor.tick(packets -> device.overflow().report(queues, packets))) {
+    if (trafficMonitor.tick(
+        packets -> device.overflow().report(queues, packets, wereSocketsDrained))) {
       device.missing(
           "all datagrams for the open ports of "
               + device.name()
               + " arrive through kernel sockets");
     }
+    wereSocketsDrained = false;
     if (lastDeviceTick % NEXT_HOP_REPORT_TICKS == 0) {
       device.inUse(nextHopBuffer, destinations.takeUsed(nextHopBuffer));
     }

@@ -303,4 +303,26 @@ final class RunOnXdpTest {
       }
     }
   }
+
+  @Test
+  void genericModeLogsHowToRestoreLro() throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun")) {
+      hosts
+          .right()
+          .run(
+              "sh",
+              "-c",
+              "ip link add name m0 link v0 up type macvlan; ethtool -K m0 lro on || true");
+      try (var node =
+          VexorProcess.startWithWrapper(
+              List.of("ip", "netns", "exec", hosts.right().namespace()),
+              "run",
+              "--shred-version=1",
+              "--interface=m0",
+              "--backend=af_xdp",
+              "--status-socket=none")) {
+        node.awaitErr(line -> line.endsWith("ethtool -K m0 rx-lro on"));
+      }
+    }
+  }
 }

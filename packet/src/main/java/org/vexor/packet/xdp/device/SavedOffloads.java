@@ -14,7 +14,8 @@ import org.vexor.linux.process.EffectiveCapabilities;
 /// Restores LRO and hardware GRO after generic XDP. Attaching turns them off, also on lower
 /// devices, and detaching leaves them so (net/core/dev.c, generic_xdp_install).
 final class SavedOffloads implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(SavedOffloads.class.getName());
+  // The program silences this package's logger, whose other messages its status repeats.
+  private static final System.Logger LOG = System.getLogger("org.vexor.packet.xdp.offloads");
   private static final Set<String> AFFECTED = Set.of("rx-lro", "rx-gro-hw");
 
   private record Setting(String device, String offload) {
