@@ -9,6 +9,7 @@ import java.net.DatagramSocket;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,15 @@ final class UdpPortTest {
     udp.close();
     assertTrue(Thread.interrupted());
     new DatagramSocket(udp.port().localEndpoint().toSocketAddress()).close();
+  }
+
+  @RepeatedTest(10)
+  void aPortIsFreeAfterItHasMovedBetweenThreads() throws Exception {
+    UdpPort udp = openEcho();
+    int _ = udp.poll(0);
+    Thread.startVirtualThread(udp::run);
+    assertEchoes(udp, 1);
+    closeAndRebind(udp);
   }
 
   @Test

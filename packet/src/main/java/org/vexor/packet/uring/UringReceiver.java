@@ -61,7 +61,11 @@ final class UringReceiver {
 
   private boolean closed;
 
-  /// The addresses of closed ports whose requests belong to another thread, and keep them bound.
+  /// If set, an earlier ring or another carrier thread may release a socket only after it is
+  /// closed.
+  private boolean wasRecreated;
+
+  /// The ports closed since the last duty cycle that another thread's request may keep bound.
   private final List<Endpoint> stillBound = new ArrayList<>();
 
   /// Opens the ring and its buffers.
@@ -105,10 +109,12 @@ final class UringReceiver {
   void remove(SocketPort port) {
     PortRequest request = requests.stream().filter(r -> r.port() == port).findFirst().orElseThrow();
     requests.remove(request);
-    if (request.isArmed() && enter()) {
+    boolean isCancellable = request.isArmed() && enter();
+    if (isCancellable) {
       int _ = ring.cancel(request.id());
       boolean _ = enter();
-    } else if (request.isArmed()) {
+    }
+    if (wasRecreated || (request.isArmed() && !isCancellable)) {
       stillBound.add(port.localEndpoint());
     }
     int undeliveredCount = 0;
@@ -126,6 +132,7 @@ final class UringReceiver {
   ///
   /// @return the number of datagrams received for open ports, including those that were dropped
   int receive() {
+    stillBound.clear();
     buffers.ledger().reclaim();
     int datagramCount = 0;
     boolean hasMoreWork = true;
@@ -216,7 +223,7 @@ final class UringReceiver {
     newRing.signal(wakeupEvent);
     requests.forEach(request -> request.setArmed(false));
     allArmed = false;
-    stillBound.clear();
+    wasRecreated = true;
     newRing.enable();
   }
 
