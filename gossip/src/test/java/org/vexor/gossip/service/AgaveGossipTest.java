@@ -94,7 +94,7 @@ final class AgaveGossipTest {
     GossipService service =
         GossipService.start(
             new ChannelEngine(ENGINE_OPTIONS),
-            PortOptions.bind(Endpoint.loopback(0)),
+            PortOptions.bind(Endpoint.loopback(FreePorts.reserve())),
             Keypair.generate(),
             GossipOptions.of(
                 SHRED_VERSION,

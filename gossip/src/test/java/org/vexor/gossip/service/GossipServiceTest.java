@@ -32,6 +32,7 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.FreePorts;
 
 /// Runs nodes with real sockets and signatures. `-Dvexor.gossip.udp.nodes` sets their number.
 final class GossipServiceTest {
@@ -199,10 +200,9 @@ final class GossipServiceTest {
 
   @Test
   void theIpEchoPortIsFreeAfterClose() throws IOException {
-    Endpoint bind = Endpoint.loopback(0);
+    Endpoint bind = Endpoint.loopback(FreePorts.reserve());
     for (int i = 0; i < 50; i++) {
-      try (var server = IpEchoServer.start(bind, 7)) {
-        bind = server.localEndpoint();
+      try (var _ = IpEchoServer.start(bind, 7)) {
         assertInstanceOf(
             Bootstrap.Outcome.Learned.class,
             Bootstrap.discover(List.of(bind), OptionalInt.empty(), 60_000));

@@ -18,6 +18,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.net.FreePorts;
 
 /// A gossip node with an IP echo server, on loopback.
 public final class GossipEntrypoint implements AutoCloseable {
@@ -39,7 +40,7 @@ public final class GossipEntrypoint implements AutoCloseable {
     service =
         GossipService.start(
             PacketEngines.local(EngineOptions.DEFAULT),
-            PortOptions.bind(BIND_ADDRESS),
+            PortOptions.bind(BIND_ADDRESS.withPort(FreePorts.reserve())),
             identity,
             GossipOptions.of(
                 SHRED_VERSION, advertised, System.currentTimeMillis() * 1_000, List.of()),
