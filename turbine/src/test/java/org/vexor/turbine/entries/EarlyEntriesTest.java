@@ -147,6 +147,12 @@ final class EarlyEntriesTest {
     }
   }
 
+  /// The last batch exceeds its resigned set by fewer bytes than the count has.
+  @Test
+  void aBatchWhoseEntryCountSpansTwoSetsIsDeliveredWhole() {
+    anyOrderLossAndDuplicationYieldsTheProvedEntries(990_736);
+  }
+
   @Test
   void aBurstIsOnePiece() {
     List<byte[]> shreds = shred(List.of(batch(60), batch(1)));
@@ -245,7 +251,10 @@ final class EarlyEntriesTest {
                   && (isPreviousRead
                       || IntStream.range(first - SET_SHREDS, first)
                           .anyMatch(index -> present.get(index) && isShort(shreds.get(index)))));
-      int end = isStartProved ? present.nextClearBit(first) : first;
+      boolean isWhole =
+          (first == 0 || present.get(first - 1)) && present.nextClearBit(first) > batch.last();
+      boolean hasEntryCount = view(shreds.get(first)).payloadBytes() >= Long.BYTES;
+      int end = isWhole || (isStartProved && hasEntryCount) ? present.nextClearBit(first) : first;
       int count = (int) batch.entryEnds().stream().filter(index -> index < end).count();
       if (count > 0) {
         proved.put(first, batch.entries().subList(0, count));
