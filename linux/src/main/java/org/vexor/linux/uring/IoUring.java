@@ -113,9 +113,16 @@ public final class IoUring implements AutoCloseable {
     return setup.mode();
   }
 
+  /// Whether requests make progress only in [#enter].
+  @API(status = API.Status.INTERNAL)
+  public boolean defersTaskWork() {
+    return setup.defersTaskWork();
+  }
+
   /// Registers an eventfd that is signalled for completions and deferred work while [#signalling]
   /// is on. Polling the ring's own descriptor is not enough: with deferred task running it does not
-  /// wake the thread (observed on Linux 6.18).
+  /// wake the thread (observed on Linux 6.18). Linux 7.3 signals deferred work only after an RCU
+  /// grace period, which takes milliseconds.
   ///
   /// @throws KernelException if the registration fails
   public void signal(EventFd event) {

@@ -124,8 +124,12 @@ record UringSetup(
     return Math.max(completions, requests);
   }
 
+  boolean defersTaskWork() {
+    return (flags & UringLayout.SETUP_DEFER_TASKRUN) != 0;
+  }
+
   String mode() {
-    if ((flags & UringLayout.SETUP_DEFER_TASKRUN) != 0) {
+    if (defersTaskWork()) {
       return "deferred task running";
     }
     return (flags & UringLayout.SETUP_COOP_TASKRUN) != 0 ? "cooperative task running" : "plain";

@@ -49,7 +49,7 @@ public final class UringEngine implements SocketEngine {
       throw new PortException("io_uring not opened: " + unsupported.reason(), unsupported.remedy());
     }
     try {
-      ports = new SocketPorts(options, false);
+      ports = new SocketPorts(options, /* awaitInput= */ true);
     } catch (KernelException e) {
       throw PortException.of("io_uring", e);
     }

@@ -145,9 +145,10 @@ final class UringReceiver {
     return datagramCount;
   }
 
-  /// Sets whether completions signal the wakeup eventfd.
+  /// Sets whether completions signal the wakeup eventfd. With deferred task running they never do:
+  /// a datagram stays in its socket until the ring is entered, and the signal could come late.
   void setSignalling(boolean enabled) {
-    ring.signalling(enabled);
+    ring.signalling(enabled && !ring.defersTaskWork());
   }
 
   /// Prepares the ring for a wait that ends when a datagram arrives.
