@@ -1,6 +1,5 @@
 package org.vexor.solana.rpc;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -31,6 +30,10 @@ final class BodyStream extends InputStream implements HttpResponse.BodySubscribe
   private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
   private final Deque<ByteBuffer> buffers = new ArrayDeque<>();
   private boolean isEnded;
+  private boolean isTotalTimeLimited = true;
+
+  /// When the response headers arrived.
+  private volatile long startNs;
 
   private sealed interface Item {}
 
@@ -46,6 +49,7 @@ final class BodyStream extends InputStream implements HttpResponse.BodySubscribe
 
   @Override
   public CompletionStage<InputStream> getBody() {
+    startNs = System.nanoTime();
     return CompletableFuture.completedStage(this);
   }
 
@@ -93,22 +97,15 @@ final class BodyStream extends InputStream implements HttpResponse.BodySubscribe
     return length == 0 ? 0 : -1;
   }
 
-  /// Like `readNBytes`, but also fails if the bytes trickle in for longer than the timeout.
-  byte[] readStart(int length) throws IOException {
-    long startNs = System.nanoTime();
-    var start = new ByteArrayOutputStream();
-    byte[] part = new byte[8_192];
-    for (int read = 0; read >= 0 && start.size() < length; ) {
-      if (System.nanoTime() - startNs > timeout.toNanos()) {
-        throw new HttpTimeoutException("incomplete response");
-      }
-      read = read(part, 0, Math.min(part.length, length - start.size()));
-      start.write(part, 0, Math.max(0, read));
-    }
-    return start.toByteArray();
+  /// Ends the limit on the total time of all reads. Each read still has the timeout.
+  void allowSlowBody() {
+    isTotalTimeLimited = false;
   }
 
   private void awaitItem() throws IOException {
+    if (isTotalTimeLimited && System.nanoTime() - startNs > timeout.toNanos()) {
+      throw new HttpTimeoutException("incomplete response");
+    }
     Item item;
     try {
       item = items.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);

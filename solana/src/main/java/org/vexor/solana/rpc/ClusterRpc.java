@@ -210,8 +210,7 @@ public final class ClusterRpc {
         "getAccountInfo",
         result ->
             new Validity(
-                NonceAccount.nonceOf(result.path("value").path("data").path(0).asText())
-                    .equals(Optional.of(nonce)),
+                NonceAccount.nonceOf(result.path("value")).equals(Optional.of(nonce)),
                 contextSlot(result)),
         account.toString(),
         Map.of("commitment", commitment, "encoding", "base64"));
@@ -279,6 +278,13 @@ public final class ClusterRpc {
   /// @return the simulation result, with `err` and `logs`, if the transaction must not be sent
   /// @throws IllegalArgumentException if the transaction is malformed
   public Optional<JsonNode> preflight(byte[] transaction) throws RpcException {
+    return preflight(transaction, /* replacesBlockhash= */ false);
+  }
+
+  /// Like [#preflight(byte[])], optionally with the RPC node's latest blockhash.
+  @API(status = API.Status.INTERNAL)
+  public Optional<JsonNode> preflight(byte[] transaction, boolean replacesBlockhash)
+      throws RpcException {
     var view = new TransactionView();
     TransactionRefusal refusal = view.parseExact(transaction, 0, transaction.length);
     if (refusal != TransactionRefusal.NONE) {
@@ -288,6 +294,9 @@ public final class ClusterRpc {
       return Optional.of(Preflight.unexecuted("SignatureFailure")); // even without simulations
     }
     ObjectNode config = JsonNodeFactory.instance.objectNode().put("commitment", "processed");
+    if (replacesBlockhash) {
+      config.put("replaceRecentBlockhash", true);
+    }
     ObjectNode value =
         client.query(
             "simulateTransaction",

@@ -38,6 +38,7 @@ public final class RpcClient implements AutoCloseable {
   private final Duration maxWait;
   private final JsonMapper mapper;
   private final AtomicLong ids;
+  private final InstantSource clock;
 
   /// Converts a JSON result to a value. Throws [IllegalArgumentException] or [ArithmeticException]
   /// if it has an unexpected format.
@@ -76,6 +77,7 @@ public final class RpcClient implements AutoCloseable {
     http = Optional.of(client);
     local = Optional.empty();
     address = shared.targets().getFirst().url();
+    clock = shared.targets().getFirst().clock();
   }
 
   /// Serves calls in process.
@@ -90,10 +92,17 @@ public final class RpcClient implements AutoCloseable {
   ///
   /// @param address used only in messages
   public static RpcClient inProcess(RpcUrl address, Handler handler) {
-    return new RpcClient(address, handler);
+    return inProcess(address, handler, InstantSource.system());
   }
 
-  private RpcClient(RpcUrl address, Handler handler) {
+  /// Like [#inProcess(RpcUrl, Handler)], with the simulated cluster's wall clock.
+  @API(status = API.Status.INTERNAL)
+  public static RpcClient inProcess(RpcUrl address, Handler handler, InstantSource clock) {
+    return new RpcClient(address, handler, clock);
+  }
+
+  private RpcClient(RpcUrl address, Handler handler, InstantSource clock) {
+    this.clock = clock;
     this.address = address;
     local = Optional.of(handler);
     http = Optional.empty();
@@ -108,6 +117,7 @@ public final class RpcClient implements AutoCloseable {
     maxWait = Duration.ZERO;
     mapper = original.mapper;
     ids = original.ids;
+    clock = original.clock;
     http = original.http;
     local = original.local;
     address = original.address;
@@ -176,8 +186,8 @@ public final class RpcClient implements AutoCloseable {
     return query(method, reader, parameters);
   }
 
-  /// Calls a method for a client of a proxy. A long response is streamed instead of parsed, and
-  /// failover ends once it has begun.
+  /// Calls a method for a client of a proxy. A long response is passed on as bytes, and failover
+  /// ends once it has begun.
   ///
   /// @param parameters as the client sent them; a missing node for none
   /// @param id the client's, which a streamed response carries
@@ -190,7 +200,8 @@ public final class RpcClient implements AutoCloseable {
       return new RpcResponse.Result(local.get().call(method, request.path("params")));
     }
     String text = request.toString();
-    return withRetries(() -> failover.call(method, node -> node.forward(method, text), _ -> true));
+    return withRetries(
+        () -> failover.call(method, node -> node.forward(method, text, id), _ -> true));
   }
 
   /// Like [#query], but an empty result is returned only if no available node has a value.
@@ -294,6 +305,15 @@ public final class RpcClient implements AutoCloseable {
   /// header.
   public Optional<Duration> clockOffset() {
     return failover.inOrder().stream().findFirst().flatMap(RpcEndpoint::clockOffset);
+  }
+
+  /// Returns the Unix time by the local clock or by the RPC server's, whichever is later.
+  @API(status = API.Status.INTERNAL)
+  public long latestUnixSeconds() {
+    return clock
+        .instant()
+        .minus(clockOffset().filter(Duration::isNegative).orElse(Duration.ZERO))
+        .getEpochSecond();
   }
 
   List<RpcEndpoint> endpointsInOrder() {

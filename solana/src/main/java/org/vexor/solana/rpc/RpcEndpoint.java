@@ -29,7 +29,10 @@ import org.vexor.base.net.Connector;
 /// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
 final class RpcEndpoint {
   /// A forwarded response of this size is streamed; errors are shorter.
-  private static final int MAX_PARSED_BYTES = 64 << 10;
+  private static final int MAX_BUFFERED_BYTES = 64 << 10;
+
+  /// A forwarded success that is longer is not parsed.
+  private static final int MAX_PARSED_BYTES = 1 << 10;
 
   private static final int OK = 200;
 
@@ -38,7 +41,7 @@ final class RpcEndpoint {
   private static final int MAX_EXCERPT_LENGTH = 200;
 
   /// Larger than any response of a public node.
-  private static final long MAX_RESPONSE_BYTES = 256L << 20;
+  private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
   /// The pause without a `Retry-After` header, as in Agave (rpc-client/src/http_sender.rs).
   private static final Duration DEFAULT_PAUSE = Duration.ofMillis(500);
@@ -178,9 +181,9 @@ final class RpcEndpoint {
   }
 
   /// Like [#query], but a long response is returned as a stream as soon as it begins.
-  RpcResponse forward(String method, String request) throws RpcException {
+  RpcResponse forward(String method, String request, JsonNode id) throws RpcException {
     verifyGenesis();
-    return send(method, request, post -> stream(method, post));
+    return send(method, request, post -> stream(method, post, id));
   }
 
   void verifyGenesis() throws RpcException {
@@ -204,30 +207,41 @@ final class RpcEndpoint {
         method,
         request,
         post -> {
-          HttpResponse<String> response = exchange(post);
-          target.limiter().received(response.body().length());
-          return result(method, response, response.body());
+          HttpResponse<byte[]> response = exchange(post);
+          target.limiter().received(response.body().length);
+          try (InputStream content =
+              ResponseBody.decode(response.headers(), new ByteArrayInputStream(response.body()))) {
+            byte[] body = content.readNBytes(MAX_RESPONSE_BYTES);
+            return result(method, response, new String(body, StandardCharsets.UTF_8));
+          }
         });
   }
 
-  private RpcResponse stream(String method, HttpRequest request)
+  private RpcResponse stream(String method, HttpRequest request, JsonNode id)
       throws IOException, InterruptedException {
     var body = new BodyStream(timeout, target.limiter()::received);
+    InputStream content = body;
     boolean isStreamed = false;
     try {
       HttpResponse<InputStream> response = http.send(request, _ -> body);
-      byte[] start = body.readStart(MAX_PARSED_BYTES);
-      String text = new String(start, StandardCharsets.UTF_8);
-      isStreamed =
-          start.length == MAX_PARSED_BYTES
-              && response.statusCode() == OK
-              && text.stripLeading().startsWith("{");
-      return isStreamed
-          ? new RpcResponse.Streamed(new SequenceInputStream(new ByteArrayInputStream(start), body))
-          : new RpcResponse.Result(result(method, response, text));
+      content = ResponseBody.decode(response.headers(), body);
+      byte[] start = content.readNBytes(MAX_BUFFERED_BYTES);
+      if (response.statusCode() == OK && start.length > MAX_PARSED_BYTES) {
+        isStreamed = start.length == MAX_BUFFERED_BYTES && ResponseBody.beginsObject(start);
+        if (isStreamed) {
+          body.allowSlowBody();
+          return new RpcResponse.Streamed(
+              new SequenceInputStream(new ByteArrayInputStream(start), content));
+        }
+        if (ResponseBody.isSuccess(mapper, start, id)) {
+          return new RpcResponse.Streamed(new ByteArrayInputStream(start));
+        }
+      }
+      return new RpcResponse.Result(
+          result(method, response, new String(start, StandardCharsets.UTF_8)));
     } finally {
       if (!isStreamed) {
-        body.close();
+        content.close();
       }
     }
   }
@@ -254,6 +268,7 @@ final class RpcEndpoint {
               .request(url.uri())
               .timeout(timeout)
               .header("Content-Type", "application/json")
+              .header("Accept-Encoding", ResponseBody.GZIP)
               .POST(HttpRequest.BodyPublishers.ofString(request));
       url.authorization().ifPresent(user -> post.header("Authorization", user));
       return exchange.run(post.build());
@@ -271,12 +286,12 @@ final class RpcEndpoint {
   }
 
   /// The timeout of an [HttpRequest] ends with the response headers; this one covers the body too.
-  private HttpResponse<String> exchange(HttpRequest request)
+  private HttpResponse<byte[]> exchange(HttpRequest request)
       throws IOException, InterruptedException {
     var body =
         HttpResponse.BodyHandlers.limiting(
-            HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
-    Future<HttpResponse<String>> response =
+            HttpResponse.BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES);
+    Future<HttpResponse<byte[]>> response =
         http.sendAsync(
             request,
             head -> {

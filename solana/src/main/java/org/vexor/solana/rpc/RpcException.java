@@ -108,6 +108,14 @@ public final class RpcException extends IOException {
     return detail();
   }
 
+  /// Whether a search of the transaction history failed because the node has none: with Agave's own
+  /// error, or with "invalid params" from a provider that disables the option. After any other
+  /// error, the history is still unsearched.
+  @API(status = API.Status.INTERNAL)
+  public boolean lacksHistory() {
+    return code == -32011 || code == -32602;
+  }
+
   /// Returns the error's `data` as JSON, if present.
   public Optional<String> data() {
     return data.isEmpty() ? Optional.empty() : Optional.of(data);

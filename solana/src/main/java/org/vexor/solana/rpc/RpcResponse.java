@@ -12,7 +12,7 @@ public sealed interface RpcResponse {
   /// @param value its `result`
   record Result(JsonNode value) implements RpcResponse {}
 
-  /// A long response, which is neither parsed nor held in memory.
+  /// A long response, which is not parsed. Beyond 64 KiB, it is not held in memory either.
   ///
   /// @param body the whole JSON-RPC response; the caller's to close. A read fails if the node sends
   ///   nothing for the client's timeout

@@ -1,0 +1,64 @@
+package org.vexor.solana.rpc;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpHeaders;
+import java.util.zip.GZIPInputStream;
+
+/// Decodes and classifies the body of a response without building a tree.
+final class ResponseBody {
+  static final String GZIP = "gzip";
+
+  private static final int GZIP_BUFFER_BYTES = 16 << 10;
+
+  private ResponseBody() {}
+
+  /// Removes the content coding. May read from `body`.
+  static InputStream decode(HttpHeaders headers, InputStream body) throws IOException {
+    return headers.firstValue("Content-Encoding").filter(GZIP::equalsIgnoreCase).isPresent()
+        ? new GZIPInputStream(body, GZIP_BUFFER_BYTES)
+        : body;
+  }
+
+  /// Whether these bytes begin a JSON object.
+  static boolean beginsObject(byte[] start) {
+    int i = 0;
+    while (i < start.length && Character.isWhitespace(start[i])) {
+      i++;
+    }
+    return i < start.length && start[i] == '{';
+  }
+
+  /// Whether a complete body is a well-formed success for this ID, and has nothing else, so that a
+  /// client can receive it unchanged.
+  static boolean isSuccess(JsonMapper mapper, byte[] body, JsonNode id) throws IOException {
+    try (JsonParser parser = mapper.createParser(body)) {
+      boolean hasVersion = false;
+      boolean hasResult = false;
+      boolean hasId = false;
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        return false;
+      }
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        parser.nextToken();
+        switch (name) {
+          case "jsonrpc" -> hasVersion = parser.getText().equals("2.0");
+          case "result" -> hasResult = true;
+          case "id" -> hasId = id.equals(parser.readValueAsTree());
+          default -> {
+            return false;
+          }
+        }
+        parser.skipChildren();
+      }
+      return hasVersion && hasResult && hasId && parser.nextToken() == null;
+    } catch (JacksonException _) {
+      return false; // the caller's parser reports the error
+    }
+  }
+}
