@@ -12,10 +12,6 @@ import org.vexor.solana.rpc.RpcException;
 
 /// Asks the RPC node whether transaction lifetimes (blockhashes and durable nonces) are still
 /// valid. The interval between the checks of a valid lifetime grows exponentially. Not thread-safe.
-///
-/// A lagging node also reports a blockhash as invalid if it has not reached that block yet. An
-/// "invalid" response is therefore trusted only if the node's confirmed slot has reached the
-/// lifetime's horizon: a slot by which the blockhash or nonce certainly existed.
 final class LifetimeChecker {
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
   private static final long MAX_BACKOFF_NS = 8_000_000_000L;
@@ -25,18 +21,13 @@ final class LifetimeChecker {
   /// also tracks the block height.
   private static final int MAX_REQUESTS = 4;
 
-  /// When a node reports a lifetime as valid at some slot, the horizon is lowered to that slot plus
-  /// this margin, which allows for forks.
-  private static final int FORK_MARGIN_SLOTS = 8;
-
   private final ClusterRpc rpc;
   private final Map<Lifetime, CheckState> checks = new HashMap<>();
 
-  /// When a lifetime is checked next, and its lowest known horizon.
+  /// When a lifetime is checked next.
   private static final class CheckState {
     private long dueNs;
     private long backoffNs = MIN_BACKOFF_NS;
-    private long horizonSlot = Long.MAX_VALUE;
     private boolean isFailing;
 
     CheckState(long dueNs) {
@@ -54,21 +45,17 @@ final class LifetimeChecker {
   }
 
   /// Checks the lifetimes that are due, the longest overdue first. Discards the state of lifetimes
-  /// that are not in `horizons`.
-  ///
-  /// @param horizons the horizon slot of each lifetime in use
-  void poll(Map<Lifetime, Long> horizons, long nowNs, TransactionPool pool) throws RpcException {
-    checks.keySet().retainAll(horizons.keySet());
+  /// that are not in `lifetimes`.
+  void poll(Set<Lifetime> lifetimes, long nowNs, TransactionPool pool) throws RpcException {
+    checks.keySet().retainAll(lifetimes);
     List<Map.Entry<Lifetime, CheckState>> dueChecks = new ArrayList<>();
-    horizons.forEach(
-        (lifetime, horizon) -> {
-          CheckState check =
-              checks.computeIfAbsent(lifetime, _ -> new CheckState(nowNs + MIN_BACKOFF_NS));
-          check.horizonSlot = Math.min(check.horizonSlot, horizon);
-          if (nowNs - check.dueNs >= 0) {
-            dueChecks.add(Map.entry(lifetime, check));
-          }
-        });
+    for (Lifetime lifetime : lifetimes) {
+      CheckState check =
+          checks.computeIfAbsent(lifetime, _ -> new CheckState(nowNs + MIN_BACKOFF_NS));
+      if (nowNs - check.dueNs >= 0) {
+        dueChecks.add(Map.entry(lifetime, check));
+      }
+    }
     dueChecks.sort(Comparator.comparingLong(entry -> entry.getValue().dueNs - nowNs));
     for (Map.Entry<Lifetime, CheckState> entry :
         dueChecks.subList(0, Math.min(dueChecks.size(), MAX_REQUESTS))) {
@@ -77,13 +64,10 @@ final class LifetimeChecker {
       check.isFailing = true;
       ClusterRpc.Validity validity = entry.getKey().validity(rpc);
       check.isFailing = false;
+      pool.onValidity(entry.getKey(), validity);
       if (validity.isValid()) {
-        check.horizonSlot = Math.min(check.horizonSlot, validity.slot() + FORK_MARGIN_SLOTS);
-        pool.proveHorizons(Set.of(entry.getKey()), check.horizonSlot);
         check.backoffNs = ExponentialBackoff.next(check.backoffNs, MAX_BACKOFF_NS);
         check.dueNs = nowNs + check.backoffNs;
-      } else if (validity.slot() >= check.horizonSlot) {
-        pool.onExpiredLifetime(entry.getKey(), validity.slot());
       }
     }
   }

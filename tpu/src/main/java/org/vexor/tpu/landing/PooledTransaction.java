@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -33,13 +34,19 @@ final class PooledTransaction {
   /// blockhash.
   private static final int MAX_SHRED_LAG_SLOTS = 32;
 
-  /// The same for an RPC node. One that lags further reports itself as unhealthy (Agave's
-  /// `DELINQUENT_VALIDATOR_SLOT_DISTANCE`).
-  static final int MAX_RPC_LAG_SLOTS = 128;
+  /// The same for an RPC node (Agave's `DELINQUENT_VALIDATOR_SLOT_DISTANCE`). It may lag further,
+  /// so this limits only the retries.
+  private static final int MAX_RPC_LAG_SLOTS = 128;
 
   final Signature signature;
   final byte[] bytes;
   final Lifetime lifetime;
+
+  /// Shared by the transactions with the same lifetime.
+  final ExpiryProof proof;
+
+  /// Whether a caller receives the outcome.
+  final boolean isAwaited;
 
   /// The fee payer; empty if the transaction is malformed.
   final Optional<Pubkey> feePayer;
@@ -52,10 +59,10 @@ final class PooledTransaction {
 
   /// A slot by which the transaction's blockhash or nonce existed, unless the source of the slot
   /// lags.
-  long horizonSlot;
+  private long horizonSlot;
 
-  /// Whether such a lag is ruled out. Until then, the transaction does not expire.
-  boolean isHorizonProved;
+  /// Whether that source is an RPC node, which has not yet found the lifetime valid.
+  private boolean isHorizonAssumed;
 
   /// The slot after which the 150 blocks are counted: that of the blockhash if it is known, or else
   /// its horizon; for a durable nonce, that of the latest submission.
@@ -72,9 +79,6 @@ final class PooledTransaction {
 
   /// An upper bound of the last block height at which the transaction is resent, or [#UNKNOWN].
   private long lastBlockHeight = UNKNOWN;
-
-  /// A confirmed slot after which the transaction cannot land; [#UNKNOWN] until it has expired.
-  long expiredAtSlot = UNKNOWN;
 
   boolean isPaused;
 
@@ -99,13 +103,18 @@ final class PooledTransaction {
   private boolean isVerified;
 
   /// Parses a request. Call [#onSubmitted] next.
+  ///
+  /// @param proofs returns the proof for a lifetime
   PooledTransaction(
       SendRequest request,
       SlotEstimate estimate,
       RecentBlocks blocks,
       SendOptions sendOptions,
+      Function<Lifetime, ExpiryProof> proofs,
+      boolean isAwaited,
       CompletableFuture<TransactionOutcome> outcome) {
     this.outcome = outcome;
+    this.isAwaited = isAwaited;
     signature = request.signature();
     bytes = request.transaction();
     var view = new TransactionView();
@@ -125,7 +134,11 @@ final class PooledTransaction {
             + (estimate.basis() == SlotEstimate.Basis.SHREDS
                 ? MAX_SHRED_LAG_SLOTS
                 : MAX_RPC_LAG_SLOTS);
-    isHorizonProved = estimate.basis() == SlotEstimate.Basis.SHREDS;
+    isHorizonAssumed = estimate.basis() != SlotEstimate.Basis.SHREDS;
+    proof = proofs.apply(lifetime);
+    if (!isHorizonAssumed) {
+      proof.onHorizon(horizonSlot);
+    }
     startSlot =
         lifetime instanceof Lifetime.OfBlockhash(Hash blockhash)
             ? blocks.slotOf(blockhash).orElse(horizonSlot)
@@ -174,27 +187,25 @@ final class PooledTransaction {
     if (isLimited && slot >= (lifetime instanceof Lifetime.OfNonce ? startSlot : horizonSlot)) {
       lastBlockHeight = Math.min(lastBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
     }
-    if (isHorizonProved
-        && lifetime instanceof Lifetime.OfBlockhash
-        && blockHeight > lastBlockHeight) {
-      markExpired(slot);
-    }
   }
 
-  /// Records a slot by which the blockhash or nonce certainly existed.
-  void proveHorizon(long slot) {
-    if (!isHorizonProved && slot > horizonSlot) {
+  /// Restarts the count of blocks if the RPC node has lagged further than was assumed.
+  ///
+  /// @param slot a slot by which the blockhash or nonce certainly existed
+  void correctHorizon(long slot) {
+    if (isHorizonAssumed && slot > horizonSlot) {
       if (lifetime instanceof Lifetime.OfBlockhash) {
         startSlot = startSlot == horizonSlot ? slot : startSlot;
         lastBlockHeight = UNKNOWN;
       }
       horizonSlot = slot;
     }
-    isHorizonProved = true;
+    isHorizonAssumed = false;
   }
 
-  void markExpired(long slot) {
-    expiredAtSlot = Math.min(expiredAtSlot, slot);
+  /// Whether the transaction is in no block, and may still land.
+  boolean isPending() {
+    return inclusion.isEmpty() && !proof.hasEnded();
   }
 
   /// Returns for how many more blocks the transaction is resent; negative after the last one.
@@ -209,7 +220,7 @@ final class PooledTransaction {
   }
 
   boolean hasBlocksLeft(ChainView chain, long blockHeight) {
-    return expiredAtSlot == UNKNOWN && blocksLeft(chain, blockHeight) >= 0;
+    return !proof.hasEnded() && blocksLeft(chain, blockHeight) >= 0;
   }
 
   /// Whether the transaction should be resent now. The pool asks repeatedly, so no pause is final.

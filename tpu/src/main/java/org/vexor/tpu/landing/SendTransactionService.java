@@ -262,6 +262,17 @@ public final class SendTransactionService implements AutoCloseable {
   ///   passed. That slot never ends its retries, because a blockhash expires by block height;
   ///   during an RPC outage, it ends the wait for the [#outcome].
   public Submission submit(SendRequest request) {
+    return submit(request, /* isAwaited= */ true);
+  }
+
+  /// Like [#submit(SendRequest)], for a transaction whose [#outcome] nobody receives. To save RPC
+  /// calls, its status is polled once a second, and the transaction history is not searched.
+  @API(status = API.Status.INTERNAL)
+  public Submission submitUnawaited(SendRequest request) {
+    return submit(request, /* isAwaited= */ false);
+  }
+
+  private Submission submit(SendRequest request, boolean isAwaited) {
     long nowNs = clockNs.getAsLong();
     Optional<SlotEstimate> known =
         statusPoller.isPresent() ? clock.estimate(nowNs) : Optional.of(slotOfBlocks());
@@ -276,7 +287,7 @@ public final class SendTransactionService implements AutoCloseable {
     // Requests without retries are pooled only to record their outcome. They are pooled only while
     // the pool is less than half full, so that they cannot crowd out requests with retries.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
-    return pool.submit(request, estimate, capacity, nowNs);
+    return pool.submit(request, estimate, capacity, isAwaited, nowNs);
   }
 
   /// The slot from which blocks are counted without an RPC node. The clock may then have no slot,

@@ -1,11 +1,11 @@
 package org.vexor.tpu.landing;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -22,16 +22,11 @@ final class StatusPoller {
   private static final int MIN_SEARCH_SIZE = 16;
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
 
-  /// The errors of a node that has no transaction history: Agave's own, and "invalid params" from a
-  /// provider that disables the option. After any other error, the history is still unsearched.
-  private static final Set<Integer> NO_HISTORY_CODES = Set.of(-32011, -32602);
-
   private final ClusterRpc rpc;
   private final StatusCache statusCache;
   private final TransactionPool pool;
   private final LifetimeChecker lifetimeChecker;
   private long heightDueNs;
-  private boolean isUnhealthy;
 
   /// The number of signatures in one search of the history. Agave queries its long-term storage for
   /// each in turn, so a search that has failed is repeated with fewer, and once per poll.
@@ -60,17 +55,15 @@ final class StatusPoller {
   /// @throws RpcException the first failure
   void poll(long nowNs) throws RpcException {
     pollStatuses(nowNs);
-    Map<Lifetime, Long> horizons = pool.horizons();
     // While no transaction is waiting for inclusion, postpone the block height request. Most
     // transactions then land before that request is due.
-    if (horizons.isEmpty()) {
+    if (!pool.hasPending()) {
       heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
-      isUnhealthy = false;
     }
     List<RpcException> failures = new ArrayList<>();
     for (PollStep step :
         List.<PollStep>of(
-            atNs -> lifetimeChecker.poll(horizons, atNs, pool),
+            atNs -> lifetimeChecker.poll(pool.awaitedLifetimes(), atNs, pool),
             this::pollBlockHeight,
             this::reportExpired)) {
       try {
@@ -82,7 +75,7 @@ final class StatusPoller {
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    if (!lifetimeChecker.isFailing() && !isUnhealthy) {
+    if (!lifetimeChecker.isFailing()) {
       pool.onResponse(nowNs);
     }
   }
@@ -104,14 +97,6 @@ final class StatusPoller {
       return;
     }
     heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
-    Set<Lifetime> unproved =
-        pool.horizons().entrySet().stream()
-            .filter(horizon -> horizon.getValue() == PooledTransaction.UNKNOWN)
-            .map(Map.Entry::getKey)
-            .collect(Collectors.toSet());
-    // Before the slot, so that a node that fails the check has been demoted by then.
-    Optional<RpcException> healthFailure = unproved.isEmpty() ? Optional.empty() : healthFailure();
-    isUnhealthy = healthFailure.isPresent();
     Height height =
         rpc.client()
             .query(
@@ -121,22 +106,21 @@ final class StatusPoller {
                         Long.parseLong(info.path("absoluteSlot").asText()),
                         Long.parseLong(info.path("blockHeight").asText())),
                 Map.of("commitment", "confirmed"));
-    pool.proveHorizons(
-        isUnhealthy ? Set.of() : unproved, height.slot() + PooledTransaction.MAX_RPC_LAG_SLOTS);
     pool.onBlockHeight(height.slot(), height.blockHeight());
-    if (isUnhealthy) {
-      throw healthFailure.orElseThrow();
+    if (pool.needsBlockTime(nowNs)) {
+      rpc.client()
+          .query("getBlockTime", this::blockAge, height.slot())
+          .filter(ageNs -> ageNs > -ExpiryProof.CLOCK_MARGIN_NS) // otherwise a clock is wrong
+          .ifPresent(ageNs -> pool.onBlockTime(height.slot(), nowNs - ageNs));
     }
   }
 
-  /// Only a node that is current can tell an expired blockhash from one that it has not reached.
-  private Optional<RpcException> healthFailure() {
-    try {
-      var _ = rpc.client().call("getHealth");
-      return Optional.empty();
-    } catch (RpcException e) {
-      return Optional.of(e);
-    }
+  /// Converts a block's Unix time to its age in nanoseconds; empty if the node has no time for it.
+  private Optional<Long> blockAge(JsonNode time) {
+    return Optional.of(time)
+        .filter(value -> !value.isNull())
+        .map(value -> Long.parseLong(value.asText()))
+        .map(seconds -> TimeUnit.SECONDS.toNanos(rpc.client().latestUnixSeconds() - seconds));
   }
 
   /// Searches the RPC node's transaction history for the transactions that can no longer land, and
@@ -149,10 +133,8 @@ final class StatusPoller {
         searchSize = StatusCache.MAX_SIGNATURES;
         return;
       }
-      // Statuses come from the node's newest fork, which can lack a confirmed block, but not a
-      // finalized one.
       long finalizedSlot = rpc.slot("finalized");
-      if (candidates.stream().allMatch(candidate -> candidate.expiredAtSlot > finalizedSlot)) {
+      if (candidates.stream().noneMatch(candidate -> candidate.proof.isCompleteAt(finalizedSlot))) {
         return;
       }
       List<Signature> signatures =
@@ -163,7 +145,7 @@ final class StatusPoller {
       try {
         response = statusCache.get(signatures, true);
       } catch (RpcException e) {
-        if (!NO_HISTORY_CODES.contains(e.code())) {
+        if (!e.lacksHistory()) {
           searchSize = Math.max(MIN_SEARCH_SIZE, candidates.size() / 8);
           throw e;
         }

@@ -1,7 +1,9 @@
 package org.vexor.tpu.landing;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +11,8 @@ import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
@@ -24,12 +28,11 @@ import org.vexor.tpu.send.Submission;
 /// send-transaction-service does. It applies blocks, RPC responses and timeouts to them; see
 /// [Lifecycle] for their states. Thread-safe; it makes no RPC requests.
 ///
-/// Expiry is reported only when an RPC node has proved it, because the user may then sign a
-/// replacement, and the original must not land as well.
+/// Expiry is reported only with an [ExpiryProof].
 final class TransactionPool {
-  /// The poll interval of transactions that have reached the commitment that [SendOptions]
-  /// requires; others are polled each slot.
-  private static final long LANDED_POLL_INTERVAL_NS = 1_000_000_000L;
+  /// The poll interval of transactions for whose outcome nobody waits any more; others are polled
+  /// each slot.
+  private static final long SLOW_POLL_INTERVAL_NS = 1_000_000_000L;
 
   /// After an outage of this length, the outcome of a transaction past its expected last slot is
   /// unknown. Without any slot for this long, retries pause.
@@ -68,6 +71,9 @@ final class TransactionPool {
   /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
+  /// The proofs of the tracked transactions, and of those that have ended since the last review.
+  private final Map<Lifetime, ExpiryProof> proofs = new HashMap<>();
+
   /// When the RPC node last answered all requests or, without one, a block arrived; or when the
   /// pool last ceased to be empty.
   private long lastResponseNs;
@@ -92,8 +98,10 @@ final class TransactionPool {
   }
 
   /// Sends a transaction, and tracks it if the pool holds less than `capacity` packet-sized ones.
+  ///
+  /// @param isAwaited whether a caller receives the outcome
   synchronized Submission submit(
-      SendRequest request, SlotEstimate estimate, int capacity, long nowNs) {
+      SendRequest request, SlotEstimate estimate, int capacity, boolean isAwaited, long nowNs) {
     Signature signature = request.signature();
     PooledTransaction entry = entries.get(signature);
     if (entry != null) {
@@ -114,15 +122,27 @@ final class TransactionPool {
     Submission submission = lifecycle.begin(request);
     if (submission == Submission.ACCEPTED) {
       lastResponseNs = entries.isEmpty() ? nowNs : lastResponseNs;
-      add(request, estimate, new CompletableFuture<>())
+      add(request, estimate, isAwaited, new CompletableFuture<>(), nowNs)
           .onSubmitted(request, estimate.slot(), nowNs);
     }
     return submission;
   }
 
   private PooledTransaction add(
-      SendRequest request, SlotEstimate estimate, CompletableFuture<TransactionOutcome> outcome) {
-    var entry = new PooledTransaction(request, estimate, blocks, sendOptions, outcome);
+      SendRequest request,
+      SlotEstimate estimate,
+      boolean isAwaited,
+      CompletableFuture<TransactionOutcome> outcome,
+      long nowNs) {
+    var entry =
+        new PooledTransaction(
+            request,
+            estimate,
+            blocks,
+            sendOptions,
+            lifetime -> proofs.computeIfAbsent(lifetime, _ -> new ExpiryProof(lifetime, nowNs)),
+            isAwaited,
+            outcome);
     PooledTransaction replaced = entries.putLast(entry.signature, entry);
     pooledBytes += entry.bytes.length - (replaced == null ? 0 : replaced.bytes.length);
     return entry;
@@ -132,7 +152,7 @@ final class TransactionPool {
       PooledTransaction previous, SendRequest request, SlotEstimate estimate, long nowNs) {
     PooledTransaction entry = previous;
     if (previous.inclusion.isEmpty() && previous.yieldsTo(request.transaction())) {
-      entry = add(request, estimate, previous.outcome);
+      entry = add(request, estimate, previous.isAwaited, previous.outcome, nowNs);
       entry.isPaused = previous.isPaused;
     }
     entry.onSubmitted(request, estimate.slot(), nowNs);
@@ -156,8 +176,7 @@ final class TransactionPool {
   /// Ends a transaction that the caller knows to have expired, unless it is in a block.
   synchronized boolean expire(Signature signature) {
     PooledTransaction entry = entries.get(signature);
-    return entry != null
-        && expire(entry, Long.MAX_VALUE, EndReason.EXPIRED, "reported by the caller");
+    return entry != null && endExpired(entry, EndReason.EXPIRED, "reported by the caller");
   }
 
   synchronized void close() {
@@ -216,6 +235,8 @@ final class TransactionPool {
         }
       }
     }
+    proofs.clear();
+    entries.values().forEach(entry -> proofs.put(entry.lifetime, entry.proof));
   }
 
   private boolean isDropped(long slot, ChainView chain) {
@@ -250,6 +271,14 @@ final class TransactionPool {
           "not resent after 150 blocks; it can land until its nonce is advanced");
     } else if (blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
       end(entry, EndReason.RETRIES_EXHAUSTED, "its blockhash expired, and no settled block has it");
+    } else if (!isIncluded
+        && blocksLeft < -LINGER_BLOCKS
+        && !entry.isAwaited
+        && !entry.proof.hasHorizon()) {
+      end(
+          entry,
+          EndReason.RETRIES_EXHAUSTED,
+          "not resent after 150 blocks, and in no recent block");
     } else if (nowNs - entry.lastValidNs > OUTCOME_TIMEOUT_NS
         || nowNs - entry.submittedNs > MAX_AGE.toNanos()) {
       end(
@@ -270,6 +299,12 @@ final class TransactionPool {
     if (silenceNs >= OUTAGE_TIMEOUT_NS && entry.expectedLastSlot < earliestSlot) {
       return Optional.of("its last valid slot has passed, and no RPC node reports its status");
     }
+    if (entry.isAwaited
+        && entry.inclusion.isEmpty()
+        && entry.proof.needsBlockAt(nowNs - OUTAGE_TIMEOUT_NS)
+        && entry.expectedLastSlot < earliestSlot) {
+      return Optional.of("the RPC node does not know its blockhash or nonce, and may be behind");
+    }
     return nowNs - entry.submittedNs > OUTCOME_TIMEOUT_NS
             && entry.blocksLeft(chain, confirmedHeight) != PooledTransaction.UNKNOWN
         ? Optional.of("timed out: the RPC node reported neither finality nor expiry")
@@ -283,13 +318,15 @@ final class TransactionPool {
   /// Returns the next batch of signatures whose status is due, and marks them as polled at `nowNs`.
   /// No signature is returned twice for the same `nowNs`.
   synchronized List<Signature> nextToPoll(long nowNs) {
+    // The slow polls share their intervals, and so their requests.
+    long interval = Math.floorDiv(nowNs, SLOW_POLL_INTERVAL_NS);
     List<PooledTransaction> due =
         entries.values().stream()
             .filter(
                 entry ->
-                    sendOptions.isSatisfiedBy(entry.commitment)
-                        ? nowNs - entry.lastPolledNs >= LANDED_POLL_INTERVAL_NS
-                        : entry.lastPolledNs != nowNs)
+                    (entry.isAwaited && !sendOptions.isSatisfiedBy(entry.commitment))
+                        ? entry.lastPolledNs != nowNs
+                        : Math.floorDiv(entry.lastPolledNs, SLOW_POLL_INTERVAL_NS) != interval)
             .limit(StatusCache.MAX_SIGNATURES)
             .toList();
     for (PooledTransaction entry : due) {
@@ -310,6 +347,8 @@ final class TransactionPool {
         onStatus(entry, status.get(), nowNs);
       } else if (entry != null && entry.inclusion.isPresent()) {
         onMissingStatus(entry, entry.inclusion.get(), statuses.slot(), nowNs);
+      } else if (entry != null && !entry.isAwaited) {
+        boolean _ = expire(entry, statuses.slot(), EndReason.EXPIRED, "no recent block has it");
       }
     }
   }
@@ -343,68 +382,73 @@ final class TransactionPool {
     }
   }
 
-  /// Maps each blockhash or nonce to its horizon, a slot by which it certainly existed. That is the
-  /// lowest proved `horizonSlot` of its transactions that are neither included nor expired.
-  synchronized Map<Lifetime, Long> horizons() {
-    Map<Lifetime, Long> horizons = new LinkedHashMap<>();
-    for (PooledTransaction entry : entries.values()) {
-      if (entry.inclusion.isEmpty() && entry.expiredAtSlot == PooledTransaction.UNKNOWN) {
-        horizons.merge(
-            entry.lifetime,
-            entry.isHorizonProved ? entry.horizonSlot : PooledTransaction.UNKNOWN,
-            Math::min);
-      }
-    }
-    return horizons;
+  /// Whether a transaction is in no block, and may still land.
+  synchronized boolean hasPending() {
+    return entries.values().stream().anyMatch(PooledTransaction::isPending);
   }
 
-  /// Records that these blockhashes and nonces certainly existed by `slot`.
-  synchronized void proveHorizons(Set<Lifetime> lifetimes, long slot) {
-    for (PooledTransaction entry : entries.values()) {
-      if (lifetimes.contains(entry.lifetime)) {
-        entry.proveHorizon(slot);
-      }
-    }
+  /// The blockhashes and nonces of the pending transactions whose outcome a caller receives.
+  synchronized Set<Lifetime> awaitedLifetimes() {
+    return awaited()
+        .map(entry -> entry.lifetime)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /// Applies the height of the confirmed block at `slot`, and marks all transactions whose
-  /// blockhash is too old for that height as expired.
+  private Stream<PooledTransaction> awaited() {
+    return entries.values().stream().filter(entry -> entry.isAwaited && entry.isPending());
+  }
+
+  /// Whether the time of a current block would supply a horizon that is still missing.
+  synchronized boolean needsBlockTime(long nowNs) {
+    return awaited().anyMatch(entry -> entry.proof.needsBlockAt(nowNs));
+  }
+
+  /// Applies the monotonic time at which the confirmed block at `slot` was produced.
+  synchronized void onBlockTime(long slot, long producedNs) {
+    proofs.values().forEach(proof -> proof.onBlockTime(slot, producedNs));
+  }
+
+  /// Applies the height of the confirmed block at `slot`.
   synchronized void onBlockHeight(long slot, long blockHeight) {
     confirmedHeight = blockHeight;
     entries.values().forEach(entry -> entry.onBlockHeight(slot, blockHeight));
+    proofs.values().forEach(proof -> proof.onBlockHeight(slot, blockHeight));
   }
 
-  /// Marks all transactions with this blockhash or nonce as expired, after the RPC node reported it
-  /// as invalid at the confirmed `slot`.
-  synchronized void onExpiredLifetime(Lifetime lifetime, long slot) {
+  /// Applies the RPC node's response for a blockhash or nonce, at `confirmed` commitment.
+  synchronized void onValidity(Lifetime lifetime, ClusterRpc.Validity validity) {
     for (PooledTransaction entry : entries.values()) {
       if (entry.lifetime.equals(lifetime)) {
-        entry.markExpired(slot);
+        entry.proof.onValidity(validity);
+        if (validity.isValid()) {
+          entry.correctHorizon(validity.slot() + ExpiryProof.FORK_MARGIN_SLOTS);
+        }
       }
     }
   }
 
-  /// Returns the next batch of transactions that can no longer land. The caller must still check
-  /// whether they landed earlier.
+  /// Returns the next batch of awaited transactions that can no longer land. The caller must still
+  /// check whether they landed earlier.
   synchronized List<PooledTransaction> expiryCandidates(int limit) {
     return entries.values().stream()
-        .filter(entry -> entry.inclusion.isEmpty())
-        .filter(entry -> entry.expiredAtSlot != PooledTransaction.UNKNOWN)
+        .filter(entry -> entry.isAwaited && entry.inclusion.isEmpty() && entry.proof.hasEnded())
         .limit(limit)
         .toList();
   }
 
-  /// Reports one of the [#expiryCandidates] as expired after the RPC node did not find it. Does
-  /// nothing if that node's search did not cover the slot at which the transaction expired.
+  /// Reports a transaction as expired after the RPC node did not find it, if that completes its
+  /// proof.
   ///
-  /// @param contextSlot the slot up to which the node has searched the finalized chain
+  /// @param contextSlot the slot up to which the node has searched
   /// @param lookup describes the failed lookup, for the history
   /// @return whether the transaction was reported
   synchronized boolean expire(
       PooledTransaction entry, long contextSlot, EndReason reason, String lookup) {
-    if (contextSlot < entry.expiredAtSlot
-        || entry.inclusion.isPresent()
-        || !entry.equals(entries.get(entry.signature))) {
+    return entry.proof.isCompleteAt(contextSlot) && endExpired(entry, reason, lookup);
+  }
+
+  private boolean endExpired(PooledTransaction entry, EndReason reason, String lookup) {
+    if (entry.inclusion.isPresent() || !entry.equals(entries.get(entry.signature))) {
       return false;
     }
     end(entry, reason, entry.lifetime.expiryReason() + "; " + lookup);

@@ -8,8 +8,8 @@
 /// ```
 ///
 /// Retries end by block height alone. They pause when a transaction is seen in a received block,
-/// but only the RPC node reports its execution result. A transaction is reported as expired only if
-/// an RPC node has passed the slot at which it expired and still does not find it.
+/// but only the RPC node reports its execution result. `ExpiryProof` states when a transaction is
+/// reported as expired.
 ///
 /// Entry types: [Landing], and [SendTransactionService] for a node that has its own cluster state.
 @NullMarked

@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionOutcome.Expired;
@@ -126,7 +127,7 @@ final class OutcomeTest extends SendTransactionFixture {
     submit(newRequest());
     CompletableFuture<TransactionOutcome> outcome = service.outcome(signature);
     var _ = outcome.thenRun(() -> replacements.add(submit(newRequest())));
-    advanceSlots(40);
+    advanceSlots(48);
     assertEquals(
         new Expired("its blockhash expired; the RPC node found it in no block"),
         outcome.getNow(null));
@@ -162,16 +163,27 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void onlyAHealthyRpcNodeCanExpireABlockhashThatItNeverKnew(boolean isHealthy) {
+  @CsvSource({"0, '', true", "2500, '', false", "-2500, '', false", "0, getBlockTime, false"})
+  void aBlockhashThatTheRpcNodeNeverKnewExpiresOnlyAfterABlockThatIsNewerThanItsSubmission(
+      long lagSlots, String missingMethod, boolean expires) {
     slotSource = SlotSource.RPC;
     advanceSlots(100);
-    failingMethod = isHealthy ? "" : "getHealth";
+    hiddenLagSlots = lagSlots;
+    failingMethod = missingMethod;
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
     advanceSlots(400);
     assertEquals(
-        isHealthy ? Expired.class : Unknown.class, requireNonNull(outcome(signature)).getClass());
+        expires ? Expired.class : Unknown.class, requireNonNull(outcome(signature)).getClass());
+  }
+
+  @Test
+  void aNonceAccountWithoutDataIsNoProofOfExpiry() {
+    hasAccountData = false;
+    historyErrorCode = RpcException.NO_RESPONSE;
+    Signature signature = submit(newNonceRequest());
+    advanceSlots(200);
+    assertNull(outcome(signature));
   }
 
   @Test
@@ -179,7 +191,7 @@ final class OutcomeTest extends SendTransactionFixture {
     Signature signature = submit(newRequest());
     advanceSlots(6);
     isBlockhashValid = _ -> false;
-    advanceSlots(10);
+    advanceSlots(10 + ExpiryProof.FORK_MARGIN_SLOTS);
     assertInstanceOf(Expired.class, outcome(signature));
   }
 
@@ -264,13 +276,13 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
-  void anRpcNodeThatIsTheOnlySourceMayLagBy128Slots() {
+  void theClockOfTheClusterMayBe30SecondsAhead() {
     stall(Duration.ofSeconds(3));
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
-    advanceSlots(150);
+    advanceSlots((int) (Duration.ofSeconds(30).toNanos() / SLOT_NS));
     assertNull(outcome(signature));
-    advanceSlots(15);
+    advanceSlots(25);
     assertInstanceOf(Expired.class, outcome(signature));
   }
 
@@ -280,7 +292,7 @@ final class OutcomeTest extends SendTransactionFixture {
     rpcHasHistory = false;
     Signature signature = submit(newRequest());
     CompletableFuture<TransactionOutcome> outcome = service.outcome(signature);
-    advanceSlots(40);
+    advanceSlots(48);
     assertInstanceOf(Unknown.class, outcome.getNow(null));
     assertEquals(Stage.ENDED, story(signature).stage());
     assertEquals(Map.of(EndReason.NO_HISTORY, 1L), endings());

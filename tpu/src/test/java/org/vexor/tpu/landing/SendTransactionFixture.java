@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -92,6 +93,10 @@ abstract class SendTransactionFixture {
 
   long payerBalance = 1;
   long rpcLagSlots;
+
+  /// How far the real cluster is ahead of [#slot], which only the times of blocks reveal.
+  long hiddenLagSlots;
+
   SlotSource slotSource = SlotSource.SHREDS;
 
   /// The difference between the RPC node's slot and its block height.
@@ -109,13 +114,16 @@ abstract class SendTransactionFixture {
   String failingMethod = "";
 
   boolean isNonceUsed;
+  boolean hasAccountData = true;
   long finalityLagSlots;
 
   /// The bytes that the sender has for each transaction.
   final Map<Signature, byte[]> sentBytes = new HashMap<>();
 
   final ClusterRpc rpc =
-      new ClusterRpc(RpcClient.inProcess(RpcUrl.parse("localhost"), this::respond));
+      new ClusterRpc(
+          RpcClient.inProcess(
+              RpcUrl.parse("localhost"), this::respond, () -> Instant.ofEpochSecond(0, nowNs)));
   final SendTransactionService service;
 
   private record ScheduledTask(long atNs, Runnable action) {}
@@ -219,6 +227,10 @@ abstract class SendTransactionFixture {
       return JSON.valueToTree(
           Map.of("absoluteSlot", rpcSlot, "blockHeight", rpcSlot - skippedSlots));
     }
+    if (method.equals("getBlockTime")) {
+      return JSON.valueToTree(
+          Duration.ofNanos(nowNs - (rpcLagSlots + hiddenLagSlots) * SLOT_NS).toSeconds());
+    }
     if (params.path(0).path("commitment").asText().equals("finalized")) {
       return JSON.valueToTree(rpcSlot - finalityLagSlots);
     }
@@ -229,7 +241,8 @@ abstract class SendTransactionFixture {
         switch (method) {
           case "isBlockhashValid" ->
               isBlockhashValid.test(Hash.fromBase58(params.path(0).asText()));
-          case "getAccountInfo" -> Map.of("data", List.of(nonceAccount()));
+          case "getAccountInfo" ->
+              hasAccountData ? Map.of("data", List.of(nonceAccount())) : Map.of();
           case "getBalance" -> payerBalance;
           default ->
               StreamSupport.stream(params.path(0).spliterator(), false)

@@ -107,13 +107,13 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     List<Signature> signatures =
         Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE).toList();
     long submittedSlot = slot;
-    // The newest blockhash that a client can have is 33 slots ahead of the estimate.
-    advanceSlots(183);
+    // A blockhash is at most 33 slots ahead of the estimate, or 8 of the slot that finds it valid.
+    advanceSlots(170);
     assertEquals(POOL_SIZE, service.unconfirmedCount());
-    advanceSlots(9);
+    advanceSlots(30);
     for (Signature signature : signatures) {
       assertEquals(Stage.EXPIRED, story(signature).stage());
-      assertTrue(sendSlots(signature).getLast() >= submittedSlot + 176);
+      assertTrue(sendSlots(signature).getLast() >= submittedSlot + 158);
     }
     assertEquals(Map.of(EndReason.EXPIRED, (long) POOL_SIZE), endings());
   }
@@ -164,7 +164,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     rpcLagSlots = 60;
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
-    advanceSlots(92);
+    advanceSlots(92 + ExpiryProof.FORK_MARGIN_SLOTS);
     assertEquals(1, service.unconfirmedCount());
     advanceSlots(6);
     assertEquals(Stage.EXPIRED, story(signature).stage());
@@ -175,7 +175,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
     archivedStatuses.put(signature, status(5, "finalized"));
-    advanceSlots(40);
+    advanceSlots(48);
     assertEquals("finalized", story(signature).commitment());
   }
 
@@ -185,7 +185,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     payerBalance = 0;
     rpcHasHistory = false;
     Signature signature = submit(newRequest());
-    advanceSlots(40);
+    advanceSlots(48);
     assertEquals(
         "UNKNOWN: its blockhash expired; the RPC node has no transaction history, and found it in"
             + " no recent block; its fee payer "

@@ -4,19 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.landing.internal.EndReason;
+import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.Submission;
 
 /// Tests the requests that the service makes, and its cache of statuses.
 final class StatusPollingTest extends SendTransactionFixture {
@@ -111,6 +117,24 @@ final class StatusPollingTest extends SendTransactionFixture {
     advanceSlots(21);
     assertEquals(5, Collections.frequency(requestedMethods, "isBlockhashValid"));
     assertEquals(5, Collections.frequency(requestedMethods, "getEpochInfo"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SHREDS, EXPIRED", "RPC, RETRIES_EXHAUSTED"})
+  void transactionsThatNobodyAwaitsCostTwoCallsASecond(SlotSource source, EndReason ending) {
+    slotSource = source;
+    advanceSlots(100);
+    isBlockhashValid = _ -> false;
+    for (int i = 0; i < 40; i++) {
+      assertEquals(Submission.ACCEPTED, service.submitUnawaited(newRequest()));
+      advanceSlots(1);
+    }
+    requestedMethods.clear();
+    advanceSlots((int) (Duration.ofSeconds(10).toNanos() / SLOT_NS));
+    assertEquals(20, requestedMethods.size(), requestedMethods::toString);
+    advanceSlots(300);
+    assertEquals(Set.of("getSignatureStatuses", "getEpochInfo"), Set.copyOf(requestedMethods));
+    assertEquals(Map.of(ending, 40L), endings());
   }
 
   @Test

@@ -32,7 +32,7 @@ record RunningNode(
     Submission submission =
         sending
             .transactions()
-            .submit(
+            .submitUnawaited(
                 SendRequest.of(signature, transaction, lastValidSlot)
                     .withRetries(retries.orElse(SendRequest.ANY)));
     return switch (submission) {

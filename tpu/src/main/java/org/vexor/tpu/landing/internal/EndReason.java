@@ -21,8 +21,8 @@ public enum EndReason {
   /// There is no RPC node, and it is in a block on which the cluster has built.
   INCLUDED,
 
-  /// It was resent for 150 blocks, but its expiry cannot be shown: it has a durable nonce, or there
-  /// is no RPC node.
+  /// It was resent for 150 blocks, but its expiry cannot be shown: it has a durable nonce, there is
+  /// no RPC node, or an RPC proxy received it while it had no shreds.
   RETRIES_EXHAUSTED,
 
   /// It can no longer land, but the RPC node has no transaction history to show that it did not.
