@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -18,9 +19,11 @@ import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
+import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.SendOptions;
@@ -117,10 +120,11 @@ public final class LandingOptions {
   }
 
   /// Runs the preflight check on transactions, unless `--skip-preflight` is set.
-  void preflight(ClusterRpc clusterRpc, List<byte[]> transactions) throws UserException {
-    if (!skipsPreflight) {
-      PreflightErrors.check(clusterRpc, transactions);
-    }
+  ///
+  /// @return the statuses of those that turn out to have landed before
+  Map<Signature, SignatureStatus> preflight(ClusterRpc clusterRpc, List<byte[]> transactions)
+      throws UserException {
+    return skipsPreflight ? Map.of() : PreflightErrors.check(clusterRpc, transactions);
   }
 
   /// Whether an RPC node is configured.

@@ -2,47 +2,51 @@ package org.vexor.node.cli.send;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.rpc.TransactionErrorText;
+import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.solana.transaction.TransactionView;
 
-/// Runs the preflight check for a command, and turns its failures into errors for the user.
+/// Runs the preflight check for a command, and turns its failures into errors for the user. As in
+/// the RPC proxy, nothing is sent without a successful simulation.
 final class PreflightErrors {
   private static final int MAX_CONCURRENT_CHECKS = 100;
-
-  /// Simulation errors that do not prevent sending. `BlockhashNotFound` can come from a lagging RPC
-  /// node that does not know a new blockhash yet. `AlreadyProcessed` means that the transaction is
-  /// already in a block.
-  private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
   /// The fee payer cannot pay, so a leader would drop the transaction too.
   private static final Set<String> FEE_ERRORS =
       Set.of("AccountNotFound", "InsufficientFundsForFee");
 
+  private final Map<Signature, SignatureStatus> landed = new ConcurrentHashMap<>();
+
   private PreflightErrors() {}
 
-  /// Checks the transactions concurrently. If the RPC node does not offer simulations, only the
-  /// signatures are verified.
+  /// Checks well-formed transactions concurrently.
   ///
-  /// @throws UserException for the first one whose request fails, or whose error is not in
-  ///   [#IGNORED_ERRORS]
-  static void check(ClusterRpc rpc, List<byte[]> transactions) throws UserException {
+  /// @return the statuses of those that need no simulation, since they have landed before
+  /// @throws UserException for the first one whose request or simulation fails
+  static Map<Signature, SignatureStatus> check(ClusterRpc rpc, List<byte[]> transactions)
+      throws UserException {
+    var checks = new PreflightErrors();
     var eager = new ClusterRpc(rpc.client().failFastOnRateLimit());
     int concurrency = MAX_CONCURRENT_CHECKS;
     List<byte[]> pending = transactions;
     while (true) {
-      List<byte[]> left = checkUntilFailure(eager, pending, concurrency);
+      List<byte[]> left = checks.checkUntilFailure(eager, pending, concurrency);
       if (left.isEmpty()) {
-        return;
+        return checks.landed;
       }
       // This call waits for the end of a rate limit, so its failure is final.
-      Optional<UserException> error = errorOf(rpc, left.getFirst());
+      Optional<UserException> error = checks.errorOf(rpc, left.getFirst());
       if (error.isPresent()) {
         throw error.get();
       }
@@ -54,7 +58,7 @@ final class PreflightErrors {
   }
 
   /// Returns the transactions that have failed or were not checked, in order.
-  private static List<byte[]> checkUntilFailure(
+  private List<byte[]> checkUntilFailure(
       ClusterRpc rpc, List<byte[]> transactions, int concurrency) {
     var hasFailed = new AtomicBoolean();
     return transactions.stream()
@@ -66,7 +70,7 @@ final class PreflightErrors {
         .toList();
   }
 
-  private static boolean passes(ClusterRpc rpc, byte[] transaction, AtomicBoolean hasFailed) {
+  private boolean passes(ClusterRpc rpc, byte[] transaction, AtomicBoolean hasFailed) {
     if (!hasFailed.get() && errorOf(rpc, transaction).isEmpty()) {
       return true;
     }
@@ -74,41 +78,75 @@ final class PreflightErrors {
     return false;
   }
 
-  private static Optional<UserException> errorOf(ClusterRpc rpc, byte[] transaction) {
-    Optional<JsonNode> failedSimulation;
+  private Optional<UserException> errorOf(ClusterRpc rpc, byte[] transaction) {
+    var view = new TransactionView();
+    var _ = view.parseExact(transaction, 0, transaction.length);
+    Signature signature = Signature.of(transaction, view.signatureOffset(0));
     try {
-      failedSimulation = rpc.preflight(transaction);
+      return failureOf(rpc, signature, transaction)
+          .map(failure -> new UserException(describe(signature, failure)));
     } catch (RpcException e) {
-      return e.code() == RpcException.METHOD_NOT_FOUND
-          ? Optional.empty()
-          : Optional.of(
-              new UserException(
-                  "not sent, because the preflight simulation could not be run: "
-                      + e.getMessage()
-                      + "; try again, or use --skip-preflight",
-                  e));
-    }
-    if (failedSimulation.isPresent()
-        && !IGNORED_ERRORS.contains(failedSimulation.get().path("err").asText())) {
-      // Keep the programs' own log messages, and drop the invocation trace.
-      String logs =
-          failedSimulation
-              .get()
-              .path("logs")
-              .valueStream()
-              .map(JsonNode::asText)
-              .filter(line -> !line.startsWith("Program ") || line.startsWith("Program log"))
-              .collect(Collectors.joining("; "));
       return Optional.of(
           new UserException(
-              "not sent, because the preflight simulation failed: "
-                  + TransactionErrorText.of(failedSimulation.get().path("err"))
-                      .replaceFirst("\\.$", "")
-                  + (logs.isEmpty() ? "" : " (" + logs + ")")
-                  + (FEE_ERRORS.contains(failedSimulation.get().path("err").asText())
-                      ? "; fund the fee payer on this cluster"
-                      : "; use --skip-preflight to send it anyway")));
+              "not sent, because the preflight simulation could not be run: "
+                  + e.getMessage()
+                  + (e.code() == RpcException.METHOD_NOT_FOUND
+                      ? "; use another RPC node, or --skip-preflight"
+                      : "; try again, or use --skip-preflight"),
+              e));
     }
-    return Optional.empty();
+  }
+
+  /// Returns the result of the simulation that forbids sending.
+  private Optional<JsonNode> failureOf(ClusterRpc rpc, Signature signature, byte[] transaction)
+      throws RpcException {
+    Optional<JsonNode> failure = rpc.preflight(transaction);
+    String error = failure.map(result -> result.path("err").asText()).orElse("");
+    if (failure.isEmpty() || error.equals("SignatureFailure")) {
+      return failure;
+    }
+    // A refusal must not hide that the transaction has landed: the user might sign another.
+    if (error.equals("AlreadyProcessed") || findInHistory(rpc, signature)) {
+      return Optional.empty();
+    }
+    if (!error.equals("BlockhashNotFound")) {
+      return failure;
+    }
+    // The RPC node may be behind, the blockhash may have expired, or the nonce's authority may not
+    // have signed. With the node's own blockhash, only the last of these fails.
+    return rpc.preflight(transaction, /* replacesBlockhash= */ true);
+  }
+
+  private boolean findInHistory(ClusterRpc rpc, Signature signature) throws RpcException {
+    try {
+      Optional<SignatureStatus> status =
+          rpc.signatureStatuses(List.of(signature), true).values().getFirst();
+      status.ifPresent(found -> landed.put(signature, found));
+      return status.isPresent();
+    } catch (RpcException e) {
+      if (e.lacksHistory()) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static String describe(Signature signature, JsonNode failure) {
+    // Keep the programs' own log messages, and drop the invocation trace.
+    String logs =
+        failure
+            .path("logs")
+            .valueStream()
+            .map(JsonNode::asText)
+            .filter(line -> !line.startsWith("Program ") || line.startsWith("Program log"))
+            .collect(Collectors.joining("; "));
+    return "not sent, because the preflight simulation failed: "
+        + TransactionErrorText.of(failure.path("err")).replaceFirst("\\.$", "")
+        + (logs.isEmpty() ? "" : " (" + logs + ")")
+        + (FEE_ERRORS.contains(failure.path("err").asText())
+            ? "; fund the fee payer on this cluster"
+            : "; use --skip-preflight to send it anyway")
+        + "; the transaction is "
+        + signature;
   }
 }

@@ -52,8 +52,9 @@ import picocli.CommandLine.Spec;
 public final class SendCommand implements Callable<Integer>, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
-  /// The maximum number of signatures in one `getSignatureStatuses` request.
-  private static final int MAX_STATUS_BATCH = 256;
+  /// Agave queries its long-term storage for each signature in turn, so the history is searched
+  /// before sending only for this many transactions.
+  private static final int MAX_HISTORY_SEARCH = 16;
 
   @Spec private CommandSpec spec;
 
@@ -196,12 +197,13 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
     }
     SendOptions sendOptions = landingOptions.sendOptions();
     // Simulate all transactions first, so that none has been sent if one of them is refused.
-    landingOptions.preflight(
-        rpc,
-        IntStream.range(0, signatures.size())
-            .filter(i -> !landedStatuses.containsKey(signatures.get(i)))
-            .mapToObj(i -> parsedTransactions.get(i).bytes())
-            .toList());
+    landedStatuses.putAll(
+        landingOptions.preflight(
+            rpc,
+            IntStream.range(0, signatures.size())
+                .filter(i -> !landedStatuses.containsKey(signatures.get(i)))
+                .mapToObj(i -> parsedTransactions.get(i).bytes())
+                .toList()));
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
     // as the latest blockhash.
     long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
@@ -223,33 +225,30 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
     return report.isSuccess() ? 0 : 1;
   }
 
-  /// Returns the statuses of the transactions that have already landed, at any commitment level.
+  /// Returns the statuses of the transactions that have already landed, at any commitment level. Of
+  /// a larger batch, the preflight check or the proof of expiry finds the old ones.
   private static Map<Signature, SignatureStatus> findLandedStatuses(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
+    List<Optional<SignatureStatus>> statuses = fetchStatuses(rpc, signatures);
     Map<Signature, SignatureStatus> landedStatuses = new HashMap<>();
-    for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {
-      List<Signature> batch =
-          signatures.subList(from, Math.min(signatures.size(), from + MAX_STATUS_BATCH));
-      List<Optional<SignatureStatus>> statuses = fetchStatuses(rpc, batch);
-      for (int i = 0; i < batch.size(); i++) {
-        Signature signature = batch.get(i);
-        statuses.get(i).ifPresent(landedStatus -> landedStatuses.put(signature, landedStatus));
-      }
+    for (int i = 0; i < signatures.size(); i++) {
+      Signature signature = signatures.get(i);
+      statuses.get(i).ifPresent(status -> landedStatuses.put(signature, status));
     }
     return landedStatuses;
   }
 
-  /// Fetches the statuses with a search of the RPC node's transaction history. If the node responds
-  /// with an error, as it does when it has no history, repeats the request without the search.
   private static List<Optional<SignatureStatus>> fetchStatuses(
-      ClusterRpc rpc, List<Signature> batch) throws RpcException {
-    try {
-      return rpc.signatureStatuses(batch, true).values();
-    } catch (RpcException e) {
-      if (e.code() == RpcException.NO_RESPONSE) {
-        throw e;
+      ClusterRpc rpc, List<Signature> signatures) throws RpcException {
+    if (signatures.size() <= MAX_HISTORY_SEARCH) {
+      try {
+        return rpc.signatureStatuses(signatures, true).values();
+      } catch (RpcException e) {
+        if (e.code() == RpcException.NO_RESPONSE) {
+          throw e;
+        }
       }
-      return rpc.signatureStatuses(batch, false).values();
     }
+    return rpc.signatureStatuses(signatures);
   }
 }

@@ -210,7 +210,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
           signTransfer(signer, recipient, randomReference(random), current.blockhash());
       if (i == 0) {
         // Simulate only the first transfer; the others are equivalent.
-        landingOptions.preflight(rpc, List.of(transfer.toByteArray()));
+        var _ = landingOptions.preflight(rpc, List.of(transfer.toByteArray()));
       }
       Signature signature = transfer.signatures().getFirst();
       byte[] bytes = transfer.toByteArray();

@@ -2,29 +2,38 @@ package org.vexor.node.cli.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
@@ -80,9 +89,10 @@ final class PreflightErrorsTest {
     server.start();
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     try (var client = new RpcClient(url, Duration.ofSeconds(30))) {
-      PreflightErrors.check(
-          new ClusterRpc(client),
-          LongStream.range(0, 300).mapToObj(PreflightErrorsTest::transfer).toList());
+      var _ =
+          PreflightErrors.check(
+              new ClusterRpc(client),
+              LongStream.range(0, 300).mapToObj(PreflightErrorsTest::transfer).toList());
     } finally {
       server.stop(0);
     }
@@ -90,19 +100,80 @@ final class PreflightErrorsTest {
     assertEquals(300, acceptedCount.get(), "no request may time out and be repeated");
   }
 
+  private static Map<Signature, SignatureStatus> check(
+      RpcClient.Handler node, byte[]... transactions) throws UserException {
+    try (var client = RpcClient.inProcess(RpcUrl.parse("localhost"), node)) {
+      return PreflightErrors.check(new ClusterRpc(client), List.of(transactions));
+    }
+  }
+
+  private static String refusal(RpcClient.Handler node, byte[]... transactions) {
+    return String.valueOf(
+        assertThrows(UserException.class, () -> check(node, transactions)).getMessage());
+  }
+
+  /// A node whose simulations give these errors.
+  ///
+  /// @param errorOf maps a simulation's parameters to its `err`; empty for none
+  /// @param status what it finds in its history for any signature
+  private static RpcClient.Handler node(Function<JsonNode, String> errorOf, JsonNode status) {
+    return (method, params) -> {
+      ObjectNode result = JsonNodeFactory.instance.objectNode();
+      if (method.equals("simulateTransaction")) {
+        String error = errorOf.apply(params);
+        result.putObject("value").put("err", error.isEmpty() ? null : error);
+      } else {
+        result.putArray("value").add(status);
+      }
+      return result;
+    };
+  }
+
   @Test
-  void anInvalidSignatureIsRefusedWithoutSimulations() throws Exception {
+  void nothingIsSentWithoutSimulations() {
+    RpcClient.Handler node =
+        (_, _) -> {
+          throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
+        };
+    assertTrue(refusal(node, transfer(1)).endsWith("use another RPC node, or --skip-preflight"));
     byte[] invalid = transfer(1);
     invalid[1] ^= 1;
-    try (var client =
-        RpcClient.inProcess(
-            RpcUrl.parse("localhost"),
-            (_, _) -> {
-              throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
-            })) {
-      var rpc = new ClusterRpc(client);
-      PreflightErrors.check(rpc, List.of(transfer(1)));
-      assertThrows(UserException.class, () -> PreflightErrors.check(rpc, List.of(invalid)));
+    assertTrue(refusal(node, invalid).contains("signature verification"));
+  }
+
+  @Test
+  void theRefusalNamesTheTransaction() {
+    String failing = Base64.getEncoder().encodeToString(transfer(2));
+    var node =
+        node(
+            params -> params.path(0).asText().equals(failing) ? "AccountInUse" : "",
+            NullNode.instance);
+    assertTrue(
+        refusal(node, transfer(1), transfer(2), transfer(3))
+            .endsWith(Signature.of(transfer(2), 1).toString()));
+  }
+
+  @Test
+  void anUnknownBlockhashIsSimulatedAgainWithTheNodesOwn() throws Exception {
+    for (String error : List.of("", "AccountInUse")) {
+      var node =
+          node(
+              params -> params.path(1).has("replaceRecentBlockhash") ? error : "BlockhashNotFound",
+              NullNode.instance);
+      if (error.isEmpty()) {
+        assertEquals(Map.of(), check(node, transfer(1)));
+      } else {
+        assertTrue(refusal(node, transfer(1)).contains("Account in use"));
+      }
     }
+  }
+
+  @Test
+  void aTransactionThatLandedLongAgoIsNotRefused() throws Exception {
+    JsonNode status =
+        JsonNodeFactory.instance.objectNode().put("slot", 7).put("confirmationStatus", "finalized");
+    Map<Signature, SignatureStatus> landed =
+        check(node(_ -> "BlockhashNotFound", status), transfer(1));
+    assertEquals(List.of(7L), landed.values().stream().map(SignatureStatus::slot).toList());
   }
 }
