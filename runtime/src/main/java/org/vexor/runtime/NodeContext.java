@@ -288,6 +288,13 @@ public final class NodeContext {
     return notReadyReason(ReportingService.class::isInstance);
   }
 
+  /// Why the node is not ready, whatever its services do: it has not started, or a thread is
+  /// stalled.
+  @API(status = API.Status.INTERNAL)
+  public Optional<String> processProblem() {
+    return notReadyReason(_ -> false);
+  }
+
   /// Why the node cannot finalize the blocks that it receives, so that a consumer of finalized
   /// blocks would wait in vain. An outage of the network or the cluster is no such reason.
   @API(status = API.Status.INTERNAL)

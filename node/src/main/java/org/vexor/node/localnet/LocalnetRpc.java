@@ -4,9 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import org.vexor.base.BoundedMaps;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.chain.ChainView;
+import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.serve.rpc.RpcMethods;
 import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.serve.rpc.RpcParams;
@@ -29,9 +34,14 @@ public final class LocalnetRpc implements RpcMethods {
   private final AccountMethods accounts;
   private final SendTransactionMethod sendTransaction;
 
+  /// The Unix time at which each recent block arrived.
+  private final Map<Long, Long> blockTimes =
+      Collections.synchronizedMap(BoundedMaps.fifo(RecentBlocks.BLOCKHASH_LIFE));
+
   public LocalnetRpc(Localnet localnet) {
     this.localnet = localnet;
     chain = localnet.view();
+    chain.onBlock(block -> blockTimes.put(block.slot(), Instant.now().getEpochSecond()));
     cluster = new ClusterMethods(localnet);
     transactions = new TransactionMethods(localnet);
     accounts = new AccountMethods(localnet);
@@ -51,7 +61,7 @@ public final class LocalnetRpc implements RpcMethods {
       return new RpcOutcome.Result(result(method, params));
     }
     var _ = TransactionMethods.decode(params); // also if preflight is skipped
-    return sendTransaction.send(params);
+    return sendTransaction.prepare(params).run();
   }
 
   @Override
@@ -71,6 +81,11 @@ public final class LocalnetRpc implements RpcMethods {
         RpcContext context = RpcContext.of(chain, params, 1);
         yield context.wrap(
             JSON.booleanNode(context.isBlockhashValid(Base58Params.hash(params.at(0)))));
+      }
+      case "getBlockTime" -> {
+        params.requireCount(1, 1);
+        yield JSON.numberNode(
+            blockTimes.get(RpcParams.optionalUnsigned(params.at(0), "slot").orElse(-1)));
       }
       case "getEpochInfo" -> cluster.epochInfo(params);
       case "getSlotLeader" -> cluster.slotLeader(params);

@@ -1,15 +1,17 @@
 package org.vexor.runtime.internal;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The rule of all health checks: a job is working if it has succeeded within [#TIMEOUT]. It is not
-/// working before its first success. Known failures only explain that state, so that a failure that
-/// nobody foresaw is reported too. An idle job probes its real path. Thread-safe.
+/// The rule of all health checks: a job is working if it has succeeded within [#TIMEOUT]. A success
+/// counts only if at least half of the results of the last ten seconds are successes. A job is not
+/// working before its first success, so a failure that nobody foresaw is reported too. After a
+/// failure, only a success or a probe of the real path restores it. A client's own mistake is no
+/// result. Thread-safe.
 public final class JobHealth {
   /// Longer than several skipped leader windows or a reconnection. With a probe every five seconds,
   /// a health check still fails within 30 s of a fault.
@@ -18,16 +20,32 @@ public final class JobHealth {
   /// A result that is more slots behind its input is too late to be a success.
   public static final long MAX_LAG_SLOTS = 32;
 
-  /// A job is idle this long after its last attempt.
-  private static final Duration IDLE_DELAY = Duration.ofSeconds(10);
+  /// Shorter than the timeout, so that a probe can follow a single failure in time.
+  private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long BUCKET_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final String missingResult;
   private final LongSupplier clockNs;
+
+  /// The recent results, oldest first.
+  private final ArrayDeque<Bucket> buckets = new ArrayDeque<>();
+
   private volatile long successNs;
   private volatile boolean hasSucceeded;
 
-  /// When the job last began real work that no success has followed.
-  private OptionalLong attemptNs = OptionalLong.empty();
+  /// Whether the job has failed since the last success that counted.
+  private boolean isFailing;
+
+  /// The results of up to one second.
+  private static final class Bucket {
+    private final long startNs;
+    private long successesLessFailures;
+
+    Bucket(long startNs) {
+      this.startNs = startNs;
+    }
+  }
 
   /// @param missingResult what the job fails to do, such as `no block finalized`
   /// @param clockNs monotonic nanoseconds
@@ -36,29 +54,66 @@ public final class JobHealth {
     this.clockNs = clockNs;
   }
 
-  /// Records a result of the job, or of its probe.
+  /// Records a success of the job's real work.
   public void succeeded() {
     succeededAt(clockNs.getAsLong());
   }
 
-  /// Records that the job works at a given time, unless a later one is known.
+  /// Like [#succeeded], for a result that shows that the job works at a given time.
   public synchronized void succeededAt(long timeNs) {
-    if (!hasSucceeded || timeNs - successNs > 0) {
+    add(1);
+    probeSucceededAt(timeNs);
+  }
+
+  /// Records a failure of the job's real work.
+  public synchronized void failed() {
+    add(-1);
+    isFailing = true;
+  }
+
+  /// Records the success of a probe, which never outweighs the real work.
+  public synchronized void probeSucceededAt(long timeNs) {
+    if (isMostlySuccessful() && (!hasSucceeded || timeNs - successNs >= 0)) {
       successNs = timeNs;
       hasSucceeded = true;
-      attemptNs = OptionalLong.empty();
+      isFailing = false;
     }
   }
 
-  /// Records that the job has real work, whose result a probe cannot replace.
-  public synchronized void attempted() {
-    attemptNs = OptionalLong.of(clockNs.getAsLong());
+  /// Records that the job needs no result now, which keeps it working unless it has failed. This
+  /// spares the probes of a job whose path costs the user RPC calls.
+  public synchronized void idle() {
+    if (!isFailing) {
+      probeSucceededAt(clockNs.getAsLong());
+    }
   }
 
-  /// Records the success of a probe, which counts only if the job is idle.
-  public synchronized void probeSucceededAt(long timeNs) {
-    if (attemptNs.isEmpty() || clockNs.getAsLong() - attemptNs.getAsLong() > IDLE_DELAY.toNanos()) {
-      succeededAt(timeNs);
+  /// Whether the job has failed, and a probe would count now.
+  public synchronized boolean needsProbe() {
+    return isFailing && isMostlySuccessful();
+  }
+
+  private void add(int result) {
+    long nowNs = clockNs.getAsLong();
+    expire(nowNs);
+    if (buckets.isEmpty() || nowNs - buckets.getLast().startNs >= BUCKET_NS) {
+      buckets.add(new Bucket(nowNs));
+    }
+    buckets.getLast().successesLessFailures += result;
+  }
+
+  private boolean isMostlySuccessful() {
+    expire(clockNs.getAsLong());
+    long total = 0;
+    for (Bucket bucket : buckets) {
+      total += bucket.successesLessFailures;
+    }
+    return total >= 0;
+  }
+
+  private void expire(long nowNs) {
+    while (!buckets.isEmpty() && nowNs - buckets.getFirst().startNs >= WINDOW_NS) {
+      buckets.removeFirst();
     }
   }
 

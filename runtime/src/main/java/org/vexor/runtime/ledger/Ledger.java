@@ -171,6 +171,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     if (keepsUp && drops == sampledDrops && failure().isEmpty()) {
       health.succeeded();
       sampledBlocks = completedBlocks;
+    } else if (drops != sampledDrops) {
+      health.failed();
     }
     sampledStored = stored;
     sampledDrops = drops;

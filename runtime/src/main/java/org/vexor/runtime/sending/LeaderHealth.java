@@ -2,6 +2,7 @@ package org.vexor.runtime.sending;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ final class LeaderHealth {
   private final JobHealth job;
   private long lastProgress = -1;
   private long lastAttempts;
+  private long acknowledgedNs;
   private volatile long advancedNs;
 
   /// @param slotProgress changes when the shreds or the RPC node report a new slot
@@ -45,36 +47,43 @@ final class LeaderHealth {
     this.clockNs = clockNs;
     job = new JobHealth("no leader reached", clockNs);
     advancedNs = clockNs.getAsLong();
+    acknowledgedNs = advancedNs - 1;
   }
 
-  /// Records the leaders' latest responses. Call it once a second.
+  /// Records the leaders' latest responses. An interval with attempts and no acknowledgement is a
+  /// failure. Call it once a second.
   synchronized void sample() {
     long progress = slotProgress.getAsLong();
     advancedNs = progress == lastProgress ? advancedNs : clockNs.getAsLong();
     lastProgress = progress;
     long attempts = service.history().counts().of(Step.QUEUED);
-    if (attempts != lastAttempts) {
-      lastAttempts = attempts;
-      job.attempted();
-    }
+    boolean hasAttempted = attempts != lastAttempts;
+    lastAttempts = attempts;
     LeaderPlan plan = service.plan();
-    if (plan.targets().isEmpty() || slotAgeNs() > MAX_SLOT_AGE_NS) {
-      return;
-    }
-    for (TpuTarget target : targets(Stream.concat(plan.targets().stream(), plan.warm().stream()))) {
+    List<TpuTarget> targets =
+        plan.targets().isEmpty() || slotAgeNs() > MAX_SLOT_AGE_NS
+            ? List.of()
+            : targets(Stream.concat(plan.targets().stream(), plan.warm().stream()));
+    long previousNs = acknowledgedNs;
+    for (TpuTarget target : targets) {
+      // Another implementation may only know whether it is connected.
       sender
           .link(target)
-          .ifPresentOrElse(
-              link -> {
-                link.acknowledgedNs().ifPresent(job::succeededAt);
-                link.receivedNs().ifPresent(job::probeSucceededAt);
-              },
-              () -> {
-                // Another implementation may only know whether it is connected.
-                if (sender.isConnected(target)) {
-                  job.succeeded();
-                }
-              });
+          .map(LeaderLink::acknowledgedNs)
+          .orElseGet(
+              () ->
+                  sender.isConnected(target)
+                      ? OptionalLong.of(clockNs.getAsLong())
+                      : OptionalLong.empty())
+          .ifPresent(timeNs -> acknowledgedNs += Math.max(0, timeNs - acknowledgedNs));
+    }
+    if (acknowledgedNs != previousNs) {
+      job.succeededAt(acknowledgedNs);
+    } else if (hasAttempted) {
+      job.failed();
+    }
+    for (TpuTarget target : targets) {
+      sender.link(target).ifPresent(link -> link.receivedNs().ifPresent(job::probeSucceededAt));
     }
   }
 

@@ -1,9 +1,11 @@
 package org.vexor.serve.dashboard;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -149,7 +151,19 @@ public final class MonitoringService implements Service {
               metrics.add(history);
               feed.add("transactions", 2, () -> TransactionsJson.of(history));
             });
-    return new MonitoringSources(feed, metrics, node::notReadyReason);
+    return new MonitoringSources(feed, metrics, node::notReadyReason, portVerdicts(node));
+  }
+
+  private Map<String, Supplier<Optional<String>>> portVerdicts(NodeContext node) {
+    Map<String, Supplier<Optional<String>>> ports = new HashMap<>();
+    streams.ifPresent(
+        service -> ports.put("streams", () -> node.chainProblem().or(service::portProblem)));
+    rpcProxy.ifPresent(
+        proxy -> {
+          ports.put("rpc", () -> node.processProblem().or(proxy::rpcProblem));
+          ports.put("websocket", () -> node.processProblem().or(proxy::webSocketProblem));
+        });
+    return ports;
   }
 
   @Override

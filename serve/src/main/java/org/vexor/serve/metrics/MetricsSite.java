@@ -18,15 +18,22 @@ public final class MetricsSite {
   /// @param notReadyReason why the program is not ready; empty if it is ready
   public static HttpSite addRoutes(
       HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {
+    addReadiness(site, "/readyz", notReadyReason);
     return site.get(
             "/metrics",
             _ ->
                 ServerResponse.of(
                     "text/plain; version=0.0.4",
                     metrics.get() + RefusalMetrics.ofHttp(site.refusals())))
-        .get("/livez", _ -> ServerResponse.of(TEXT, "ok\n"))
-        .get(
-            "/readyz",
+        .get("/livez", _ -> ServerResponse.of(TEXT, "ok\n"));
+  }
+
+  /// Adds a route that responds with status 503 and the reason while there is one.
+  public static void addReadiness(
+      HttpSite site, String path, Supplier<Optional<String>> notReadyReason) {
+    var _ =
+        site.get(
+            path,
             _ ->
                 notReadyReason
                     .get()

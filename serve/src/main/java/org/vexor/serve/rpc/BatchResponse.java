@@ -31,7 +31,7 @@ final class BatchResponse extends InputStream {
 
   /// The calls that were started early, by their index in the request. An element is null if its
   /// call has not been started early, or if the reader has already reached its response.
-  private final List<@Nullable CompletableFuture<RpcOutcome>> startedCalls;
+  private final List<@Nullable CompletableFuture<Supplier<RpcOutcome>>> startedCalls;
 
   /// The outcomes of the finished calls that have [Call#keepsOutcome] set, by index.
   private final Map<Integer, RpcOutcome> keptOutcomes = new HashMap<>();
@@ -46,8 +46,13 @@ final class BatchResponse extends InputStream {
   ///
   /// @param isConcurrent whether the call may start before the earlier calls have finished
   /// @param keepsOutcome whether [BatchResponse#failureResponse] reports the call's own outcome
-  /// @param body executes the call
-  record Call(JsonNode id, boolean isConcurrent, boolean keepsOutcome, Supplier<RpcOutcome> body) {}
+  /// @param body starts the call, and returns the step that finishes it. That step runs in request
+  ///   order, and has an effect only if `keepsOutcome` is set.
+  record Call(
+      JsonNode id,
+      boolean isConcurrent,
+      boolean keepsOutcome,
+      Supplier<Supplier<RpcOutcome>> body) {}
 
   /// Creates the response without executing any call.
   ///
@@ -103,11 +108,11 @@ final class BatchResponse extends InputStream {
       }
     }
     Call call = calls.get(index);
-    CompletableFuture<RpcOutcome> startedCall = startedCalls.set(index, null);
+    var startedCall = startedCalls.set(index, null);
     RpcOutcome outcome;
     try {
-      outcome =
-          startedCall == null ? call.body().get() : startedCall.join(); // every call has a timeout
+      // Every call has a timeout.
+      outcome = (startedCall == null ? call.body().get() : startedCall.join()).get();
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
       outcome = RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, "Internal error");
@@ -148,12 +153,12 @@ final class BatchResponse extends InputStream {
     onClose.run();
     discard(currentPart);
     for (int i = nextIndex; i < calls.size(); i++) {
-      CompletableFuture<RpcOutcome> startedCall = startedCalls.set(i, null);
-      if (startedCall != null) {
+      var startedCall = startedCalls.set(i, null);
+      if (startedCall != null && !calls.get(i).keepsOutcome()) {
         var _ =
             startedCall.thenAccept(
-                outcome -> {
-                  if (outcome instanceof RpcOutcome.Streamed(InputStream body)) {
+                finish -> {
+                  if (finish.get() instanceof RpcOutcome.Streamed(InputStream body)) {
                     discard(body);
                   }
                 });

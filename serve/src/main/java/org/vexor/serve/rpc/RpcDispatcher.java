@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.vexor.base.MemoryBudget;
 import org.vexor.serve.http.Refusals;
 import org.vexor.solana.rpc.RpcException;
@@ -203,23 +204,38 @@ final class RpcDispatcher {
               hasId ? id : NullNode.instance,
               /* isConcurrent= */ false,
               /* keepsOutcome= */ true,
-              () -> RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request")));
+              () -> finished(RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request"))));
     }
     String method = call.path("method").textValue();
-    boolean isConcurrent = !hasSideEffects(method) && !methods.buildsLargeResponse(method);
     var params = new RpcParams(call.path("params"), id);
     return hasId
         ? Optional.of(
             new BatchResponse.Call(
                 id,
-                isConcurrent,
+                !methods.buildsLargeResponse(method),
                 hasSideEffects(method),
-                () -> callWithinLimits(method, params, methods)))
+                () ->
+                    hasSideEffects(method)
+                        ? prepare(method, params, methods)
+                        : finished(callWithinLimits(method, params, methods))))
         : Optional.empty();
   }
 
-  /// Whether a method changes state. Calls of such methods run in the order of their batch, and are
-  /// exempt from the concurrency limits.
+  private static Supplier<RpcOutcome> finished(RpcOutcome outcome) {
+    return () -> outcome;
+  }
+
+  private static Supplier<RpcOutcome> prepare(String method, RpcParams params, RpcMethods methods) {
+    try {
+      RpcMethods.Completion completion = methods.prepare(method, params);
+      return () -> run(completion);
+    } catch (RpcParams.Invalid | IOException e) {
+      return finished(errorOf(e));
+    }
+  }
+
+  /// Whether a method changes state. Calls of such methods finish in the order of their batch, and
+  /// are exempt from the concurrency limits.
   private static boolean hasSideEffects(String method) {
     return method.equals("sendTransaction");
   }
@@ -227,9 +243,6 @@ final class RpcDispatcher {
   /// Runs a call, or refuses it if its concurrency limit is reached. A streamed response keeps its
   /// permit until the stream is closed.
   RpcOutcome callWithinLimits(String method, RpcParams params, RpcMethods methods) {
-    if (hasSideEffects(method)) {
-      return call(method, params, methods);
-    }
     boolean isLarge = methods.buildsLargeResponse(method);
     if (!(isLarge ? acquireLargeCallPermit() : limiter.tryAcquire(method))) {
       refusals.add(Refusals.Limit.CONCURRENT_CALLS);
@@ -241,7 +254,7 @@ final class RpcDispatcher {
     Runnable release = isLarge ? largeCallPermits::release : () -> limiter.release(method);
     boolean keepsPermit = false;
     try {
-      RpcOutcome outcome = call(method, params, methods);
+      RpcOutcome outcome = run(() -> methods.call(method, params));
       if (isLarge && outcome instanceof RpcOutcome.Result) {
         byte[] text = outcome.response(params.id()).toString().getBytes(StandardCharsets.UTF_8);
         outcome = new RpcOutcome.Streamed(new ByteArrayInputStream(text));
@@ -286,15 +299,19 @@ final class RpcDispatcher {
     }
   }
 
-  private static RpcOutcome call(String method, RpcParams params, RpcMethods methods) {
+  private static RpcOutcome run(RpcMethods.Completion call) {
     try {
-      return methods.call(method, params);
-    } catch (RpcParams.Invalid e) {
-      return e.outcome();
-    } catch (RpcException e) {
-      return RpcOutcome.upstreamError(e);
-    } catch (IOException e) {
-      return RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, String.valueOf(e.getMessage()));
+      return call.run();
+    } catch (RpcParams.Invalid | IOException e) {
+      return errorOf(e);
     }
+  }
+
+  private static RpcOutcome errorOf(Exception failure) {
+    return switch (failure) {
+      case RpcParams.Invalid e -> e.outcome();
+      case RpcException e -> RpcOutcome.upstreamError(e);
+      default -> RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, String.valueOf(failure.getMessage()));
+    };
   }
 }

@@ -11,6 +11,19 @@ public interface RpcMethods {
   /// @throws IOException if the upstream node fails or returns an error
   RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException;
 
+  /// The part of a call that remains after [#prepare].
+  @FunctionalInterface
+  interface Completion {
+    RpcOutcome run() throws RpcParams.Invalid, IOException;
+  }
+
+  /// Runs the checks of a call that changes state, and returns the change. The checks of a batch
+  /// overlap, and its changes are made in order.
+  default Completion prepare(String method, RpcParams params)
+      throws RpcParams.Invalid, IOException {
+    return () -> call(method, params);
+  }
+
   /// Whether a method builds a response of several megabytes in memory. Only a few such calls run
   /// at a time.
   default boolean buildsLargeResponse(String method) {

@@ -46,7 +46,7 @@ public final class SendTransactionMethod {
     this.sender = sender;
   }
 
-  /// Returns an option of the request that [#send] would ignore.
+  /// Returns an option of the request that [#prepare] would ignore.
   public static Optional<String> unknownOption(RpcParams params) {
     return params.at(1).properties().stream()
         .map(option -> option.getKey())
@@ -54,8 +54,8 @@ public final class SendTransactionMethod {
         .findFirst();
   }
 
-  /// Runs a call. Nothing was submitted if it throws.
-  public RpcOutcome send(RpcParams params) throws RpcParams.Invalid, IOException {
+  /// Runs the checks of a call, and returns its submission.
+  public RpcMethods.Completion prepare(RpcParams params) throws RpcParams.Invalid, IOException {
     params.requireCount(1, 2);
     JsonNode options = params.options(1);
     boolean skipsPreflight = RpcParams.flag(options, "skipPreflight");
@@ -70,10 +70,12 @@ public final class SendTransactionMethod {
       Optional<ObjectNode> failure =
           Preflight.failure(view, simulationValue(bank.call("simulateTransaction", simulation)));
       if (failure.isPresent()) {
-        return new RpcOutcome.Failure(
-            RpcOutcome.PREFLIGHT_FAILURE,
-            "Transaction simulation failed: " + TransactionErrorText.of(failure.get().path("err")),
-            Optional.of(failure.get()));
+        return () ->
+            new RpcOutcome.Failure(
+                RpcOutcome.PREFLIGHT_FAILURE,
+                "Transaction simulation failed: "
+                    + TransactionErrorText.of(failure.get().path("err")),
+                Optional.of(failure.get()));
       }
     } else if (minContextSlot.isPresent()) {
       var _ =
@@ -85,11 +87,12 @@ public final class SendTransactionMethod {
         maxRetries.orElse(Long.MAX_VALUE) < Integer.MAX_VALUE
             ? OptionalInt.of((int) maxRetries.getAsLong())
             : OptionalInt.empty();
-    return switch (sender.submit(signature, view.bytes(), retries)) {
-      case SubmitResult.Accepted() -> RpcOutcome.of(signature.toString());
-      case SubmitResult.Refused(String reason) ->
-          RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "not sent: " + reason);
-    };
+    return () ->
+        switch (sender.submit(signature, view.bytes(), retries)) {
+          case SubmitResult.Accepted() -> RpcOutcome.of(signature.toString());
+          case SubmitResult.Refused(String reason) ->
+              RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "not sent: " + reason);
+        };
   }
 
   private static Commitment preflightCommitment(JsonNode options) throws RpcParams.Unrecognized {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.rpc.PubSubClient.Subscription;
@@ -192,9 +193,39 @@ public final class Subscribers {
     }
   }
 
-  private static void forward(Subscription subscription, UpstreamFeed upstream) {
-    subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), subscription));
-    upstream.subscribe(subscription.topic(), subscription);
+  private void forward(Subscription subscription, UpstreamFeed upstream) {
+    var listener = new ObservedListener(subscription, source.upstream().orElseThrow()::onResult);
+    subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), listener));
+    upstream.subscribe(subscription.topic(), listener);
+  }
+
+  /// Subscribes to the upstream node's slots, and unsubscribes at once.
+  ///
+  /// @param onResult receives the failure, or empty once the node has granted the request
+  public synchronized void probeUpstream(Consumer<Optional<String>> onResult) {
+    UpstreamFeed upstream = feed.orElseThrow();
+    var topic = new Topic("slotSubscribe", "");
+    upstream.subscribe(
+        topic,
+        new UpstreamFeed.Listener() {
+          @Override
+          public void onGranted(Object key) {
+            upstream.unsubscribe(topic, this);
+            onResult.accept(Optional.empty());
+          }
+
+          @Override
+          public void onRefused(RpcOutcome error) {
+            // A provider that offers only other subscriptions has still responded.
+            onResult.accept(ObservedListener.failureOf(error));
+          }
+
+          @Override
+          public void onNotification(Notification notification) {}
+
+          @Override
+          public void onInterrupted() {}
+        });
   }
 
   /// Reports that a connection of [SubscriptionSource#upstream] is open.

@@ -20,6 +20,11 @@ public interface SubscriptionSource {
 
     /// Removes the secrets of the node's URL from a text that the node has sent.
     String redact(String text);
+
+    /// Reports how the request for a forwarded subscription ended, unless it was invalid.
+    ///
+    /// @param failure empty if it was granted
+    default void onResult(Optional<String> failure) {}
   }
 
   /// The response of an RPC node that is far behind. Its statuses hold, but an absent one says

@@ -227,6 +227,7 @@ final class Outputs implements ComponentSource {
   /// thread.
   void everySecond() {
     streamingCalls.everySecond();
+    history.tables().sampleHealth();
     sse.ifPresent(SseFeed::updateMetrics);
     long dropCount = entryStream.dropped();
     degradedSecondsLeft.set(
@@ -287,9 +288,21 @@ final class Outputs implements ComponentSource {
     return statuses;
   }
 
-  /// Why NATS does not get the blocks; empty if it does, or is not enabled.
+  /// Why the node's blocks do not reach the outputs; empty if they do.
+  Optional<String> streamingProblem() {
+    return history.problem().map(Problem::reason);
+  }
+
+  /// Why Yellowstone's account filters are stalled; empty if they are not.
+  Optional<String> tableProblem() {
+    return geyser.flatMap(_ -> history.tables().problem()).map(Problem::reason);
+  }
+
+  /// Why an output does not work; empty if all do.
   Optional<String> notReadyReason() {
-    return nats.flatMap(NatsFeed::notReadyReason);
+    return streamingProblem()
+        .or(this::tableProblem)
+        .or(() -> nats.flatMap(NatsFeed::notReadyReason));
   }
 
   private Optional<Problem> problem() {

@@ -142,6 +142,11 @@ public final class StreamService implements Service {
     return streams.map(Streams::status).orElse(List.of());
   }
 
+  /// Why subscribers do not get the blocks that the node has; empty if they do.
+  public Optional<String> portProblem() {
+    return streams.flatMap(Streams::portProblem);
+  }
+
   @Override
   public Optional<String> notReadyReason() {
     return streams.flatMap(Streams::notReadyReason);

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.base.MemoryBudget;
 import org.vexor.netty.internal.EventLoops;
+import org.vexor.proto.GeyserGrpc;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcServer;
@@ -179,14 +180,27 @@ final class Streams implements ComponentSource, AutoCloseable {
 
   /// Sets the status of the gRPC health service, given whether the node follows the chain.
   void setReady(boolean isReady) {
-    grpc.ifPresent(server -> server.setReady(isReady && server.certificateProblem().isEmpty()));
+    boolean isServing = isReady && certificateProblem().or(outputs::streamingProblem).isEmpty();
+    // Nodes often share an RPC node, so its failure affects only the service that waits for it.
+    boolean hasTables = outputs.tableProblem().isEmpty();
+    grpc.ifPresent(
+        server ->
+            server.setReady(
+                name -> isServing && (hasTables || !name.equals(GeyserGrpc.SERVICE_NAME))));
+  }
+
+  private Optional<String> certificateProblem() {
+    return grpc.flatMap(GrpcServer::certificateProblem).map(problem -> "gRPC: " + problem.reason());
+  }
+
+  /// Why subscribers do not get the blocks that the node has.
+  Optional<String> portProblem() {
+    return certificateProblem().or(outputs::streamingProblem).or(outputs::tableProblem);
   }
 
   /// Why an output does not work, although the node may deliver blocks to it.
   Optional<String> notReadyReason() {
-    return grpc.flatMap(GrpcServer::certificateProblem)
-        .map(problem -> "gRPC: " + problem.reason())
-        .or(outputs::notReadyReason);
+    return certificateProblem().or(outputs::notReadyReason);
   }
 
   Optional<InetSocketAddress> grpcAddress() {

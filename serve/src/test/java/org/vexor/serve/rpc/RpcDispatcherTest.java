@@ -76,7 +76,7 @@ final class RpcDispatcherTest {
             (_, _, _) -> new SubmitResult.Accepted());
     Optional<String> response =
         new RpcDispatcher(new Refusals())
-            .executeToString(request, (_, params) -> method.send(params));
+            .executeToString(request, (_, params) -> method.prepare(params).run());
     assertFalse(response.orElse("").contains("\"message\":\"Internal error\""));
   }
 

@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.bls.BlsSignature;
@@ -58,7 +60,7 @@ final class ExecutingChain {
   static final List<Keypair> LEADERS =
       List.of(ScriptedChain.key(1), ScriptedChain.key(2), ScriptedChain.key(3));
 
-  /// The durable nonce that the nonce account holds. It never advances.
+  /// The durable nonce that each nonce account holds until it is used.
   static final Hash NONCE = Hash.of(ScriptedChain.key(4).publicKey().bytes());
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -105,6 +107,17 @@ final class ExecutingChain {
   /// The epoch of each leader schedule that [#call] has returned, in order.
   final List<Long> servedSchedules = new ArrayList<>();
 
+  /// The Unix time of each block, in seconds.
+  private final Map<Long, Long> blockTimes = new HashMap<>();
+
+  private final Map<Pubkey, NonceUse> nonceUses = new HashMap<>();
+
+  /// The only submitted transaction of a nonce account.
+  ///
+  /// @param cancelSlot the slot from which another transaction has used the nonce
+  private record NonceUse(Signature signature, long cancelSlot) {}
+
+  private final LongSupplier unixSeconds;
   private final RandomGenerator random;
   private final boolean hasShreds;
   private Block tip =
@@ -119,7 +132,8 @@ final class ExecutingChain {
           List.of());
 
   /// @param hasShreds whether blocks are shredded, which takes most of a simulation's time
-  ExecutingChain(RandomGenerator random, boolean hasShreds) {
+  ExecutingChain(RandomGenerator random, boolean hasShreds, LongSupplier unixSeconds) {
+    this.unixSeconds = unixSeconds;
     this.hasShreds = hasShreds;
     this.random = random;
     blocks.put(tip.slot(), tip);
@@ -128,6 +142,21 @@ final class ExecutingChain {
   /// The newest block that is not dead.
   Block tip() {
     return tip;
+  }
+
+  /// Returns the nonce account of a transaction.
+  static Pubkey nonceAccountOf(Signature signature) {
+    return Pubkey.of(signature.bytes(), 0);
+  }
+
+  /// Creates the nonce account of a transaction, which another one uses in `cancelSlot`.
+  void addNonce(Signature signature, long cancelSlot) {
+    nonceUses.put(nonceAccountOf(signature), new NonceUse(signature, cancelSlot));
+  }
+
+  boolean isCancelled(Signature signature, long slot) {
+    NonceUse use = nonceUses.get(nonceAccountOf(signature));
+    return use != null && use.cancelSlot() <= slot;
   }
 
   static Keypair leader(long slot) {
@@ -143,7 +172,9 @@ final class ExecutingChain {
     for (Transaction candidate : candidates) {
       Signature signature = candidate.signatures().getFirst();
       Hash recentBlockhash = candidate.message().recentBlockhash();
-      if ((recentBlockhash.equals(NONCE) || tip.isBlockhashValid(recentBlockhash))
+      if ((recentBlockhash.equals(NONCE)
+              ? !isCancelled(signature, slot)
+              : tip.isBlockhashValid(recentBlockhash))
           && tip.findBlockWith(signature).isEmpty()) {
         included.add(candidate);
         errors.put(signature, random.nextInt(3) == 0 ? "Failed" + slot : "");
@@ -167,6 +198,7 @@ final class ExecutingChain {
             errors,
             shreds);
     blocks.put(slot, block);
+    blockTimes.put(slot, unixSeconds.getAsLong());
     tip = isDead ? tip : block;
     return block;
   }
@@ -263,8 +295,14 @@ final class ExecutingChain {
           case "isBlockhashValid" ->
               withContext(
                   confirmed, confirmed.isBlockhashValid(Hash.fromBase58(params.path(0).asText())));
-          case "getAccountInfo" -> withContext(confirmed, Map.of("data", List.of(nonceAccount())));
-          case "getHealth" -> "ok";
+          case "getAccountInfo" ->
+              withContext(
+                  confirmed,
+                  Map.of(
+                      "data",
+                      List.of(
+                          nonceAccount(Pubkey.fromBase58(params.path(0).asText()), confirmed))));
+          case "getBlockTime" -> blockTimes.getOrDefault(requestedSlot, 0L);
           case "getBalance" -> withContext(confirmed, 1);
           case "getSignatureStatuses" -> {
             ArrayNode statuses = JSON.createArrayNode();
@@ -299,10 +337,15 @@ final class ExecutingChain {
   }
 
   /// The data of an initialized nonce account in base64: 80 bytes, with the state at offset 4 and
-  /// [#NONCE] at offset 40.
-  private static String nonceAccount() {
+  /// the nonce at offset 40.
+  private String nonceAccount(Pubkey account, Block block) {
+    Signature signature = Objects.requireNonNull(nonceUses.get(account)).signature();
+    Hash nonce =
+        isCancelled(signature, block.slot()) || block.findBlockWith(signature).isPresent()
+            ? Hash.ZERO
+            : NONCE;
     return Base64.getEncoder()
-        .encodeToString(ByteBuffer.allocate(80).put(4, (byte) 1).put(40, NONCE.bytes()).array());
+        .encodeToString(ByteBuffer.allocate(80).put(4, (byte) 1).put(40, nonce.bytes()).array());
   }
 
   private static JsonNode status(Signature signature, Block block, long replayedSlot) {

@@ -62,7 +62,13 @@ record FaultSchedule(List<Fault> faults) {
     /// The node's wall clock steps forward, and back when the fault ends.
     CLOCK_AHEAD(30),
     /// The node's wall clock steps back, and forward when the fault ends.
-    CLOCK_BEHIND(30);
+    CLOCK_BEHIND(30),
+    /// See [Provider.Limit#RATE].
+    PROVIDER_RATE(45),
+    /// See [Provider.Limit#KEYS].
+    PROVIDER_KEYS(45),
+    /// See [Provider.Limit#FAR_BEHIND]; it affects the account data.
+    PROVIDER_FAR_BEHIND(45);
 
     private final int maxSlots;
 
@@ -121,11 +127,10 @@ record FaultSchedule(List<Fault> faults) {
     return new FaultSchedule(second);
   }
 
-  /// Adds a step of the wall clock in each direction. Both end by [#lastSlot], so that they do not
-  /// prolong the run.
-  FaultSchedule withClockSteps(RandomGenerator random) {
+  /// Adds one fault of each kind. They end by [#lastSlot], so that they do not prolong the run.
+  FaultSchedule with(List<Kind> kinds, RandomGenerator random) {
     List<Fault> all = new ArrayList<>(faults);
-    for (Kind kind : List.of(Kind.CLOCK_AHEAD, Kind.CLOCK_BEHIND)) {
+    for (Kind kind : kinds) {
       long firstSlot = random.nextLong(ScriptedChain.FIRST_SLOT, lastSlot() + 1);
       all.add(
           new Fault(

@@ -11,7 +11,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Applies the [ReadinessInvariant] to one process of a [SimulatedNode]. Its jobs are to complete,
-/// finalize, store and publish the cluster's current blocks.
+/// finalize, store, stream and publish the cluster's current blocks, and to fetch their tables.
 final class NodeReadiness implements NodeListener {
   private static final int MAX_FAILURE_SECONDS = 17;
 
@@ -25,6 +25,8 @@ final class NodeReadiness implements NodeListener {
   private final ReadinessInvariant invariant;
   private final Job completing;
   private final Job finalizing;
+  private final Job streaming;
+  private final Job fetching;
   private final Job publishing;
   private final Optional<Job> storing;
   private long storedSlot = -1;
@@ -43,6 +45,9 @@ final class NodeReadiness implements NodeListener {
             "finalizing",
             MAX_FAILURE_SECONDS,
             "no current block finalized|no current block completed yet");
+    streaming = invariant.add("streaming", MAX_FAILURE_SECONDS, "no block streamed");
+    // A table is overdue only some seconds after a block has needed it.
+    fetching = invariant.add("fetching", 30, "no lookup table fetched");
     // The ledger and NATS may be idle, and so working, for some time after the last block.
     publishing = invariant.add("publishing", MAX_FAILURE_SECONDS + 3, "no block published to NATS");
     storing =
@@ -54,6 +59,11 @@ final class NodeReadiness implements NodeListener {
   @Override
   public void finished(BlockSummary block) {
     completing.succeeded();
+    if (faults.isActive(Kind.STREAM_THREAD_STALL, cluster.slot())) {
+      streaming.succeededInPart();
+    } else {
+      streaming.succeeded();
+    }
   }
 
   @Override
@@ -88,6 +98,13 @@ final class NodeReadiness implements NodeListener {
       }
     }
     publishedSlot = natsSlot;
+    if (!cluster.isRpcDown()) {
+      if (cluster.areTablesLate() || faults.isActive(Kind.STREAM_THREAD_STALL, slot)) {
+        fetching.succeededInPart();
+      } else {
+        fetching.succeeded();
+      }
+    }
     node.context()
         .ledger()
         .flatMap(ledger -> ledger.content().finality().last())

@@ -55,10 +55,10 @@ record Scenario(int chainVariant, List<Node> nodes, NatsLimits natsLimits) {
     return new Scenario(chainVariant, nodes, natsLimits);
   }
 
-  /// Adds steps of the first node's wall clock.
-  Scenario withClockSteps(RandomGenerator random) {
+  /// Adds faults of the first node.
+  Scenario with(List<FaultSchedule.Kind> kinds, RandomGenerator random) {
     List<Node> all = new ArrayList<>(nodes);
-    all.set(0, new Node(nodes.getFirst().ledgerBytes(), faults().withClockSteps(random)));
+    all.set(0, new Node(nodes.getFirst().ledgerBytes(), faults().with(kinds, random)));
     return new Scenario(chainVariant, all, natsLimits);
   }
 

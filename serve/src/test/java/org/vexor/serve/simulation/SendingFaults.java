@@ -1,6 +1,8 @@
 package org.vexor.serve.simulation;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// The clock and the faults of a [SendingSimulation]. Time passes in steps, and slots at a pace
@@ -45,7 +47,11 @@ final class SendingFaults {
     LEADER_OUTAGE
   }
 
+  /// For how many slots after the first submission the provider's limits last.
+  private static final int LIMITED_SLOTS = 450;
+
   private final RandomGenerator random;
+  private final Set<Provider.Limit> limits;
   private Fault fault = Fault.NONE;
   private long stepCount;
   private long elapsedSlots = -1;
@@ -53,13 +59,15 @@ final class SendingFaults {
   private long replayedSlot = ExecutingChain.FIRST_SLOT;
   private long healthySinceNs;
 
-  SendingFaults(RandomGenerator random) {
+  /// @param limits those of the RPC provider, which outlast the other faults
+  SendingFaults(RandomGenerator random, Set<Provider.Limit> limits) {
+    this.limits = limits;
     this.random = random;
   }
 
   void step() {
     stepCount++;
-    healthySinceNs = fault == Fault.NONE ? healthySinceNs : nowNs();
+    healthySinceNs = isHealthy() ? healthySinceNs : nowNs();
   }
 
   /// Begins the next slot if it is due, and returns whether it did.
@@ -85,6 +93,21 @@ final class SendingFaults {
     return true;
   }
 
+  /// The elapsed slot after which transactions are submitted. A provider first has to fall behind.
+  int firstSubmissionSlot() {
+    return 20 + (everHas(Provider.Limit.FAR_BEHIND) ? Provider.FAR_BEHIND_SLOTS : 0);
+  }
+
+  boolean everHas(Provider.Limit limit) {
+    return limits.contains(limit);
+  }
+
+  boolean has(Provider.Limit limit) {
+    return everHas(limit)
+        && elapsedSlots >= 20
+        && elapsedSlots < firstSubmissionSlot() + LIMITED_SLOTS;
+  }
+
   Fault fault() {
     return fault;
   }
@@ -108,17 +131,26 @@ final class SendingFaults {
 
   /// For how long there has been no fault.
   long healthyNs() {
-    return fault == Fault.NONE ? nowNs() - healthySinceNs : 0;
+    return isHealthy() ? nowNs() - healthySinceNs : 0;
+  }
+
+  private boolean isHealthy() {
+    return fault == Fault.NONE && !has(Provider.Limit.FAR_BEHIND) && !has(Provider.Limit.RATE);
   }
 
   long nowNs() {
     return stepCount * STEP_NS;
   }
 
-  /// The wall clock, which cycles through [#CLOCK_OFFSETS_MS] during all other faults.
+  /// The wall clock of the cluster and of the RPC provider.
+  Instant clusterTime() {
+    return Instant.ofEpochMilli(1_800_000_000_000L + nowNs() / 1_000_000);
+  }
+
+  /// The sender's wall clock, which cycles through [#CLOCK_OFFSETS_MS] during all other faults.
   long unixMs() {
     int index = (int) (stepCount / STEPS_PER_CLOCK_OFFSET % CLOCK_OFFSETS_MS.size());
-    return 1_800_000_000_000L + nowNs() / 1_000_000 + CLOCK_OFFSETS_MS.get(index);
+    return clusterTime().toEpochMilli() + CLOCK_OFFSETS_MS.get(index);
   }
 
   long elapsedSlots() {

@@ -137,7 +137,7 @@ final class SendingInvariants {
                 && !request.origin.isDead()
                 && !request.usesNonce();
         assertTrue(
-            lateBlocks <= (isAgeKnown ? FORK_BLOCKS : MAX_LATE_BLOCKS),
+            lateBlocks <= (isAgeKnown ? FORK_BLOCKS : MAX_LATE_BLOCKS + maxLagSlots()),
             () ->
                 "resent %d blocks after its expiry, nonce %b"
                     .formatted(lateBlocks, request.usesNonce()));
@@ -146,10 +146,17 @@ final class SendingInvariants {
       case DROPPED -> request.excusedUntilNs = nowNs;
       case EXPIRED -> {
         assertFalse(request.hasLanded, "a transaction reported as expired is in the chain");
+        assertTrue(
+            !request.usesNonce() || chain.isCancelled(signature, faults.slot()),
+            "a transaction whose nonce is unused was reported as expired");
         request.isExpired = true;
       }
       default -> {}
     }
+  }
+
+  private int maxLagSlots() {
+    return faults.everHas(Provider.Limit.FAR_BEHIND) ? Provider.FAR_BEHIND_SLOTS : 0;
   }
 
   /// Checks the retries and the slot estimate.
@@ -188,6 +195,7 @@ final class SendingInvariants {
     // As in Agave, the 150 blocks of a durable nonce begin at the RPC node's height.
     int toleranceBlocks = FORK_BLOCKS + (request.usesNonce() ? SendingFaults.LAG_SLOTS : 0);
     return !request.hasLanded
+        && !chain.isCancelled(request.transaction.signatures().getFirst(), faults.slot())
         && !request.origin.isDead()
         && chain.tip().height() + toleranceBlocks <= request.lastValidHeight();
   }
@@ -234,13 +242,18 @@ final class SendingInvariants {
           case TransactionOutcome.Failed result -> result.commitment();
           default -> "";
         };
-    if (request.hasLanded) {
+    if (outcome instanceof TransactionOutcome.Unknown(String reason)
+        && reason.contains("no transaction history")) {
+      assertTrue(faults.everHas(Provider.Limit.NO_HISTORY) && !request.hasLanded, reason);
+    } else if (request.hasLanded
+        && !(request.usesNonce() && maxLagSlots() > 0 && commitment.isEmpty())) {
+      // A node that is far behind reaches a nonce transaction's block only after its 150 blocks.
       ExecutingChain.Block block = chain.tip().findBlockWith(signature).orElseThrow();
       var status =
           new SignatureStatus(block.slot(), expectedError(block, signature), commitment, 0);
       assertEquals(TransactionOutcome.of(status), outcome);
       assertTrue(commitment.equals("confirmed") || commitment.equals("finalized"), commitment);
-    } else if (request.usesNonce()) {
+    } else if (request.usesNonce() && !request.isExpired) {
       assertEquals(
           new TransactionOutcome.Unknown(
               "not resent after 150 blocks; it can land until its nonce is advanced"),

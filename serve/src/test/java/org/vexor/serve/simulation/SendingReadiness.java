@@ -38,7 +38,10 @@ final class SendingReadiness {
       sending.forEach(Job::succeeded);
     }
     if (!faults.isRpcDown()) {
-      boolean lags = faults.fault() == Fault.RPC_LAG || faults.fault() == Fault.RPC_BALANCER;
+      boolean lags =
+          faults.fault() == Fault.RPC_LAG
+              || faults.fault() == Fault.RPC_BALANCER
+              || faults.has(Provider.Limit.RATE);
       querying.forEach(lags ? Job::succeededInPart : Job::succeeded);
     }
     if (!faults.isStalled() && faults.fault() != Fault.TURBINE_OUTAGE) {

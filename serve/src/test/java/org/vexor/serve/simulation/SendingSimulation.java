@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -72,10 +73,10 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   /// Ends the trace line of a received block that has transactions and is later abandoned.
   static final String IN_DEAD_BLOCK = "IN_DEAD_BLOCK";
 
-  private static final int SUBMITTING_SLOTS = 200;
+  private static final int SUBMITTING_SLOTS = 180;
 
   /// Allows for an expiry that is counted from a slot extrapolated over a whole pause.
-  private static final int MAX_SLOTS = 900;
+  private static final int MAX_SLOTS = 1_000;
 
   private static final EngineOptions ENGINE = new EngineOptions(1_472, 256, 512);
   private static final Pubkey PAYER = ScriptedChain.key(5).publicKey();
@@ -84,6 +85,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private final SplittableRandom random;
   private final ExecutingChain chain;
   private final SendingFaults faults;
+  private final Provider provider;
   private final SendingInvariants invariants;
   private final MemoryNetwork network;
   private final PacketPort turbine;
@@ -111,20 +113,31 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private record Task(long atNs, long order, Runnable action) {}
 
-  private SendingSimulation(long seed, Sender kind) {
+  private SendingSimulation(long seed, Sender kind, Set<Provider.Limit> limits) {
     this.kind = kind;
     random = new SplittableRandom(seed);
-    chain = new ExecutingChain(random, kind == Sender.NODE);
-    faults = new SendingFaults(random.split());
+    faults = new SendingFaults(random.split(), limits);
+    chain =
+        new ExecutingChain(
+            random, kind == Sender.NODE, () -> faults.clusterTime().getEpochSecond());
+    provider =
+        new Provider(
+            (method, params, lagSlots) -> chain.call(method, params, rpcSlot(lagSlots)),
+            faults::has,
+            this::nanoTime);
     invariants = new SendingInvariants(chain, faults);
     network = new MemoryNetwork(seed, this::nanoTime);
     turbine = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
   }
 
+  private long rpcSlot(long lagSlots) {
+    return Math.max(faults.nextRpcSlot() - lagSlots, lagSlots > 0 ? ExecutingChain.FIRST_SLOT : 0);
+  }
+
   /// Runs the simulation, and returns a trace with a line for each state change of each
   /// transaction.
-  static List<String> run(long seed, Sender kind) throws Exception {
-    var simulation = new SendingSimulation(seed, kind);
+  static List<String> run(long seed, Sender kind, Set<Provider.Limit> limits) throws Exception {
+    var simulation = new SendingSimulation(seed, kind, limits);
     try {
       switch (kind) {
         case NODE -> simulation.runNode();
@@ -134,8 +147,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     } catch (AssertionError e) {
       SendingFaults faults = simulation.faults;
       throw new AssertionError(
-          "seed %d, %s, slot %d, fault %s: %s"
-              .formatted(seed, kind, faults.slot(), faults.fault(), e.getMessage()),
+          "seed %d, %s, %s, slot %d, fault %s: %s"
+              .formatted(seed, kind, limits, faults.slot(), faults.fault(), e.getMessage()),
           e);
     }
   }
@@ -197,13 +210,17 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   }
 
   private void run(SendTransactionService service, IntSupplier cycle, LongConsumer slotListener) {
-    for (; faults.elapsedSlots() < SUBMITTING_SLOTS || !haveAllEnded(service); faults.step()) {
+    int firstSlot = faults.firstSubmissionSlot();
+    for (;
+        faults.elapsedSlots() < firstSlot + SUBMITTING_SLOTS || !haveAllEnded(service);
+        faults.step()) {
       if (faults.beginSlot()) {
-        assertTrue(faults.elapsedSlots() < MAX_SLOTS, "not every transaction has ended");
+        assertTrue(
+            faults.elapsedSlots() < firstSlot + MAX_SLOTS, "not every transaction has ended");
         produceBlock();
         invariants.checkStatuses(service);
         if (!faults.isRpcDown() && faults.fault() != SendingFaults.Fault.WEBSOCKET_OUTAGE) {
-          slotListener.accept(faults.nextRpcSlot());
+          slotListener.accept(rpcSlot(provider.lagSlots()));
         }
       }
       for (int cycles = 0; cycle.getAsInt() > 0; cycles++) {
@@ -214,8 +231,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       }
       leaderResponseNs = faults.reachesLeaders() ? nanoTime() : leaderResponseNs;
       invariants.afterStep(service);
-      if (faults.elapsedSlots() > 20
-          && faults.elapsedSlots() < SUBMITTING_SLOTS
+      if (faults.elapsedSlots() > firstSlot
+          && faults.elapsedSlots() < firstSlot + SUBMITTING_SLOTS
           && random.nextInt(faults.isStalled() ? 40 : 6) == 0) {
         submit(service);
       }
@@ -266,18 +283,20 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     boolean usesNonce = random.nextInt(8) == 0;
     int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(blocks.size(), 170));
     ExecutingChain.Block block = blocks.get(blocks.size() - 1 - blockAge);
-    // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
-    if (usesNonce) {
-      message.add(
-          new Instruction(
-              Pubkey.ZERO,
-              List.of(AccountMeta.writable(ScriptedChain.key(4).publicKey())),
-              Octets.of(new byte[] {4, 0, 0, 0})));
-    }
-    message.add(SystemProgram.transfer(PAYER, PAYER, 1));
     byte[] bytes = new byte[Signature.LENGTH];
     random.nextBytes(bytes);
     Signature signature = Signature.of(bytes);
+    // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
+    if (usesNonce) {
+      chain.addNonce(
+          signature, random.nextBoolean() ? faults.slot() + random.nextInt(1, 40) : Long.MAX_VALUE);
+      message.add(
+          new Instruction(
+              Pubkey.ZERO,
+              List.of(AccountMeta.writable(ExecutingChain.nonceAccountOf(signature))),
+              Octets.of(new byte[] {4, 0, 0, 0})));
+    }
+    message.add(SystemProgram.transfer(PAYER, PAYER, 1));
     var transaction =
         new Transaction(
             List.of(signature),
@@ -373,7 +392,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           if (faults.isRpcDown()) {
             throw new RpcException("connection refused", RpcException.NO_RESPONSE);
           }
-          return chain.call(method, parameters, faults.nextRpcSlot());
-        });
+          return provider.call(method, parameters);
+        },
+        faults::clusterTime);
   }
 }

@@ -2,10 +2,15 @@ package org.vexor.serve.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.vexor.serve.simulation.Provider.Limit;
 
 /// Runs the deterministic simulation of transaction sending. `-Dvexor.seeds=FIRST-LAST` selects
 /// other seeds than the default ones.
@@ -19,8 +24,11 @@ final class SendingSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void aNodeResendsWhileATransactionCanLandAndReportsTrueResults(long seed) throws Exception {
-    List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.NODE);
-    assertReaches(trace, "FINALIZED", "EXPIRED");
+    Set<Limit> limits = limits(seed);
+    // Such a provider lacks the leader schedule that a node needs to verify its shreds.
+    limits.remove(Limit.FAR_BEHIND);
+    List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.NODE, limits);
+    assertReaches(trace, "FINALIZED", limits.contains(Limit.NO_HISTORY) ? "ENDED" : "EXPIRED");
     if (trace.stream().anyMatch(line -> line.endsWith(SendingSimulation.IN_DEAD_BLOCK))) {
       assertReaches(trace, "DROPPED");
     }
@@ -29,8 +37,26 @@ final class SendingSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void aClientResendsWhileATransactionCanLandAndReportsTrueResults(long seed) throws Exception {
-    List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.CLIENT);
-    assertReaches(trace, "FINALIZED", "EXPIRED");
+    runClient(seed, limits(seed));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anExpiredTransactionNeverLandsWhateverTheProviderDoes(Limit limit) throws Exception {
+    runClient(1, Set.of(limit));
+  }
+
+  private static void runClient(long seed, Set<Limit> limits) throws Exception {
+    List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.CLIENT, limits);
+    assertReaches(trace, "FINALIZED", limits.contains(Limit.NO_HISTORY) ? "ENDED" : "EXPIRED");
+  }
+
+  /// An even seed has a third of the limits, on average.
+  private static Set<Limit> limits(long seed) {
+    var random = new SplittableRandom(~seed);
+    Set<Limit> limits = EnumSet.allOf(Limit.class);
+    limits.removeIf(_ -> seed % 2 == 1 || random.nextInt(3) > 0);
+    return limits;
   }
 
   private static void assertReaches(List<String> trace, String... steps) {

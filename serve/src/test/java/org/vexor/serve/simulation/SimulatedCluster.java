@@ -1,5 +1,6 @@
 package org.vexor.serve.simulation;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -75,6 +76,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   private final SplittableRandom random;
   private final SplittableRandom lossRandom;
   private final MemoryNetwork network;
+  private final Provider provider = new Provider(this::respond, this::hasLimit, this::nanoTime);
 
   /// The data shreds from which the validators serve repair requests.
   private final ShredStore store;
@@ -356,15 +358,35 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
           if (isRpcDown()) {
             throw new RpcException("connection refused", RpcException.NO_RESPONSE);
           }
-          if (!servesValidatorSets && method.endsWith("RankMap")) {
-            throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
-          }
-          if (method.equals("getMultipleAccounts")) {
-            return chain.lookupTableAccounts(
-                parameters, slot() - (hasFault(FaultSchedule.Kind.RPC_LAG) ? 25 : 0));
-          }
-          return chain.call(method, parameters, slot());
+          return provider.call(method, parameters);
         });
+  }
+
+  private boolean hasLimit(Provider.Limit limit) {
+    return switch (limit) {
+      case RATE -> hasFault(FaultSchedule.Kind.PROVIDER_RATE);
+      case KEYS -> hasFault(FaultSchedule.Kind.PROVIDER_KEYS);
+      case FAR_BEHIND -> hasFault(FaultSchedule.Kind.PROVIDER_FAR_BEHIND);
+      case SLOW_HISTORY, NO_HISTORY, MISSING_METHODS -> true; // a follower needs none of them
+    };
+  }
+
+  private JsonNode respond(String method, JsonNode parameters, long lagSlots) throws RpcException {
+    if (!servesValidatorSets && method.endsWith("RankMap")) {
+      throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
+    }
+    if (method.equals("getMultipleAccounts")) {
+      long lag = lagSlots + (hasFault(FaultSchedule.Kind.RPC_LAG) ? 25 : 0);
+      return chain.lookupTableAccounts(parameters, Math.max(0, slot() - lag));
+    }
+    return chain.call(method, parameters, slot());
+  }
+
+  /// Whether new lookup tables reach the nodes only late.
+  boolean areTablesLate() {
+    return hasFault(FaultSchedule.Kind.RPC_LAG)
+        || hasLimit(Provider.Limit.RATE)
+        || hasLimit(Provider.Limit.FAR_BEHIND);
   }
 
   @Override

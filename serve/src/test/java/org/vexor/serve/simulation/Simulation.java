@@ -70,11 +70,20 @@ final class Simulation implements AutoCloseable {
   }
 
   /// Runs the scenario that a seed generates, and returns a trace of everything that the nodes
-  /// reported, with timestamps. The wall clock steps in two of three seeds.
+  /// reported, with timestamps. The wall clock steps in two of three seeds, and the RPC provider
+  /// has limits in every other one.
   static List<String> run(long seed, Path directory) throws Exception {
     var random = new SplittableRandom(seed);
     Scenario scenario = Scenario.generate(random);
-    return run(seed, seed % 3 == 1 ? scenario : scenario.withClockSteps(random), directory);
+    if (seed % 3 != 1) {
+      scenario = scenario.with(List.of(Kind.CLOCK_AHEAD, Kind.CLOCK_BEHIND), random);
+    }
+    if (seed % 2 == 1) {
+      scenario =
+          scenario.with(
+              List.of(Kind.PROVIDER_RATE, Kind.PROVIDER_KEYS, Kind.PROVIDER_FAR_BEHIND), random);
+    }
+    return run(seed, scenario, directory);
   }
 
   /// Runs a given scenario. The seed determines packet loss and the behaviour of the clients.

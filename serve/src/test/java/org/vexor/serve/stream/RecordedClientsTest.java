@@ -134,7 +134,7 @@ final class RecordedClientsTest {
   }
 
   @Test
-  void aGapAlsoComesWithoutNamesIfAnUnknownLibraryMayHaveAddedTheFilters() throws Exception {
+  void aGapNamesEveryFilterSinceAnUnknownLibraryMayHideSome() throws Exception {
     var call =
         rig.subscribe(
             all()
@@ -142,8 +142,33 @@ final class RecordedClientsTest {
                 .putSlots("resume", SubscribeRequestFilterSlots.getDefaultInstance())
                 .putBlocksMeta("resume", SubscribeRequestFilterBlocksMeta.getDefaultInstance()));
     rig.finalized(new ChainEntry.Gap(10, 11, ChainEntry.Reason.UNAVAILABLE));
-    assertEquals(List.of("resume"), call.until(status(11, SLOT_DEAD)).getLast().getFiltersList());
-    assertEquals(List.of(), call.until(status(11, SLOT_DEAD)).getLast().getFiltersList());
+    assertTrue(
+        call.until(status(11, SLOT_DEAD))
+            .getLast()
+            .getFiltersList()
+            .containsAll(all().getTransactionsMap().keySet()));
+  }
+
+  @Test
+  void heliusLibrariesAreToldOfAGapAndContinue() throws Exception {
+    finalizeBlocks(10, 11);
+    rig.finalized(new ChainEntry.Gap(12, 13, ChainEntry.Reason.UNAVAILABLE));
+    finalizeBlocks(14, 15);
+    var request =
+        all()
+            .clearSlots()
+            .putSlots("__internal_slot_tracker_1", SubscribeRequestFilterSlots.getDefaultInstance())
+            .setFromSlot(10);
+    var headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("x-sdk-name", Metadata.ASCII_STRING_MARSHALLER), "laserstream-javascript");
+    var call = send(new RecordedRequest("", "tonic/0.12.3", request.build()), headers);
+    assertTrue(
+        call.until(status(13, SLOT_DEAD))
+            .getLast()
+            .getFiltersList()
+            .containsAll(request.getTransactionsMap().keySet()));
+    call.until(each -> each.getBlockMeta().getSlot() == 15);
   }
 
   @Test

@@ -65,7 +65,8 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
 
   /// Returns the HTTP handlers for start-up. So that no script mistakes the node for a running one,
   /// two paths respond with status 503 and the wait reason: `/`, except to a browser, and
-  /// `/metrics`, except during a wait, which may be long enough to need monitoring.
+  /// `/metrics`, except during a wait, which may be long enough to need monitoring. So do the
+  /// ports' health checks.
   private HttpSite site(MonitoringSources sources) throws IOException {
     return sources
         .site()
@@ -76,7 +77,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
                   switch (call.path()) {
                     case "/" -> call.header("Accept").orElse("").contains("text/html");
                     case "/metrics" -> reason.isPresent();
-                    default -> true;
+                    default -> !call.path().startsWith("/readyz/");
                   };
               return isServed
                   ? Optional.empty()

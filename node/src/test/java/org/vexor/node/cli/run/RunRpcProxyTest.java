@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
@@ -52,6 +55,7 @@ import org.vexor.tpu.server.TpuServer;
 final class RunRpcProxyTest {
   private static final int SHRED_VERSION = 78;
 
+  private final int metricsPort = FreePorts.reserve();
   private final Keypair leader = Keypair.generate();
   private final BlockingQueue<byte[]> receivedTransactions = new LinkedBlockingQueue<>();
 
@@ -119,10 +123,25 @@ final class RunRpcProxyTest {
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
       try (RpcClient client = new RpcClient(url, Duration.ofSeconds(10))) {
         node.await(() -> isHealthy(client));
+        node.awaitErr(each -> each.contains("/metrics"));
+        assertPortsHaveTheirOwnVerdicts();
         assertAnswersQueries(client);
         assertSendsTransaction(client, node);
       }
       assertEquals(0, node.terminate());
+    }
+  }
+
+  /// The node receives no shreds, which the proxy does not need.
+  private void assertPortsHaveTheirOwnVerdicts() throws Exception {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      for (var expected :
+          Map.of("", 503, "/rpc", 200, "/websocket", 200, "/streams", 404).entrySet()) {
+        URI url = URI.create("http://127.0.0.1:" + metricsPort + "/readyz" + expected.getKey());
+        var response =
+            http.send(HttpRequest.newBuilder(url).build(), HttpResponse.BodyHandlers.ofString());
+        assertEquals(expected.getValue(), response.statusCode(), url + ": " + response.body());
+      }
     }
   }
 
@@ -161,8 +180,7 @@ final class RunRpcProxyTest {
     assertTrue(statuses.get(0).isNull(), statuses::toString);
   }
 
-  private static VexorProcess startNode(GossipService entrypoint, StubRpc upstream)
-      throws IOException {
+  private VexorProcess startNode(GossipService entrypoint, StubRpc upstream) throws IOException {
     return VexorProcess.start(
         "run",
         "--backend",
@@ -177,6 +195,7 @@ final class RunRpcProxyTest {
         upstream.url().toString(),
         "--dynamic-port-range",
         "21300-21400",
+        "--metrics=" + metricsPort,
         "--rpc-bind",
         "127.0.0.1:0");
   }

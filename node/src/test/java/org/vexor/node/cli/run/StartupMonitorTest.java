@@ -89,7 +89,7 @@ final class StartupMonitorTest {
     assertEquals(200, get(url + "/", "text/html,*/*;q=0.8").statusCode());
     assertEquals(200, get(url + "/page.js", "*/*").statusCode());
     assertLine(url + "/events", "\"detail\":\"Connection refused\"");
-    for (String path : new String[] {"/", "/readyz"}) {
+    for (String path : new String[] {"/", "/readyz", "/readyz/streams"}) {
       assertEquals(503, get(url + path, "*/*").statusCode());
       assertLine(url + path, REASON);
     }

@@ -1,17 +1,14 @@
 package org.vexor.serve.rpc.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.serve.rpc.NodeJson;
 import org.vexor.serve.rpc.RpcMethods;
@@ -43,13 +40,7 @@ final class ProxyMethods implements RpcMethods {
   private final RpcClient forwarding;
   private final RpcClient checking;
   private final SendTransactionMethod sendTransaction;
-  private final LongSupplier clockNs;
-
-  /// An idle proxy counts as working, since the upstream node has no cheap probe for a simulation.
-  private final JobHealth preflightHealth;
-
-  private final AtomicInteger pendingChecks = new AtomicInteger();
-  private volatile String preflightFailure = "";
+  final PreflightCalls preflight;
 
   /// What the local node adds to the upstream node. Thread-safe.
   interface LocalNode extends SendTransactionMethod.Sender {
@@ -70,17 +61,16 @@ final class ProxyMethods implements RpcMethods {
   /// @param upstream remains the caller's to close
   ProxyMethods(LocalNode node, RpcClient upstream, LongSupplier clockNs) {
     this.node = node;
-    this.clockNs = clockNs;
-    preflightHealth = new JobHealth("no preflight check completed", clockNs);
     forwarding = upstream.forProxy(FORWARD_TIMEOUT);
     checking = upstream.forProxy(CHECK_TIMEOUT);
-    sendTransaction = new SendTransactionMethod(this::preflight, node);
+    preflight = new PreflightCalls(checking, clockNs);
+    sendTransaction = new SendTransactionMethod(preflight, node);
   }
 
   @Override
   public RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
     return switch (method) {
-      case "sendTransaction" -> send(params);
+      case "sendTransaction" -> prepare(method, params).run();
       case String name when name.equals("getHealth") && params.isEmpty() -> health();
       case String name when name.equals("getIdentity") && params.isEmpty() ->
           new RpcOutcome.Result(
@@ -127,82 +117,22 @@ final class ProxyMethods implements RpcMethods {
     }
   }
 
-  /// Sends a transaction, or leaves a request that the proxy does not recognize to the upstream
+  /// Checks a transaction, or leaves a request that the proxy does not recognize to the upstream
   /// node. That node sends to any leader, so it is not used while leaders are restricted.
-  private RpcOutcome send(RpcParams params) throws RpcParams.Invalid, IOException {
+  @Override
+  public Completion prepare(String method, RpcParams params) throws RpcParams.Invalid, IOException {
     try {
       Optional<String> unknownOption = SendTransactionMethod.unknownOption(params);
       if (unknownOption.isPresent()) {
         throw new RpcParams.Unrecognized(
             "Invalid params: this proxy does not support the option " + unknownOption.get());
       }
-      return sendTransaction.send(params);
+      return sendTransaction.prepare(params);
     } catch (RpcParams.Unrecognized e) {
       if (node.restrictsLeaders()) {
         throw e;
       }
-      return forwardIfSupported("sendTransaction", params).orElseThrow(() -> e);
-    }
-  }
-
-  private static boolean isVerdict(RpcException error) {
-    return error.code() == RpcOutcome.INVALID_PARAMS
-        || error.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED;
-  }
-
-  /// Why transactions fail in the preflight check, whatever their contents; empty if they do not.
-  Optional<Problem> preflightProblem() {
-    countIdleAsSuccess();
-    return preflightHealth.problem(
-        () ->
-            new Problem(
-                preflightFailure,
-                "check that the RPC node (--rpc) serves simulateTransaction, and its rate limit"));
-  }
-
-  /// A pending check is no idle time if the previous one has failed.
-  private void countIdleAsSuccess() {
-    if (pendingChecks.get() == 0 || preflightFailure.isEmpty()) {
-      preflightHealth.probeSucceededAt(clockNs.getAsLong());
-    }
-  }
-
-  /// Makes a call for a preflight check, and records the result of a simulation.
-  private JsonNode preflight(String method, ArrayNode params) throws IOException {
-    if (!method.equals("simulateTransaction")) {
-      return callUpstream(method, params);
-    }
-    countIdleAsSuccess();
-    pendingChecks.incrementAndGet();
-    try {
-      JsonNode result = callUpstream(method, params);
-      var _ = SendTransactionMethod.simulationValue(result);
-      preflightHealth.succeeded();
-      preflightFailure = "";
-      return result;
-    } catch (IOException e) {
-      // The upstream node's verdict on a request is no fault of this proxy.
-      if (!(e instanceof RpcException error && isVerdict(error))) {
-        preflightFailure = String.valueOf(e.getMessage());
-        preflightHealth.attempted();
-      }
-      throw e;
-    } finally {
-      pendingChecks.decrementAndGet();
-    }
-  }
-
-  private JsonNode callUpstream(String method, ArrayNode params) throws IOException {
-    try {
-      return checking.call(method, params.valueStream().toArray());
-    } catch (RpcException e) {
-      if (e.code() == RpcException.METHOD_NOT_FOUND) {
-        // Passed on unchanged, the error would say that sendTransaction does not exist.
-        throw new IOException(
-            "not sent: the upstream RPC node has no %s for the preflight check".formatted(method),
-            e);
-      }
-      throw e;
+      return () -> forwardIfSupported(method, params).orElseThrow(() -> e);
     }
   }
 
@@ -220,7 +150,7 @@ final class ProxyMethods implements RpcMethods {
       }
     }
     return node.problem()
-        .or(() -> preflightProblem().map(Problem::reason))
+        .or(() -> preflight.problem().map(Problem::reason))
         .map(ProxyMethods::unhealthy)
         .orElseGet(() -> RpcOutcome.of("ok"));
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.supervisor.Worker;
@@ -45,7 +46,9 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
     this.node = node;
     this.sending = sending;
     rpc = new ClusterRpc(node.rpcClient().orElseThrow().forProxy(POLL_TIMEOUT));
-    socket = new UpstreamSocket(node.rpcClient().orElseThrow(), node.log().named("rpc"));
+    socket =
+        new UpstreamSocket(
+            node.rpcClient().orElseThrow(), node.log().named("rpc"), node.environment()::nanoTime);
     nextPollNs = node.environment().nanoTime();
   }
 
@@ -126,6 +129,10 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   public void attach(Subscribers newSubscribers) {
     socket.attach(newSubscribers);
     subscribers = Optional.of(newSubscribers);
+  }
+
+  Optional<Problem> problem() {
+    return socket.problem();
   }
 
   ComponentStatus status() {

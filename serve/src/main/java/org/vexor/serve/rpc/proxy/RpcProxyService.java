@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.packet.Endpoint;
@@ -15,6 +16,7 @@ import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.tpu.history.TransactionHistory;
@@ -23,11 +25,13 @@ import org.vexor.tpu.leader.LeaderFilter;
 /// Serves JSON-RPC from a running node. Transactions are sent through a [SendingService], and
 /// requests that the node cannot serve itself are forwarded to the upstream RPC node.
 public final class RpcProxyService implements Service {
+  private static final long PROBE_PARK_NS = 200_000_000;
+
   private final InetSocketAddress address;
   private final String version;
   private final SendingService sending;
   private final boolean restrictsLeaders;
-  private Optional<ProxySubscriptions> subscriptions = Optional.empty();
+  private volatile Optional<ProxySubscriptions> subscriptions = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
   private volatile Supplier<Optional<Problem>> preflightProblem = Optional::empty;
 
@@ -75,7 +79,7 @@ public final class RpcProxyService implements Service {
             new RunningNode(sending, nodes, node.environment()::nanoTime, restrictsLeaders),
             node.rpcClient().orElseThrow(),
             node.environment()::nanoTime);
-    preflightProblem = methods::preflightProblem;
+    preflightProblem = methods.preflight::problem;
     var proxySubscriptions = new ProxySubscriptions(node, sending);
     subscriptions = Optional.of(proxySubscriptions);
     sending.onBlock((slot, _, signatures) -> proxySubscriptions.onBlock(slot, signatures));
@@ -87,6 +91,17 @@ public final class RpcProxyService implements Service {
     }
     server = Optional.of(rpcServer);
     proxySubscriptions.workers().forEach(node.supervisor()::add);
+    node.supervisor()
+        .add(
+            Worker.parking(
+                    Worker.agent(
+                        "rpc-probe",
+                        () -> {
+                          methods.preflight.probe();
+                          return 0;
+                        }),
+                    () -> LockSupport.parkNanos(PROBE_PARK_NS))
+                .with(Worker.Policy.BLOCKING));
     node.supervisor().watch("rpc", rpcServer.executor());
     Endpoint endpoint = Endpoint.of(rpcServer.address());
     node.log()
@@ -133,9 +148,19 @@ public final class RpcProxyService implements Service {
         .toList();
   }
 
+  /// Why the JSON-RPC port does not serve its clients; empty if it does.
+  public Optional<String> rpcProblem() {
+    return sending.notReadyReason().or(() -> preflightProblem.get().map(Problem::reason));
+  }
+
+  /// Why the WebSocket port refuses subscriptions; empty if it does not.
+  public Optional<String> webSocketProblem() {
+    return subscriptions.flatMap(ProxySubscriptions::problem).map(Problem::reason);
+  }
+
   @Override
   public Optional<String> notReadyReason() {
-    return sending.notReadyReason().or(() -> preflightProblem.get().map(Problem::reason));
+    return rpcProblem().or(this::webSocketProblem);
   }
 
   @Override

@@ -2,10 +2,13 @@ package org.vexor.serve.rpc.proxy;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.ReconnectingWebSocket;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.serve.rpc.Subscribers;
@@ -31,12 +34,25 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   private static final String FIX =
       "check that the RPC node serves WebSocket; if it has its own URL, set --ws";
 
+  private static final long PROBE_INTERVAL_NS = Duration.ofSeconds(3).toNanos();
+
   private final ReconnectingWebSocket socket;
   private final NodeLog log;
+  private final LongSupplier clockNs;
+
+  /// It fails only once clients are refused, so an RPC node without a WebSocket does not affect the
+  /// clients that need none.
+  private final JobHealth health;
+
+  private volatile String failure = "";
+  private long probeDueNs;
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
-  UpstreamSocket(RpcClient client, NodeLog log) {
+  UpstreamSocket(RpcClient client, NodeLog log, LongSupplier clockNs) {
     this.log = log;
+    this.clockNs = clockNs;
+    health = new JobHealth("no subscription forwarded", clockNs);
+    probeDueNs = clockNs.getAsLong();
     socket =
         new ReconnectingWebSocket(
             Connector.SYSTEM, () -> WebSockets.servers(client), OPTIONS, new Listener());
@@ -47,7 +63,34 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   }
 
   int doWork(long nowNs) {
+    health.idle();
+    if (health.needsProbe() && nowNs - probeDueNs >= 0) {
+      probeDueNs = nowNs + PROBE_INTERVAL_NS;
+      subscribers
+          .orElseThrow()
+          .probeUpstream(
+              result ->
+                  result.ifPresentOrElse(
+                      reason -> failure = reason,
+                      () -> health.probeSucceededAt(clockNs.getAsLong())));
+    }
     return socket.doWork(nowNs);
+  }
+
+  @Override
+  public void onResult(Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      failure = refusal.get();
+      health.failed();
+    } else {
+      health.succeeded();
+    }
+  }
+
+  /// Why the clients' subscriptions are refused; empty if they are not.
+  Optional<Problem> problem() {
+    health.idle();
+    return health.problem(() -> new Problem(failure, FIX));
   }
 
   @Override
@@ -91,14 +134,15 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
         "interrupted_clients",
         "Clients disconnected because they may have missed notifications",
         clients.interruptedClients());
+    Optional<Problem> problem = problem().filter(_ -> connection.failure().isEmpty());
     String why =
-        describe(connection)
+        problem.map(Problem::reason).orElseGet(() -> describe(connection))
             + clients
                 .pollFailure()
                 .map(reason -> "; cannot poll signature statuses: " + reason)
                 .orElse("");
     String fix =
-        connection.failure().isPresent()
+        connection.failure().isPresent() || problem.isPresent()
             ? FIX
             : clients.pollFailure().map(_ -> "check that the RPC node (--rpc) responds").orElse("");
     return new ComponentStatus(

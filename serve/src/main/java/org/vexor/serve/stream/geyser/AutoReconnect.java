@@ -65,6 +65,7 @@ final class AutoReconnect {
 
   private volatile Mode mode = Mode.OFF;
   private volatile boolean hasTypeScriptUserAgent;
+  private volatile boolean retriesEveryStatus;
 
   /// Whether a library has opened this call to resume an earlier one.
   private volatile boolean isResumed;
@@ -93,7 +94,14 @@ final class AutoReconnect {
   void onHeaders(UnaryOperator<String> header) {
     String userAgent = header.apply("user-agent");
     hasTypeScriptUserAgent = TYPESCRIPT_USER_AGENT.matcher(userAgent).lookingAt();
+    retriesEveryStatus = header.apply("x-sdk-name").startsWith("laserstream");
     isResumed = userAgent.contains("tonic/") && !header.apply("x-min-context-slot").isEmpty();
+  }
+
+  /// Whether the library is Helius's, which reports no status to the application, and would resume
+  /// before a gap for ever.
+  boolean retriesEveryStatus() {
+    return retriesEveryStatus;
   }
 
   /// Determines from the call's latest request whether its client may reconnect automatically.

@@ -4,9 +4,11 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +62,10 @@ final class Filters {
   /// The serialized names of the filters that select each [Topic] or [SlotStatus].
   private final Map<Enum<?>, byte[]> namesByTopic = new HashMap<>();
 
+  private final Set<String> allNames = new LinkedHashSet<>();
   private int filterCount;
   private boolean hasOwnFilter;
   private boolean reportsGaps;
-  private boolean mayHideSlots;
 
   private Filters() {}
 
@@ -96,8 +98,6 @@ final class Filters {
     if (AutoReconnect.needsUnnamedBlockMeta(request)) {
       filters.namesByTopic.put(Topic.BLOCK_META, Updates.NO_NAMES);
     }
-    filters.mayHideSlots =
-        request.getBlocksMetaMap().keySet().containsAll(request.getSlotsMap().keySet());
     filters.addTopic(
         Topic.FOOTER, request.getBlockFooterMap(), filter -> !filter.getIncludeCertificates());
     filters.addTopic(
@@ -224,6 +224,7 @@ final class Filters {
   /// Validates the names and fields of filters, and adds them to the filter count.
   private void validateAndCount(Map<String, ? extends Message> filters) {
     filterCount += filters.size();
+    allNames.addAll(filters.keySet());
     hasOwnFilter |= !filters.keySet().stream().allMatch(AutoReconnect::isInternal);
     filters.forEach(
         (name, filter) -> {
@@ -277,10 +278,10 @@ final class Filters {
     return namesByTopic.get(topic);
   }
 
-  /// Whether every slot filter has the name of a block meta filter. Client libraries add their
-  /// hidden filters in such pairs, but some applications name theirs in the same way.
-  boolean mayHideSlots() {
-    return mayHideSlots;
+  /// Returns the serialized names of all filters. A client library hides only the updates that name
+  /// none of the application's filters.
+  byte[] allNames() {
+    return Updates.names(allNames);
   }
 
   /// Whether the application has a slot filter, so that it learns of a gap through a `SLOT_DEAD`

@@ -120,7 +120,7 @@ final class GeyserFeed extends SubscriberFeed {
       if (request.hasPing() && !newFilters.hasOwnFilter()) {
         throw Status.FAILED_PRECONDITION
             .withDescription(
-                "the client library has reconnected with a ping in place of your request; repeat your filters in each ping, or send none")
+                "the client library has reconnected with a ping in place of your request; send no pings, or repeat the whole request, with its commitment, in each")
             .asRuntimeException();
       }
       autoReconnect.onRequest(request);

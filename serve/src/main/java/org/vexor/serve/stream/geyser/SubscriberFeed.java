@@ -70,7 +70,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
           /* isRetractable= */ false,
           () -> {
             subscriber.isPaused = false;
-            if (subscriber.isGapless || !sendGap(subscriber, gap, body)) {
+            if (!sendGap(subscriber, gap, body)) {
               endIfGapIsFatal(subscriber, event);
             } else {
               subscriber.blockOrder.onGap(gap.firstSlot(), gap.lastSlot());
@@ -79,15 +79,14 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  /// Sends the `SLOT_DEAD` update of a gap, and returns whether it reaches the application.
+  /// Sends the `SLOT_DEAD` update of a gap if the call can continue after it, and returns whether
+  /// it reaches the application.
   private static boolean sendGap(Subscriber subscriber, ChainEntry.Gap gap, Encoded.Body body) {
-    if (!subscriber.filters.reportsGaps()) {
+    if ((subscriber.isGapless || !subscriber.filters.reportsGaps())
+        && !subscriber.autoReconnect.retriesEveryStatus()) {
       return false;
     }
-    subscriber.send(SlotStatus.SLOT_DEAD, body);
-    if (subscriber.filters.mayHideSlots()) {
-      subscriber.outbox.add(new Encoded(Updates.NO_NAMES, body));
-    }
+    subscriber.outbox.add(new Encoded(subscriber.filters.allNames(), body));
     boolean mayBeHidden = subscriber.autoReconnect.mayHideDead(gap.lastSlot());
     subscriber.autoReconnect.onDead(gap.lastSlot());
     return !mayBeHidden;

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.Endpoint;
@@ -62,7 +63,7 @@ public final class GrpcServer implements AutoCloseable {
   private final CertificateExpiry expiry =
       new CertificateExpiry(() -> certificates, "renew --grpc-cert");
 
-  /// Binds the port. The health service reports `NOT_SERVING` until `setReady(true)` is called.
+  /// Binds the port. The health service reports `NOT_SERVING` until [#setReady] is called.
   public GrpcServer(
       GrpcConfig config,
       EventLoopGroup eventLoops,
@@ -115,7 +116,7 @@ public final class GrpcServer implements AutoCloseable {
     }
     builder.addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), setup));
     builder.addService(ServerInterceptors.intercept(reflectionV1alpha(), setup));
-    setReady(false);
+    setReady(_ -> false);
     try {
       server = builder.build().start();
     } catch (IOException e) {
@@ -174,11 +175,12 @@ public final class GrpcServer implements AutoCloseable {
     return config.tls().flatMap(_ -> expiry.invalidity());
   }
 
-  /// Sets what `Health/Check` and `Health/Watch` report.
-  public void setReady(boolean isReady) {
+  /// Sets what `Health/Check` and `Health/Watch` report for each service name.
+  public void setReady(Predicate<String> isReady) {
     serviceNames.forEach(
         name ->
-            health.setStatus(name, isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
+            health.setStatus(
+                name, isReady.test(name) ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
   }
 
   /// The bound address.

@@ -158,6 +158,7 @@ public final class Feed<S> {
   void onAppended(StreamEvent event) {
     boolean isOrdered = output.isOrdered();
     boolean shouldPrefetch = false;
+    boolean shouldPrefetchFinalized = false;
     for (Position<S> position : positions.values()) {
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
@@ -169,12 +170,19 @@ public final class Feed<S> {
           addRecipient(position, event);
         }
       }
-      shouldPrefetch |= position.sequence != log.end() && output.needsTables(position.consumer);
+      if (position.sequence != log.end() && output.needsTables(position.consumer)) {
+        boolean isFinalizedOnly =
+            replays.isPresent() && replays.get().isFinalizedOnly(position.consumer);
+        shouldPrefetchFinalized |= isFinalizedOnly;
+        shouldPrefetch |= !isFinalizedOnly;
+      }
     }
     deliverToRecipients(event);
     // Without a prefetch, a consumer that is behind waits for one RPC round trip per block.
-    if (shouldPrefetch && event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
-      boolean _ = history.requestTables(batch.slot(), batch.bytes(), false);
+    if (event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
+      boolean _ = shouldPrefetch && history.requestTables(batch.slot(), batch.bytes(), false);
+      boolean _ =
+          shouldPrefetchFinalized && history.requestTables(batch.slot(), batch.bytes(), true);
     }
     replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
   }

@@ -7,9 +7,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.entries.internal.FutureSlotCheck;
@@ -34,7 +37,11 @@ public final class History {
   private final Gaps gaps = new Gaps();
   private final Optional<SettledSlots> settledSlots;
   private final LongPredicate canVerifyFinality;
-  private long clockNs;
+  private final AtomicLong clockNs = new AtomicLong();
+
+  /// Counts the live blocks and gaps, which every consumer that is up to date receives. A gap that
+  /// only a slow consumer gets is no failure.
+  private final JobHealth health = new JobHealth("no block streamed", clockNs::get);
 
   /// Creates an empty history.
   ///
@@ -89,8 +96,10 @@ public final class History {
         && !isInOrder
         && readFailure(event).isEmpty()) {
       gaps.add(gap);
+      health.failed();
     }
     if (event instanceof StreamEvent.Completed) {
+      health.succeeded();
       stored.ifPresent(blocks -> blocks.consumerReads.invalidate(event.slot()));
     }
     log.append(event);
@@ -144,7 +153,13 @@ public final class History {
     log.trim(oldestSequence);
     stored.ifPresent(StoredBlocks::tick);
     gaps.tick();
-    clockNs += TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS);
+    clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS));
+  }
+
+  /// Why blocks are not being streamed; empty if they are. Thread-safe.
+  public Optional<Problem> problem() {
+    return health.problem(
+        () -> new Problem(gaps.recent().map(ChainEntry.Gap::describe).orElse(""), ""));
   }
 
   /// The blocks that are arriving or were completed recently.
@@ -218,7 +233,7 @@ public final class History {
   /// and the recorded chain.
   Optional<String> startFailure(FutureSlotCheck check) {
     long slot = live.newestSlot();
-    return check.failure(slot < 0 ? -1 : Math.max(slot, chainEnd()), clockNs);
+    return check.failure(slot < 0 ? -1 : Math.max(slot, chainEnd()), clockNs.get());
   }
 
   /// The first slot of the finalized chain in the ledger or, if no chain is recorded, the first

@@ -60,6 +60,11 @@ final class Replays<S> {
     }
   }
 
+  boolean isFinalizedOnly(S consumer) {
+    Cursor<S> cursor = cursors.get(consumer);
+    return cursor != null && cursor.isFinalizedOnly;
+  }
+
   void stop(S consumer) {
     cursors.remove(consumer);
   }

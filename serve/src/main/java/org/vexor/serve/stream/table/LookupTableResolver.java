@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.internal.Shutdown;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
@@ -42,10 +43,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   /// allows at most 25 such requests in 10 s; public RPC endpoints allow 40.
   private static final Duration FETCH_PAUSE = Duration.ofMillis(400);
 
-  /// How long fetches must keep failing before the status is degraded. Shorter failures are normal,
-  /// since the RPC node is often a few slots behind the shreds.
-  private static final long DEGRADED_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
-
   /// How often the provisional tables are discarded, which bounds the time for which a skipped
   /// block affects live ones.
   private static final long PROVISIONAL_NS = TimeUnit.SECONDS.toNanos(30);
@@ -57,7 +54,10 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private final TableRequests requests;
   private final TableCache provisionalTables;
   private final TableRequests provisionalRequests;
+  private final FinalizedNeeds finalizedNeeds;
+  private final KeyLimit keyLimit;
   private final LongSupplier clockNs;
+  private final FetchHealth health;
 
   /// The tables that may have been extended in blocks that this node missed; used only without an
   /// RPC node. Later extensions of these tables are ignored, because the indexes of the new
@@ -72,9 +72,10 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private long revision;
   private long resolvedCount;
   private long unresolvedCount;
-  private long fetchFailures;
-  private Optional<String> failure = Optional.empty();
-  private long failingSinceNs;
+
+  /// The slot of the block that was completed last.
+  private volatile long clusterSlot;
+
   private long provisionalSinceNs;
   private boolean isProvisionalTurn;
 
@@ -110,6 +111,9 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     this.clockNs = clockNs;
     requests = new TableRequests("finalized", clockNs);
     provisionalRequests = new TableRequests("processed", clockNs);
+    finalizedNeeds = new FinalizedNeeds(requests);
+    keyLimit = new KeyLimit(clockNs);
+    health = new FetchHealth(List.of(requests, provisionalRequests), clockNs);
     tables = new TableCache(maxBytes, this::forgetResponses);
     provisionalTables = new TableCache(maxBytes / 8, this::forgetResponses);
   }
@@ -164,15 +168,13 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
       return Duration.ZERO;
     }
     try {
-      onFetched(
+      return onFetched(
           request,
           source
               .orElseThrow()
               .tables(request.keys(), request.minContextSlot(), request.queue().commitment));
-      return request.keys().size() == TableRequests.MAX_KEYS ? Duration.ZERO : FETCH_PAUSE;
     } catch (IOException | RuntimeException e) {
-      onFetchFailed(request, e);
-      return FETCH_PAUSE;
+      return onFetchFailed(request, e);
     }
   }
 
@@ -180,12 +182,12 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     isProvisionalTurn =
         requests.queuedCount() == 0
             || (!isProvisionalTurn && provisionalRequests.queuedCount() > 0);
-    return (isProvisionalTurn ? provisionalRequests : requests).next();
+    return (isProvisionalTurn ? provisionalRequests : requests).next(keyLimit.get());
   }
 
-  private synchronized void onFetched(TableRequests.Request request, ClusterRpc.Tables response) {
+  private synchronized Duration onFetched(
+      TableRequests.Request request, ClusterRpc.Tables response) {
     revision++;
-    failure = Optional.empty();
     request.queue().onResponse(request, response.slot());
     TableCache cache = request.queue().equals(requests) ? tables : provisionalTables;
     if (provisionalTables.size() == 0) {
@@ -203,6 +205,10 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
         cache.put(table.key(), addresses);
       }
     }
+    if (request.queue().equals(requests)) {
+      finalizedNeeds.onResponse(request, response.slot(), key -> addresses(key, true).length);
+    }
+    return request.keys().size() >= keyLimit.get() ? Duration.ZERO : FETCH_PAUSE;
   }
 
   /// Returns the table's known addresses, and requests it if it is unverified.
@@ -230,13 +236,20 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     }
   }
 
-  private synchronized void onFetchFailed(TableRequests.Request request, Exception e) {
-    fetchFailures++;
-    if (failure.isEmpty()) {
-      failingSinceNs = clockNs.getAsLong();
-    }
-    failure = Optional.of(String.valueOf(e.getMessage()));
+  private synchronized Duration onFetchFailed(TableRequests.Request request, Exception e) {
+    health.onFailure(e);
     request.queue().onFailure(request);
+    return keyLimit.onFailure(request.keys().size(), e) ? Duration.ZERO : FETCH_PAUSE;
+  }
+
+  /// Records whether a requested table is overdue. Call it once a second.
+  public synchronized void sampleHealth() {
+    health.sample(clusterSlot);
+  }
+
+  /// Why requested tables do not arrive; empty if they do.
+  public synchronized Optional<Problem> problem() {
+    return health.problem();
   }
 
   /// The status of the cache. The metrics for resolved and unresolved transactions count each call
@@ -255,16 +268,17 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
         "fetches_dropped",
         "Fetches dropped at a full queue",
         requests.droppedCount() + provisionalRequests.droppedCount());
-    metrics.counter("fetch_failures", "Failed fetches", fetchFailures);
-    Optional<String> problem =
-        failure.filter(_ -> clockNs.getAsLong() - failingSinceNs >= DEGRADED_AFTER_NS);
+    metrics.counter("fetch_failures", "Failed fetches", health.failureCount());
+    Optional<Problem> problem = health.stall();
     return List.of(
         new ComponentStatus(
             "Lookup tables",
             problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            problem.orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
+            problem
+                .map(Problem::reason)
+                .orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
             "%,d lookups resolved, %,d unresolved".formatted(resolvedCount, unresolvedCount),
-            problem.isEmpty() ? "" : "check the RPC node (--rpc)",
+            problem.map(Problem::action).orElse(""),
             metrics));
   }
 
@@ -345,29 +359,21 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     byte[] bytes = transaction.bytes();
     for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
       Pubkey key = Pubkey.of(bytes, cursor.tableOffset());
-      int highestIndex =
-          Math.max(
-              highestIndex(bytes, cursor.writableOffset(), cursor.writableCount()),
-              highestIndex(bytes, cursor.readonlyOffset(), cursor.readonlyCount()));
-      if (highestIndex * Pubkey.LENGTH >= addresses(key, isFinalized).length
+      int length = TableUse.length(bytes, cursor);
+      if (length > addresses(key, isFinalized).length
           && !requests.hasResponseAt(key, slot)
           && (isFinalized || !provisionalRequests.hasResponseAt(key, slot))) {
         isPending = true;
-        // Most tables are old, so a live transaction also tries the finalized state first.
-        (isFinalized || !requests.hasResponseAt(key, 0) ? requests : provisionalRequests)
-            .requestFetch(key, slot);
+        if (isFinalized) {
+          finalizedNeeds.add(key, slot, length);
+        } else {
+          // Most tables are old, so a live transaction also tries the finalized state first.
+          (requests.hasResponseAt(key, 0) ? provisionalRequests : requests).requestFetch(key, slot);
+        }
         notifyAll();
       }
     }
     return isPending;
-  }
-
-  private static int highestIndex(byte[] indexes, int offset, int count) {
-    int highestIndex = -1;
-    for (int i = offset; i < offset + count; i++) {
-      highestIndex = Math.max(highestIndex, indexes[i] & 0xff);
-    }
-    return highestIndex;
   }
 
   /// Returns a counter that increases whenever a fetch or a block may have changed a table.
@@ -424,6 +430,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
+    clusterSlot = slot;
     pendingChanges.remove(slot).forEach(this::applyChange);
   }
 

@@ -24,8 +24,20 @@ final class TableRequests {
 
   private record Response(long contextSlot, long timeNs) {}
 
-  /// The maximum number of keys in a `getMultipleAccounts` request.
-  static final int MAX_KEYS = 100;
+  /// The tables to request, each with the slot that the RPC node must have reached.
+  private static final class Lane {
+    final LinkedHashMap<Pubkey, Long> slots = new LinkedHashMap<>();
+    Optional<Request> inFlight = Optional.empty();
+
+    /// When the lane last got a response, or had nothing to wait for.
+    long progressNs;
+
+    /// A request for a block that its leader sent early cannot succeed yet.
+    boolean isWaiting(long clusterSlot) {
+      return inFlight.filter(request -> request.minContextSlot() <= clusterSlot).isPresent()
+          || slots.values().stream().anyMatch(slot -> slot <= clusterSlot);
+    }
+  }
 
   private static final int MAX_QUEUED = 16_384;
   private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -39,11 +51,11 @@ final class TableRequests {
   /// The queue of tables to request without `minContextSlot`. The values are always 0, so that both
   /// queues have the same type. Most tables exist long before their use, and the RPC node is always
   /// a little behind this node, so requiring the transaction's slot would only add delay.
-  private final LinkedHashMap<Pubkey, Long> firstAttempts = new LinkedHashMap<>();
+  private final Lane firstAttempts = new Lane();
 
   /// The queue of tables that an earlier response did not resolve, each with the slot that the RPC
   /// node must have reached.
-  private final LinkedHashMap<Pubkey, Long> retries = new LinkedHashMap<>();
+  private final Lane retries = new Lane();
 
   // The time of the last request for each table, oldest first.
   private final LinkedHashMap<Pubkey, Long> requestTimesNs = new LinkedHashMap<>();
@@ -56,6 +68,8 @@ final class TableRequests {
   TableRequests(String commitment, LongSupplier clockNs) {
     this.commitment = commitment;
     this.clockNs = clockNs;
+    firstAttempts.progressNs = clockNs.getAsLong();
+    retries.progressNs = firstAttempts.progressNs;
   }
 
   /// Whether an RPC node that had reached `slot` has responded to a request for the table.
@@ -71,7 +85,7 @@ final class TableRequests {
   void requestFetch(Pubkey key, long slot) {
     Long lastRequestedNs = requestTimesNs.get(key);
     if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_INTERVAL_NS) {
-      enqueue(key, responses.containsKey(key) ? slot : 0);
+      boolean _ = enqueue(key, responses.containsKey(key) ? slot : 0);
     }
   }
 
@@ -80,33 +94,42 @@ final class TableRequests {
     requestTimesNs.remove(key);
   }
 
-  private void enqueue(Pubkey key, long minContextSlot) {
-    Map<Pubkey, Long> queue = minContextSlot > 0 ? retries : firstAttempts;
+  private Lane laneOf(long minContextSlot) {
+    return minContextSlot > 0 ? retries : firstAttempts;
+  }
+
+  /// Queues a table without a delay, and returns false if the queue is full.
+  boolean enqueue(Pubkey key, long minContextSlot) {
+    Map<Pubkey, Long> queue = laneOf(minContextSlot).slots;
     if (queuedCount() >= MAX_QUEUED && !queue.containsKey(key)) {
       // Dropping is safe, because a waiting transaction requests its table again.
       droppedCount++;
-    } else {
-      queue.merge(key, minContextSlot, Math::min);
+      return false;
     }
+    queue.merge(key, minContextSlot, Math::min);
+    return true;
   }
 
-  /// Builds the next request by removing up to [#MAX_KEYS] tables from one of the queues; empty if
+  /// Builds the next request by removing up to `maxKeys` tables from one of the queues; empty if
   /// both queues are empty. The two queues take turns, so that neither starves the other.
-  Optional<Request> next() {
+  Optional<Request> next(int maxKeys) {
     long nowNs = clockNs.getAsLong();
     expire(requestTimesNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_INTERVAL_NS);
     expire(responses, response -> nowNs - response.timeNs() >= RESPONSE_EXPIRY_NS);
-    isRetryTurn = firstAttempts.isEmpty() || (!isRetryTurn && !retries.isEmpty());
-    LinkedHashMap<Pubkey, Long> queue = isRetryTurn ? retries : firstAttempts;
+    isRetryTurn = firstAttempts.slots.isEmpty() || (!isRetryTurn && !retries.slots.isEmpty());
+    Lane lane = isRetryTurn ? retries : firstAttempts;
+    LinkedHashMap<Pubkey, Long> queue = lane.slots;
     List<Pubkey> keys = new ArrayList<>();
     long minContextSlot = Long.MAX_VALUE;
-    while (keys.size() < MAX_KEYS && !queue.isEmpty()) {
+    while (keys.size() < maxKeys && !queue.isEmpty()) {
       Map.Entry<Pubkey, Long> entry = queue.pollFirstEntry();
       keys.add(entry.getKey());
       minContextSlot = Math.min(minContextSlot, entry.getValue());
       requestTimesNs.putLast(entry.getKey(), nowNs);
     }
-    return keys.isEmpty() ? Optional.empty() : Optional.of(new Request(this, keys, minContextSlot));
+    lane.inFlight =
+        keys.isEmpty() ? Optional.empty() : Optional.of(new Request(this, keys, minContextSlot));
+    return lane.inFlight;
   }
 
   private static <V> void expire(SequencedMap<Pubkey, V> map, Predicate<V> isExpired) {
@@ -118,6 +141,20 @@ final class TableRequests {
   void onResponse(Request request, long contextSlot) {
     var response = new Response(contextSlot, clockNs.getAsLong());
     request.keys().forEach(key -> responses.putLast(key, response));
+    Lane lane = laneOf(request.minContextSlot());
+    lane.inFlight = Optional.empty();
+    lane.progressNs = response.timeNs();
+  }
+
+  /// Returns for how long a queue has waited without any response. Call it once a second.
+  long sampleStallNs(long clusterSlot) {
+    long nowNs = clockNs.getAsLong();
+    long stallNs = 0;
+    for (Lane lane : List.of(firstAttempts, retries)) {
+      lane.progressNs = lane.isWaiting(clusterSlot) ? lane.progressNs : nowNs;
+      stallNs = Math.max(stallNs, nowNs - lane.progressNs);
+    }
+    return stallNs;
   }
 
   /// Discards the record of a table's last response. Called when the table is evicted from the
@@ -126,13 +163,15 @@ final class TableRequests {
     responses.remove(key);
   }
 
-  /// Queues the tables of a failed request again.
+  /// Queues the tables of a failed request again, even beyond the queue's limit.
   void onFailure(Request request) {
-    request.keys().forEach(key -> enqueue(key, request.minContextSlot()));
+    Lane lane = laneOf(request.minContextSlot());
+    lane.inFlight = Optional.empty();
+    request.keys().forEach(key -> lane.slots.merge(key, request.minContextSlot(), Math::min));
   }
 
   int queuedCount() {
-    return firstAttempts.size() + retries.size();
+    return firstAttempts.slots.size() + retries.slots.size();
   }
 
   /// The number of fetches that were dropped because the queues were full.

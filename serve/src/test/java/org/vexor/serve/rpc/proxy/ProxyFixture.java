@@ -87,6 +87,16 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
         });
   }
 
+  /// Makes the upstream node run `delay`, and then return a result.
+  void resultAfter(String method, String json, Runnable delay) {
+    script.put(
+        method,
+        request -> {
+          delay.run();
+          return withId(RpcCalls.json("{'result':" + json + "}"), request);
+        });
+  }
+
   /// Forgets the script and all calls.
   void reset() {
     script.clear();

@@ -10,7 +10,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +27,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 
 /// Tests the proxy's `sendTransaction`: what it asks the upstream node, and what it submits.
 final class SendTransactionTest {
@@ -167,7 +171,7 @@ final class SendTransactionTest {
     proxy.result("getHealth", "'ok'");
     proxy.httpStatus(SIMULATE, 500);
     for (int i = 0; i < 4; i++) {
-      assertEquals(Optional.empty(), proxy.methods.preflightProblem());
+      assertEquals(Optional.empty(), proxy.methods.preflight.problem());
       proxy.nowNs = (i + 1) * 6_000_000_000L;
       var _ = refusal(send(BASE64, ""));
       assertTrue(send(BASE64, ",'skipPreflight':true").has("result"));
@@ -178,7 +182,46 @@ final class SendTransactionTest {
         message.startsWith("Node is unhealthy: no preflight check completed for 18 s: "), message);
 
     proxy.nowNs = 35_000_000_000L;
+    proxy.methods.preflight.probe();
+    assertTrue(proxy.calls.call("getHealth", "[]").has("error"), "idleness is no success");
+
+    proxy.nowNs = 40_000_000_000L;
+    proxy.result(SIMULATE, "{'value':{'err':'BlockhashNotFound'}}");
+    proxy.methods.preflight.probe();
     assertEquals("ok", proxy.calls.call("getHealth", "[]").path("result").asText());
+  }
+
+  @Test
+  void aClientsMistakeIsNoFailureAndAWorkingProxyDoesNotProbe() {
+    proxy.error(SIMULATE, "{'code':-32602,'message':'invalid transaction'}");
+    var _ = refusal(send(BASE64, ""));
+    proxy.nowNs = 60_000_000_000L;
+    proxy.methods.preflight.probe();
+    assertEquals(Optional.empty(), proxy.methods.preflight.problem());
+    assertEquals(List.of(SIMULATE), proxy.upstreamMethods());
+  }
+
+  @Test
+  void theSimulationsOfABatchOverlapAndItsSubmissionsKeepTheirOrder() {
+    int count = 8;
+    var started = new CountDownLatch(count);
+    proxy.resultAfter(
+        SIMULATE,
+        "{'value':{'err':null}}",
+        () -> {
+          started.countDown();
+          Await.until("all simulations have started", () -> started.getCount() == 0);
+        });
+    var batch = new StringJoiner(",", "[", "]");
+    for (int retries = 0; retries < count; retries++) {
+      batch.add(
+          "{'id':1,'method':'sendTransaction','params':['%s',{'encoding':'base64','maxRetries':%d}]}"
+              .formatted(BASE64, retries));
+    }
+    var _ = proxy.calls.dispatch(json(batch.toString()).toString());
+    assertEquals(
+        IntStream.range(0, count).boxed().toList(),
+        proxy.submitted.stream().map(each -> each.retries().orElseThrow()).toList());
   }
 
   @Test
@@ -188,7 +231,7 @@ final class SendTransactionTest {
         SIMULATE,
         () -> {
           proxy.nowNs = (isHealthy.size() + 1) * 12_000_000_000L;
-          isHealthy.add(proxy.methods.preflightProblem().isEmpty());
+          isHealthy.add(proxy.methods.preflight.problem().isEmpty());
         });
     for (int i = 0; i < 4; i++) {
       var _ = refusal(send(BASE64, ""));

@@ -151,7 +151,9 @@ final class WebSocketFailoverTest {
     UpstreamSocket socket =
         closeLater(
             new UpstreamSocket(
-                client(Optional.empty()), (level, line) -> log.add(level + " " + line)));
+                client(Optional.empty()),
+                (level, line) -> log.add(level + " " + line),
+                () -> nowNs));
     RpcServer server =
         closeLater(RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT));
     work = socket::doWork;
@@ -184,6 +186,34 @@ final class WebSocketFailoverTest {
     assertFalse((log + " " + received + status).contains("SECRET"));
   }
 
+  @Test
+  void aRefusedSubscriptionIsAProblemUntilAProbeSucceeds() throws IOException {
+    first.port.close();
+    second.port.close();
+    UpstreamSocket socket =
+        closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}, () -> nowNs));
+    RpcServer server =
+        closeLater(RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT));
+    work = socket::doWork;
+    nowNs += TIMEOUT.toNanos();
+    assertEquals(Optional.empty(), socket.problem(), "no client has needed the WebSocket");
+
+    subscribe(server);
+    await(() -> received.size() == 1);
+    nowNs += TIMEOUT.toNanos();
+    work.accept(nowNs);
+    assertTrue(
+        socket
+            .problem()
+            .orElseThrow()
+            .reason()
+            .startsWith("no subscription forwarded for 60 s: cannot subscribe"));
+
+    closeLater(HttpPort.start(new HttpSite().socket("/ws", first.stub), first.port.address()));
+    work = _ -> socket.doWork(nowNs += 10_000_000);
+    await(() -> socket.problem().isEmpty() && first.stub.methods().contains("slotUnsubscribe"));
+  }
+
   private static SubscriptionSource sourceOf(UpstreamSocket socket) {
     return new SubscriptionSource() {
       @Override
@@ -205,7 +235,8 @@ final class WebSocketFailoverTest {
 
   @Test
   void aStopIsNoNormalClosure() throws IOException {
-    UpstreamSocket socket = closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}));
+    UpstreamSocket socket =
+        closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}, () -> nowNs));
     work = socket::doWork;
     try (var server = RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT)) {
       subscribe(server);

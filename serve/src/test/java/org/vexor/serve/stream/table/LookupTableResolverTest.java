@@ -173,6 +173,8 @@ final class LookupTableResolverTest {
       assertTrue(tables.isPending(transfer(), 100, false));
       tables.fetch();
       clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
+      tables.finished(100, Optional.empty());
+      tables.sampleHealth();
     }
     assertEquals(ComponentStatus.State.DEGRADED, tables.status().getFirst().state());
     assertFalse(tables.isPending(transfer(), 90, false));

@@ -1,0 +1,163 @@
+package org.vexor.serve.stream.table;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.internal.Problem;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.AddressTable;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Tests fetching from a provider with limits and faults. Table `n` is created in slot `n`.
+final class TableFetchingTest {
+  private static final long SLOT_NS = 200_000_000;
+  private static final int SLOTS_PER_SECOND = 5;
+  private static final Pubkey PAYER = key(-1);
+  private static final Pubkey RECIPIENT = key(-2);
+
+  private long slot = 1_000;
+  private long nextFetchNs;
+  private long lagSlots;
+  private int maxKeys = 100;
+  private boolean isDown;
+  private final List<Integer> requestSizes = new ArrayList<>();
+  private final LookupTableResolver tables =
+      new LookupTableResolver(Optional.of(this::respond), 1 << 20, () -> slot * SLOT_NS);
+
+  private static Pubkey key(long number) {
+    return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).array());
+  }
+
+  private static AddressTable table(Pubkey key) {
+    return new AddressTable(key, List.of(RECIPIENT));
+  }
+
+  private ClusterRpc.Tables respond(List<Pubkey> keys, long minSlot, String commitment)
+      throws RpcException {
+    requestSizes.add(keys.size());
+    long rpcSlot = slot - lagSlots;
+    if (isDown) {
+      throw new RpcException("connection refused", RpcException.NO_RESPONSE);
+    }
+    if (keys.size() > maxKeys) {
+      throw new RpcException("too many keys", -32615);
+    }
+    if (rpcSlot < minSlot) {
+      throw new RpcException("behind", RpcException.MIN_CONTEXT_SLOT_NOT_REACHED);
+    }
+    return new ClusterRpc.Tables(
+        rpcSlot,
+        keys.stream()
+            .filter(key -> ByteBuffer.wrap(key.bytes()).getLong() <= rpcSlot)
+            .map(TableFetchingTest::table)
+            .toList());
+  }
+
+  /// Requests the table for a finalized transaction, and returns whether it has to wait.
+  private boolean isPending(long table, long transactionSlot) {
+    var message =
+        new MessageBuilder(PAYER)
+            .add(SystemProgram.transfer(PAYER, RECIPIENT, 1))
+            .addLookupTable(table(key(table)))
+            .buildV0(Hash.ZERO);
+    byte[] bytes =
+        new Transaction(List.of(Signature.of(new byte[Signature.LENGTH])), message).toByteArray();
+    var view = new TransactionView();
+    assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
+    return tables.isPending(view, transactionSlot, true);
+  }
+
+  private void advanceSlots(int count) {
+    for (int i = 0; i < count; i++) {
+      tables.finished(++slot, Optional.empty());
+      for (int calls = 0; calls < 10 && slot * SLOT_NS >= nextFetchNs; calls++) {
+        nextFetchNs = slot * SLOT_NS + tables.fetch().toNanos();
+      }
+      if (slot % SLOTS_PER_SECOND == 0) {
+        tables.sampleHealth();
+      }
+    }
+  }
+
+  @Test
+  void aRefusedRequestIsHalvedUntilTheProviderAcceptsIt() {
+    maxKeys = 5;
+    for (int table = 1; table <= 20; table++) {
+      assertTrue(isPending(table, slot));
+    }
+    advanceSlots(1);
+    assertEquals(List.of(20, 10, 5, 5, 5, 5), requestSizes);
+    assertFalse(isPending(20, slot));
+  }
+
+  @Test
+  void anOutageDoesNotShrinkTheRequests() {
+    isDown = true;
+    for (int table = 1; table <= 20; table++) {
+      assertTrue(isPending(table, slot));
+    }
+    advanceSlots(10);
+    assertEquals(List.of(20), requestSizes.stream().distinct().toList());
+  }
+
+  @Test
+  void aNewTableInEveryBlockIsFetchedSoonAfterTheRpcNodeHasIt() {
+    lagSlots = 4;
+    for (int i = 0; i < 200; i++) {
+      assertTrue(isPending(slot - 1, slot));
+      advanceSlots(1);
+      long usedSlot = slot - lagSlots - 8;
+      assertFalse(usedSlot >= 1_000 && isPending(usedSlot - 1, usedSlot), "slot " + usedSlot);
+    }
+    assertEquals(Optional.empty(), tables.problem());
+  }
+
+  @Test
+  void anOutageIsAProblemOnlyOnceATableIsNeededAndThenUntilItEnds() {
+    isDown = true;
+    advanceSlots(60 * SLOTS_PER_SECOND);
+    assertEquals(List.of(), requestSizes);
+    assertTrue(isPending(1, slot));
+    advanceSlots(15 * SLOTS_PER_SECOND);
+    assertEquals(Optional.empty(), tables.problem());
+    advanceSlots(10 * SLOTS_PER_SECOND);
+    assertTrue(
+        tables.problem().map(Problem::reason).orElseThrow().endsWith(": connection refused"));
+    advanceSlots(300 * SLOTS_PER_SECOND);
+    assertTrue(tables.problem().isPresent());
+    isDown = false;
+    advanceSlots(8 * SLOTS_PER_SECOND);
+    assertEquals(Optional.empty(), tables.problem());
+  }
+
+  @Test
+  void responsesOfANodeThatIsFarBehindDoNotHideItsFailures() {
+    lagSlots = 900;
+    for (int i = 0; i < 25 * SLOTS_PER_SECOND; i++) {
+      assertTrue(isPending(slot - 1, slot));
+      advanceSlots(1);
+    }
+    assertTrue(tables.problem().isPresent());
+  }
+
+  @Test
+  void aBlockThatItsLeaderSentEarlyIsNoProblem() {
+    assertTrue(isPending(5_000, 5_001));
+    advanceSlots(60 * SLOTS_PER_SECOND);
+    assertEquals(Optional.empty(), tables.problem());
+  }
+}
