@@ -2,6 +2,7 @@
 import dataclasses
 from collections.abc import Callable
 
+import provider
 from nodes import SHRED_VERSION_OFFSET, Follower, Sender, stuck_at_first_slot
 from proxies import DAY, Http1Flow, Proxy, Tunnels
 from verdict import NO_RESPONSE
@@ -35,8 +36,8 @@ def leaders(name, inject, **options):
     return Fault(name, inject, ("send",), "no leader reached", "NATS|ledger", **options)
 
 
-def upstream(name, inject, cause):
-    return Fault(name, inject, ("query",), "(?=.*(RPC|upstream)).*(%s)" % cause, "NATS|ledger", may_break=("send",))
+def upstream(name, inject, cause, *also_breaks):
+    return Fault(name, inject, ("query", *also_breaks), "(?=.*(RPC|upstream|simulateTransaction)).*(%s)" % cause, "NATS|ledger", may_break=("send", "preflight"))
 
 
 def clients(name, inject, reason, false_reason, proxy_down=False, **options):
@@ -78,11 +79,18 @@ LANES = [
         ledger("ledger-full", lambda lane: lane.full_disk("ledger"), "No space left|disk is full"),
     ]),
     (Sender, [
-        upstream("rpc-refused", lambda lane: lane.rpc_filtered(RESET), REFUSED + "|connect"),
-        upstream("rpc-silent", lambda lane: lane.rpc_filtered("drop"), SILENT),
+        upstream("rpc-refused", lambda lane: lane.rpc_filtered(RESET), REFUSED + "|connect", "subscribe"),
+        upstream("rpc-silent", lambda lane: lane.rpc_filtered("drop"), SILENT, "subscribe"),
         upstream("rpc-wrong-content", lambda lane: lane.rpc_responding(lambda _: (200, b"<html>Sign in</html>")), "JSON|invalid|malformed"),
         upstream("rpc-wrong-key", lambda lane: lane.rpc_responding(lambda _: (401, b"Unauthorized")), "401"),
         upstream("rpc-stale", lambda lane: lane.rpc_responding(stuck_at_first_slot), "behind|lag|stale|stall|advanc"),
+    ]),
+    (Sender, [
+        Fault("provider-limited", lambda lane: lane.provider(
+            provider.rate_limit(12), provider.key_limit, provider.no_history, provider.without("getHealth", "getBlockTime", "isBlockhashValid"))),
+        Fault("provider-without-simulation", lambda lane: lane.provider(provider.without("simulateTransaction")), ("preflight",), "no simulateTransaction"),
+        Fault("provider-simulations-mostly-fail", lambda lane: lane.provider(provider.mostly_failing("simulateTransaction")), ("preflight",), "preflight.*Internal error"),
+        Fault("provider-websocket-refused", lambda lane: lane.websocket_filtered(RESET), ("subscribe",), "cannot subscribe"),
     ]),
     (Tunnels, [
         clients("proxy-silent", lambda lane: lane.clients_filtered("drop"), SILENT, NOT_NETWORK + "|Connection refused", quick=True),

@@ -77,8 +77,8 @@ async def http(host, address, data):
     return body
 
 
-def readyz(host, address):
-    return functools.partial(http, host, address, get("/readyz"))
+def readyz(host, address, port=""):
+    return functools.partial(http, host, address, get("/readyz" + port))
 
 
 async def serve_udp_echo(host, address):

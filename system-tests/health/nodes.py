@@ -9,12 +9,12 @@ import struct
 from pathlib import Path
 
 import wire
-from clients import CLOSED, encode, field, get, post, read_http, request
+from clients import CLOSED, Upstream, encode, field, frame, get, post, read_frame, read_http, request
 from lane import Lane, background, bound_socket, connection, http, readyz, serve_udp_echo, sh
 from verdict import CONTROL, Check, Failure, Job
 
-LOCALNET, LOCALNET_WEBSOCKET = ("127.0.0.1", 8899), 8900
-TVU, GOSSIP, METRICS, GRPC, RPC, UPSTREAM, NATS, NATS_MONITOR, RECORDER = 9004, 9001, 9100, 9010, 7000, 7100, 4222, 8222, 9200
+LOCALNET = "127.0.0.1", 8899
+TVU, GOSSIP, METRICS, GRPC, RPC, UPSTREAM, UPSTREAM_WEBSOCKET, NATS, NATS_MONITOR, RECORDER = 9004, 9001, 9100, 9010, 7000, 7100, 7101, 4222, 8222, 9200
 SHRED_VERSION_OFFSET = 77
 MAX_LAG_SLOTS, MAX_FINALITY_LAG_SLOTS, MIN_BLOCK_BYTES = 8, 32, 32_000
 
@@ -97,11 +97,14 @@ class Localnet(Lane):
             self.schedules[key] = asyncio.create_task(http(None, LOCALNET, post(body)))
         return re.sub(rb'"id":\d+', b'"id":' + encode(call["id"]), await self.schedules[key])
 
-    async def transfer(self, through):
-        """Sends a transfer to this RPC node, and waits until the localnet has executed it."""
+    async def new_transfer(self):
         blockhash = wire.unb58((await rpc(LOCALNET, "getLatestBlockhash"))["value"]["blockhash"])
         message = wire.message("legacy", (1, 0, 1), [self.payer.public, wire.address("payee"), wire.SYSTEM], blockhash, [wire.transfer(next(self.lamports))])
-        signature = await rpc(through, "sendTransaction", wire.b64(wire.transaction([self.payer.sign(message)], message)), {"encoding": "base64", "skipPreflight": True})
+        return wire.b64(wire.transaction([self.payer.sign(message)], message))
+
+    async def transfer(self, through):
+        """Sends a transfer to this RPC node, and waits until the localnet has executed it."""
+        signature = await rpc(through, "sendTransaction", await self.new_transfer(), {"encoding": "base64", "skipPreflight": True})
         while True:
             await asyncio.sleep(1)
             if (await rpc(LOCALNET, "getSignatureStatuses", [signature]))["value"][0]:
@@ -118,7 +121,7 @@ class Follower(Lane):
     starting = asyncio.Semaphore(4)  # nodes take longest, so they do not queue behind the proxies
 
     async def start(self):
-        self.ip, self.finalized, self.respond = "127.0.1.%d" % self.number, 0, None
+        self.ip, self.finalized, self.respond, self.limits = "127.0.1.%d" % self.number, 0, None, ()
         self.sent = "meta mark %d" % self.number
         await sh("nft 'table ip mark{0} {{ chain output {{ type filter hook output priority 0; meta skgid {0} meta mark set {0}; }}; }}'".format(self.number))
         self.localnet = await Localnet.join(self)
@@ -138,6 +141,7 @@ class Follower(Lane):
                       "store": Job(advances(self.ledger_end), "no block stored"),
                       "publish": Job(advances(self.nats_sequence), "no block published")}
         self.checks |= {"/readyz": Check(readyz(None, (self.ip, METRICS)), ["finalize", "store", "publish"]),
+                        "/readyz/streams": Check(readyz(None, (self.ip, METRICS), "/streams"), ["finalize", "store"]),
                         "gRPC health": Check(self.grpc_health, ["finalize", "store"], has_reason=False)}
 
     async def subscribe(self):
@@ -180,21 +184,28 @@ class Follower(Lane):
         with contextlib.suppress(*CLOSED, asyncio.CancelledError), contextlib.closing(writer):
             while True:
                 body = (await read_http(reader))[1]
-                status, response = 200, await self.localnet.call(body)
+                refusal = next(filter(None, (limit(json.loads(body)) for limit in self.limits)), None)
+                status, response = refusal or (200, await self.localnet.call(body))
                 if self.respond:
                     status, response = self.respond(response)
                 writer.write(b"HTTP/1.1 %d \r\nContent-Length: %d\r\n\r\n" % (status, len(response)) + response)
 
     def rpc_filtered(self, action):
-        return self.firewall("%s tcp dport { %d, %d } %s" % (self.sent, UPSTREAM, LOCALNET_WEBSOCKET, action))
+        return self.firewall("%s tcp dport { %d, %d } %s" % (self.sent, UPSTREAM, UPSTREAM_WEBSOCKET, action))
 
     @contextlib.asynccontextmanager
     async def rpc_responding(self, respond):
         """`respond` maps the localnet's response to an HTTP status and a body."""
         self.respond = respond
-        async with self.firewall("%s tcp dport %d drop" % (self.sent, LOCALNET_WEBSOCKET)):
-            yield
+        yield
         self.respond = None
+
+    @contextlib.asynccontextmanager
+    async def provider(self, *limits):
+        """Applies limits of provider.py."""
+        self.limits = limits
+        yield
+        self.limits = ()
 
     def shreds_filtered(self, action):
         """Applies to turbine and repair, but not to gossip or the test's own packets."""
@@ -220,13 +231,35 @@ class Follower(Lane):
 class Sender(Follower):
     """A follower that is also an RPC proxy."""
 
-    options = "--rpc-bind {ip}:{RPC} --ws ws://127.0.0.1:{LOCALNET_WEBSOCKET}"
+    options = "--rpc-bind {ip}:{RPC}"
 
     async def start(self):
         await super().start()
-        self.jobs |= {"query": Job(self.query), "send": Job(lambda: self.localnet.transfer((self.ip, RPC)), "no leader reached")}
-        self.checks["/readyz"].covers += ["query", "send"]
-        self.checks["getHealth"] = Check(lambda: rpc((self.ip, RPC), "getHealth"), ["query", "send"])
+        self.websocket = await asyncio.start_server(Upstream(None).serve, self.ip, UPSTREAM_WEBSOCKET)  # the localnet has no accountSubscribe
+        self.jobs |= {"query": Job(self.query), "send": Job(lambda: self.localnet.transfer((self.ip, RPC)), "no leader reached"),
+                      "preflight": Job(self.preflight, "no preflight check"), "subscribe": Job(self.subscribe_account, "no subscription forwarded")}
+        calls = ["query", "send", "preflight"]
+        self.checks["/readyz"].covers += calls + ["subscribe"]
+        self.checks |= {"getHealth": Check(lambda: rpc((self.ip, RPC), "getHealth"), calls),
+                        "/readyz/rpc": Check(readyz(None, (self.ip, METRICS), "/rpc"), calls),
+                        "/readyz/websocket": Check(readyz(None, (self.ip, METRICS), "/websocket"), ["subscribe"])}
+
+    async def preflight(self):
+        """Several calls must pass the preflight check."""
+        transfer = await self.localnet.new_transfer()
+        await asyncio.gather(*(rpc((self.ip, RPC), "sendTransaction", transfer, {"encoding": "base64"}) for _ in range(4)))
+
+    async def subscribe_account(self):
+        upgrade = "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s==\r\n" % ("A" * 22)
+        async with connection(None, (self.ip, RPC + 1)) as (reader, writer):
+            writer.write(get("/", upgrade))
+            await reader.readuntil(b"\r\n\r\n")
+            writer.write(frame(1, encode(request("accountSubscribe", self.localnet.payer.text)), bytes(4)))
+            if b'"result"' not in (response := (await read_frame(reader))[1]):
+                raise Failure(response.decode(errors="replace"))
+
+    def websocket_filtered(self, action):
+        return self.firewall("%s tcp dport %d %s" % (self.sent, UPSTREAM_WEBSOCKET, action))
 
     async def query(self):
         expected, slot = [await rpc(address, "getSlot", {"commitment": "processed"}) for address in (LOCALNET, (self.ip, RPC))]
