@@ -113,10 +113,11 @@ BENCHMARKS = {
     "tpu-delivery": Benchmark(4, TPU, [Run("bench/tpu --only burst,paced " + ROUNDS)]),
     "tpu": Benchmark(5, TPU, [Run("bench/tpu --only server,connections,handshakes,client " + ROUNDS)]),
     "rpc-proxy": Benchmark(2, "", [Run("bench/rpc-proxy --warm-up {40|1} --seconds {3|1} " + ROUNDS)]),
+    "rpc-cost": Benchmark(3, "nginx", [Run("bench/rpc-proxy --nginx --warm-up {60|3} --seconds {3|1} " + ROUNDS)]),
 }
 
 # Columns that get a ratio.
-REFERENCES = ["baseline", "C", "masque-go", "connect-ip-go", "quinn", "Agave"]
+REFERENCES = ["baseline", "C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
 
 # The README's table: {first cell: (benchmark, result)}. {ROW@COLUMN} is the rounded median of a cell of the benchmark's table.
 HEADLINES = {

@@ -37,7 +37,8 @@ final class NodeUnderTest implements AutoCloseable {
   private final Timeline timeline;
   private final Verdict verdict;
   private final StreamCheck stream;
-  private final Subscriber subscriber;
+  private final AccountCheck account;
+  private final List<Subscriber> subscribers;
   private final ResourceMeter meter;
   private final ReadinessCheck readiness;
   private Process process;
@@ -52,7 +53,11 @@ final class NodeUnderTest implements AutoCloseable {
     ledger = options.work.resolve("ledger");
     log = options.logDirectory().resolve("node.log");
     stream = new StreamCheck(chain, timeline, verdict);
-    subscriber = new Subscriber(GRPC.toSocketAddress(), stream, verdict);
+    account = new AccountCheck(chain, timeline, stream, verdict);
+    subscribers =
+        List.of(
+            new Subscriber(GRPC.toSocketAddress(), stream, verdict),
+            new Subscriber(GRPC.toSocketAddress(), account, verdict));
     meter = new ResourceMeter(timeline);
     readiness = new ReadinessCheck(HTTP, timeline, verdict);
     List<String> arguments =
@@ -96,7 +101,7 @@ final class NodeUnderTest implements AutoCloseable {
 
   /// Returns false if the node exited by itself.
   boolean poll(EventCheck events) throws IOException, InterruptedException {
-    subscriber.poll();
+    subscribers.forEach(Subscriber::poll);
     if (killed && !restarted) {
       if (timeline.nowMs() >= timeline.nodeDown.toMs() && !process.isAlive()) {
         events.nodeKilled();
@@ -116,7 +121,7 @@ final class NodeUnderTest implements AutoCloseable {
     meter.poll(new MeasuredProcess(process.pid()));
     readiness.poll();
     if (!killed && timeline.nowMs() >= timeline.nodeDown.fromMs()) {
-      subscriber.nodeKilled();
+      subscribers.forEach(Subscriber::nodeKilled);
       process.destroyForcibly();
       killed = true;
     }
@@ -124,21 +129,22 @@ final class NodeUnderTest implements AutoCloseable {
   }
 
   boolean isReady() {
-    return subscriber.isConnected();
+    return subscribers.stream().allMatch(Subscriber::isConnected);
   }
 
   boolean isComplete() {
-    return stream.isComplete();
+    return stream.isComplete() && account.isComplete();
   }
 
   void stopAndReport(EventCheck events) throws IOException, InterruptedException {
-    subscriber.close();
+    subscribers.forEach(Subscriber::close);
     readiness.report();
     process.destroy();
     if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       verdict.fail("node did not exit on SIGTERM", STOP_TIMEOUT_SECONDS + " s");
     }
     stream.report();
+    account.report();
     checkLedger(events);
     Files.readAllLines(log).stream()
         .filter(line -> line.contains("upgrade Vexor"))
@@ -176,7 +182,7 @@ final class NodeUnderTest implements AutoCloseable {
 
   @Override
   public void close() {
-    subscriber.close();
+    subscribers.forEach(Subscriber::close);
     readiness.close();
     process.destroyForcibly();
   }

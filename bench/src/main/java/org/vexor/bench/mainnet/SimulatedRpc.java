@@ -39,7 +39,7 @@ final class SimulatedRpc implements AutoCloseable {
   private static final int WINDOW_MS = 10_000;
   private static final int CALLS_PER_WINDOW = 100;
   private static final int METHOD_CALLS_PER_WINDOW = 40;
-  private static final List<Integer> LAG_SLOTS = List.of(2, 4, 12);
+  static final List<Integer> LAG_SLOTS = List.of(2, 4, 12);
   private static final int MIN_CONTEXT_SLOT_NOT_REACHED = -32016;
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -174,9 +174,9 @@ final class SimulatedRpc implements AutoCloseable {
               Map.of("slot", 1000L * EPOCH_SLOTS, "blockId", Collections.nCopies(Hash.LENGTH, 1)),
               "signature",
               Map.of("signature", new int[BlsAggregate.UNCOMPRESSED_BYTES], "bitmap", List.of()));
-      case "getAccountInfo" -> withContext(slot, account(params.path(0)));
+      case "getAccountInfo" -> withContext(slot, account(params.path(0), slot));
       case "getMultipleAccounts" ->
-          withContext(slot, params.path(0).valueStream().map(SimulatedRpc::account).toList());
+          withContext(slot, params.path(0).valueStream().map(key -> account(key, slot)).toList());
       default -> throw new UnsupportedOperationException(method);
     };
   }
@@ -242,12 +242,12 @@ final class SimulatedRpc implements AutoCloseable {
         contact.shredVersion());
   }
 
-  private static Object account(JsonNode address) {
+  private static Object account(JsonNode address, long slot) {
     if (SlotGates.ACCOUNTS.contains(address.asText())) {
       byte[] activeSinceGenesis = {1, 0, 0, 0, 0, 0, 0, 0, 0};
       return account("Feature111111111111111111111111111111111111", activeSinceGenesis);
     }
-    return TransactionMix.table(Pubkey.fromBase58(address.asText()))
+    return TransactionMix.table(Pubkey.fromBase58(address.asText()), slot)
         .map(data -> account("AddressLookupTab1e1111111111111111111111111", data))
         .orElse(JSON.nullNode());
   }

@@ -2,10 +2,12 @@ package org.vexor.bench.mainnet;
 
 import io.grpc.Status;
 import java.util.Objects;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
 
 /// Checks that each gRPC call delivers a contiguous range of the finalized transactions.
 /// Thread-safe.
-final class StreamCheck {
+final class StreamCheck implements Subscriber.Check {
 
   private final Chain chain;
   private final Timeline timeline;
@@ -23,7 +25,19 @@ final class StreamCheck {
     this.verdict = verdict;
   }
 
-  synchronized void transaction(long slot, int index) {
+  @Override
+  public SubscribeRequest.Builder request() {
+    return SubscribeRequest.newBuilder()
+        .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance());
+  }
+
+  /// The slot of the next transaction.
+  synchronized long nextSlot() {
+    return nextSlot;
+  }
+
+  @Override
+  public synchronized void transaction(long slot, int index) {
     Block block = chain.finalized().get(slot);
     if (block == null) {
       verdict.fail("gRPC: transaction of a skipped slot", slot);
@@ -45,7 +59,8 @@ final class StreamCheck {
             : Objects.requireNonNullElse(chain.finalized().higherKey(slot), slot + 1);
   }
 
-  synchronized void callEnded(Status end, boolean nodeKilled) {
+  @Override
+  public synchronized void callEnded(Status end, boolean nodeKilled) {
     // A call without transactions has no position to compare with the gap.
     boolean atGap =
         newCall

@@ -10,26 +10,34 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequest;
-import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.serve.stream.grpc.GrpcClient;
 
-/// A Yellowstone `Subscribe` client for all transactions at `FINALIZED`, which subscribes again
-/// when its call ends. Not thread-safe.
+/// A Yellowstone `Subscribe` client at `FINALIZED`, which subscribes again when its call ends. Not
+/// thread-safe.
 final class Subscriber implements AutoCloseable {
+  /// Selects the transactions of a subscriber, and checks those that arrive. Thread-safe.
+  interface Check {
+    /// The request of the next call, without its commitment.
+    SubscribeRequest.Builder request();
+
+    void transaction(long slot, int index);
+
+    void callEnded(Status end, boolean nodeKilled);
+  }
 
   private static final int RETRY_MS = 250;
 
   private record Subscription(GrpcClient client, CompletableFuture<Status> end) {}
 
   private final InetSocketAddress server;
-  private final StreamCheck check;
+  private final Check check;
   private final Verdict verdict;
   private @Nullable Subscription subscription;
   private boolean nodeKilled;
   private long nextAttemptMs = Long.MIN_VALUE;
 
-  Subscriber(InetSocketAddress server, StreamCheck check, Verdict verdict) {
+  Subscriber(InetSocketAddress server, Check check, Verdict verdict) {
     this.server = server;
     this.check = check;
     this.verdict = verdict;
@@ -50,10 +58,7 @@ final class Subscriber implements AutoCloseable {
     }
     if (subscription == null && Timeline.monotonicMs() >= nextAttemptMs) {
       nextAttemptMs = Timeline.monotonicMs() + RETRY_MS;
-      var request =
-          SubscribeRequest.newBuilder()
-              .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance())
-              .setCommitment(CommitmentLevel.FINALIZED);
+      var request = check.request().setCommitment(CommitmentLevel.FINALIZED);
       try {
         SocketChannel.open(server).close();
         var client = new GrpcClient(server);

@@ -28,10 +28,28 @@ public final class TransactionMix {
   static final int CHECKSUM_OFFSET = 60;
   private static final int TABLES = 20_000;
   private static final int TABLE_TAG = 0x7ab1e000;
+  private static final int NEW_TABLE_TAG = 0x7ab1e001;
   private static final int MIN_TABLE_ADDRESSES = 32;
   private static final List<Integer> COMMON_SIZES = List.of(360, 680, 1040, 1232);
 
+  /// The account that the first transaction of each block loads from a new lookup table.
+  static final Pubkey WATCHED = Pubkey.of(bytes(Pubkey.LENGTH, new SplittableRandom(1)));
+
   private TransactionMix() {}
+
+  /// The first transaction of a block. Its table was created one slot earlier if the slot is even,
+  /// and otherwise extended then.
+  static Transaction watched(long slot, SplittableRandom random) {
+    Pubkey table =
+        Pubkey.of(
+            ByteBuffer.allocate(Pubkey.LENGTH)
+                .putInt(0)
+                .putInt(NEW_TABLE_TAG)
+                .putLong(slot - slot % 2)
+                .array());
+    var lookup = new AddressLookup(table, Octets.of((byte) (slot % 2)), Octets.of(new byte[0]));
+    return build(slot, 0, 0, COMMON_SIZES.getFirst(), List.of(lookup), random);
+  }
 
   /// A transaction for a position in a block.
   public static Transaction next(long slot, int index, SplittableRandom random) {
@@ -42,6 +60,16 @@ public final class TransactionMix {
             ? (int) Math.min(4046, 300 + 720 * random.nextExponential())
             : COMMON_SIZES.get(random.nextInt(COMMON_SIZES.size()));
     List<AddressLookup> lookups = percentile < 88 ? List.of() : lookups(random);
+    return build(slot, index, version, size, lookups, random);
+  }
+
+  private static Transaction build(
+      long slot,
+      int index,
+      int version,
+      int size,
+      List<AddressLookup> lookups,
+      SplittableRandom random) {
     int variableBytes = size - 120 - 38 * lookups.size();
     List<Pubkey> accounts =
         Stream.generate(() -> Pubkey.of(bytes(Pubkey.LENGTH, random)))
@@ -75,22 +103,34 @@ public final class TransactionMix {
     return (int) crc.getValue();
   }
 
-  /// The account data of a lookup table; empty for any other address.
-  static Optional<byte[]> table(Pubkey address) {
+  /// The account data of a lookup table at a slot; empty if there is no such table.
+  static Optional<byte[]> table(Pubkey address, long slot) {
     ByteBuffer key = ByteBuffer.wrap(address.bytes());
     var random = new SplittableRandom(key.getInt());
-    if (key.getInt() != TABLE_TAG) {
-      return Optional.empty();
-    }
-    byte[] addresses = bytes(Pubkey.LENGTH * random.nextInt(MIN_TABLE_ADDRESSES, 257), random);
+    return switch (key.getInt()) {
+      case TABLE_TAG ->
+          Optional.of(
+              tableData(bytes(Pubkey.LENGTH * random.nextInt(MIN_TABLE_ADDRESSES, 257), random)));
+      case NEW_TABLE_TAG -> {
+        int count = Math.clamp(slot - key.getLong() + 2, 0, 2);
+        var addresses = ByteBuffer.allocate(count * Pubkey.LENGTH);
+        while (addresses.hasRemaining()) {
+          addresses.put(WATCHED.bytes());
+        }
+        yield count == 0 ? Optional.empty() : Optional.of(tableData(addresses.array()));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  private static byte[] tableData(byte[] addresses) {
     int headerBytes = 56;
-    return Optional.of(
-        ByteBuffer.allocate(headerBytes + addresses.length)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .putInt(1)
-            .putLong(-1)
-            .put(headerBytes, addresses)
-            .array());
+    return ByteBuffer.allocate(headerBytes + addresses.length)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(1)
+        .putLong(-1)
+        .put(headerBytes, addresses)
+        .array();
   }
 
   /// 1 to 14 tables with a Zipf distribution.
