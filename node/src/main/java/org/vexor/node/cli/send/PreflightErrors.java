@@ -147,6 +147,11 @@ final class PreflightErrors {
             ? "; fund the fee payer on this cluster"
             : "; use --skip-preflight to send it anyway")
         + "; the transaction is "
-        + signature;
+        + abbreviate(signature);
+  }
+
+  /// A whole signature looks like a secret key, and would be redacted from an error.
+  static String abbreviate(Signature signature) {
+    return signature.toString().substring(0, 16) + "...";
   }
 }

@@ -192,7 +192,7 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
       if (landedStatuses.containsKey(signatures.get(i)) && !parsedTransactions.get(i).verify()) {
         throw new UserException(
             "transaction %s has an invalid signature, and another transaction with that ID has landed; nothing was sent"
-                .formatted(signatures.get(i)));
+                .formatted(PreflightErrors.abbreviate(signatures.get(i))));
       }
     }
     SendOptions sendOptions = landingOptions.sendOptions();

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.Secrets;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
@@ -148,9 +149,8 @@ final class PreflightErrorsTest {
         node(
             params -> params.path(0).asText().equals(failing) ? "AccountInUse" : "",
             NullNode.instance);
-    assertTrue(
-        refusal(node, transfer(1), transfer(2), transfer(3))
-            .endsWith(Signature.of(transfer(2), 1).toString()));
+    String printed = Secrets.redact(refusal(node, transfer(1), transfer(2), transfer(3)));
+    assertTrue(printed.contains(Signature.of(transfer(2), 1).toString().substring(0, 16)), printed);
   }
 
   @Test
