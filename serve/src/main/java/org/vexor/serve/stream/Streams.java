@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.base.MemoryBudget;
 import org.vexor.netty.internal.EventLoops;
-import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcServer;
@@ -181,12 +181,13 @@ final class Streams implements ComponentSource, AutoCloseable {
   /// Sets the status of the gRPC health service, given whether the node follows the chain.
   void setReady(boolean isReady) {
     boolean isServing = isReady && certificateProblem().or(outputs::streamingProblem).isEmpty();
-    // Nodes often share an RPC node, so its failure affects only the service that waits for it.
+    // Nodes often share an RPC node, so its failure spares the service that needs no tables.
     boolean hasTables = outputs.tableProblem().isEmpty();
     grpc.ifPresent(
         server ->
             server.setReady(
-                name -> isServing && (hasTables || !name.equals(GeyserGrpc.SERVICE_NAME))));
+                name ->
+                    isServing && (hasTables || name.equals(ShredstreamProxyGrpc.SERVICE_NAME))));
   }
 
   private Optional<String> certificateProblem() {
