@@ -85,7 +85,8 @@
     <!-- JVM options of the tests. -->
     <vexor.jvm.arguments>--enable-native-access=ALL-UNNAMED --add-modules jdk.incubator.vector -XX:+EnableDynamicAgentLoading -Xshare:auto</vexor.jvm.arguments>
     <!-- The node's inlining limit, so that the allocation tests cover the code as it is compiled there. -->
-    <vexor.test.arguments>${vexor.jvm.arguments} -XX:FreqInlineSize=50 -Xmx3g @{vexor.coverage.agent}</vexor.test.arguments>
+    <!-- Kwik, a peer in the MASQUE tests, asserts that its RTT estimate is at least 1 ms, which does not always hold on loopback. -->
+    <vexor.test.arguments>${vexor.jvm.arguments} -da:tech.kwik... -XX:FreqInlineSize=50 -Xmx3g @{vexor.coverage.agent}</vexor.test.arguments>
     <!-- Most code runs too briefly in a test to repay the C2 compiler. Modules with allocation tests clear this. -->
     <vexor.test.jit>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=10000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000</vexor.test.jit>
     <!-- The number of test JVMs, except for the labs. -->
