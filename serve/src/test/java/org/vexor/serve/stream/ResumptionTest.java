@@ -242,7 +242,7 @@ final class ResumptionTest {
   void aCallThatALibraryResumesWithItsLastPingIsRefused() throws Exception {
     try (var rig = new StreamRig(directory)) {
       rig.subscribe(PING.toBuilder())
-          .assertEnds(Status.Code.FAILED_PRECONDITION, "repeat your filters");
+          .assertEnds(Status.Code.FAILED_PRECONDITION, "repeat the whole request");
     }
   }
 
