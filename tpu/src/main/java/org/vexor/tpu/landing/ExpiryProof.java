@@ -1,7 +1,6 @@
 package org.vexor.tpu.landing;
 
 import java.util.concurrent.TimeUnit;
-import org.vexor.solana.rpc.ClusterRpc;
 
 /// The proof that the transactions with one [Lifetime] can never land, on which a user may sign a
 /// replacement. It has three steps, and none relies on what an RPC node says about its own health.
@@ -58,12 +57,12 @@ final class ExpiryProof {
     }
   }
 
-  /// Applies a response at `confirmed` commitment.
-  void onValidity(ClusterRpc.Validity validity) {
+  /// Applies responses at `confirmed` commitment.
+  void onValidity(Lifetime.Validity validity) {
     if (validity.isValid()) {
-      onHorizon(validity.slot() + FORK_MARGIN_SLOTS);
-    } else if (validity.slot() >= horizonSlot) {
-      endSlot = Math.min(endSlot, validity.slot());
+      onHorizon(validity.newestSlot() + FORK_MARGIN_SLOTS);
+    } else if (validity.oldestSlot() >= horizonSlot) {
+      endSlot = Math.min(endSlot, validity.newestSlot());
     }
   }
 

@@ -14,16 +14,30 @@ sealed interface Lifetime {
   /// The number of blocks for which a blockhash is valid (Agave's `MAX_PROCESSING_AGE`).
   int MAX_PROCESSING_AGE = 150;
 
+  /// The result of one or more responses, which may come from RPC nodes at different slots.
+  record Validity(boolean isValid, long oldestSlot, long newestSlot) {
+    static Validity of(ClusterRpc.Validity response) {
+      return new Validity(response.isValid(), response.slot(), response.slot());
+    }
+
+    Validity or(Validity other) {
+      return new Validity(
+          isValid || other.isValid,
+          Math.min(oldestSlot, other.oldestSlot),
+          Math.max(newestSlot, other.newestSlot));
+    }
+  }
+
   /// Asks the RPC node whether the blockhash or nonce is still valid at `confirmed` commitment.
-  ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException;
+  Validity validity(ClusterRpc rpc) throws RpcException;
 
   /// The reason reported for a transaction once this lifetime has ended.
   String expiryReason();
 
   record OfBlockhash(Hash blockhash) implements Lifetime {
     @Override
-    public ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException {
-      return rpc.blockhashValidity(blockhash, "confirmed");
+    public Validity validity(ClusterRpc rpc) throws RpcException {
+      return Validity.of(rpc.blockhashValidity(blockhash, "confirmed"));
     }
 
     @Override
@@ -35,16 +49,11 @@ sealed interface Lifetime {
   /// A durable nonce. The transaction is valid while `account` holds `nonce`.
   record OfNonce(Pubkey account, Hash nonce) implements Lifetime {
     @Override
-    public ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException {
-      ClusterRpc.Validity asNonce = rpc.nonceValidity(account, nonce, "confirmed");
-      if (asNonce.isValid()) {
-        return asNonce;
-      }
+    public Validity validity(ClusterRpc rpc) throws RpcException {
+      Validity asNonce = Validity.of(rpc.nonceValidity(account, nonce, "confirmed"));
       // Agave first tries the field as a recent blockhash, as in a transaction that cancels a
       // nonce.
-      ClusterRpc.Validity asBlockhash = new OfBlockhash(nonce).validity(rpc);
-      return new ClusterRpc.Validity(
-          asBlockhash.isValid(), Math.min(asNonce.slot(), asBlockhash.slot()));
+      return asNonce.isValid() ? asNonce : asNonce.or(new OfBlockhash(nonce).validity(rpc));
     }
 
     @Override

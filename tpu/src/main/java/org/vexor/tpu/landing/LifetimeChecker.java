@@ -62,7 +62,7 @@ final class LifetimeChecker {
       CheckState check = entry.getValue();
       check.dueNs = nowNs + MIN_BACKOFF_NS;
       check.isFailing = true;
-      ClusterRpc.Validity validity = entry.getKey().validity(rpc);
+      Lifetime.Validity validity = entry.getKey().validity(rpc);
       check.isFailing = false;
       pool.onValidity(entry.getKey(), validity);
       if (validity.isValid()) {

@@ -416,12 +416,12 @@ final class TransactionPool {
   }
 
   /// Applies the RPC node's response for a blockhash or nonce, at `confirmed` commitment.
-  synchronized void onValidity(Lifetime lifetime, ClusterRpc.Validity validity) {
+  synchronized void onValidity(Lifetime lifetime, Lifetime.Validity validity) {
     for (PooledTransaction entry : entries.values()) {
       if (entry.lifetime.equals(lifetime)) {
         entry.proof.onValidity(validity);
         if (validity.isValid()) {
-          entry.correctHorizon(validity.slot() + ExpiryProof.FORK_MARGIN_SLOTS);
+          entry.correctHorizon(validity.newestSlot() + ExpiryProof.FORK_MARGIN_SLOTS);
         }
       }
     }

@@ -94,6 +94,9 @@ abstract class SendTransactionFixture {
   long payerBalance = 1;
   long rpcLagSlots;
 
+  /// A method that the provider routes to a node without [#rpcLagSlots].
+  String currentMethod = "";
+
   /// How far the real cluster is ahead of [#slot], which only the times of blocks reveal.
   long hiddenLagSlots;
 
@@ -212,7 +215,7 @@ abstract class SendTransactionFixture {
 
   private JsonNode respond(String method, JsonNode params) throws RpcException {
     requestedMethods.add(method);
-    long rpcSlot = slot - rpcLagSlots;
+    long rpcSlot = method.equals(currentMethod) ? slot : slot - rpcLagSlots;
     boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
     if (isRpcDown || (searchesHistory && !rpcHasHistory)) {
       throw new RpcException("refused", isRpcDown ? RpcException.NO_RESPONSE : historyErrorCode);
