@@ -44,6 +44,7 @@ import org.vexor.proto.PingRequest;
 import org.vexor.proto.SubscribeReplayInfoRequest;
 import org.vexor.proto.SubscribeRequestFilterEntry;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.serve.stream.access.AccessControl;
@@ -224,6 +225,9 @@ final class TransportTest {
           HealthGrpc.newBlockingStub(rig.client.channel())
               .watch(HealthCheckRequest.newBuilder().setService("geyser.Geyser").build());
       assertEquals(ServingStatus.NOT_SERVING, healthUpdates.next().getStatus());
+      var call = rig.subscribe(all());
+      rig.receive(TestBlock.of(9, 8).shreds());
+      call.until(SubscribeUpdate::hasBlockMeta);
       rig.streams.setReady(true);
       assertEquals(ServingStatus.SERVING, healthUpdates.next().getStatus());
       rig.call(
