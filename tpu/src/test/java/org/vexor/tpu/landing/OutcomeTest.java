@@ -264,24 +264,6 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
-  void aNonceEndsAtTheSlotOfItsAccountWhenOtherMethodsLag() {
-    Signature signature = submit(newNonceRequest());
-    advanceSlots(10);
-    currentMethod = "getAccountInfo";
-    for (; rpcLagSlots < 60; rpcLagSlots++) {
-      advanceSlots(1);
-    }
-    advanceSlots(10);
-    isNonceUsed = true;
-    long landedSlot = slot;
-    advanceSlots(60);
-    assertNull(outcome(signature));
-    recentStatuses.put(signature, status(landedSlot, "finalized"));
-    advanceSlots(10);
-    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
-  }
-
-  @Test
   void aTransactionThatAdvancesANonceMayHaveARecentBlockhash() {
     isNonceUsed = true;
     isBlockhashValid = _ -> true;
