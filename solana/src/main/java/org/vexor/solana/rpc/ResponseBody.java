@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpHeaders;
@@ -20,9 +21,28 @@ final class ResponseBody {
 
   /// Removes the content coding. May read from `body`.
   static InputStream decode(HttpHeaders headers, InputStream body) throws IOException {
+    return isCompressed(headers) ? new GZIPInputStream(body, GZIP_BUFFER_BYTES) : body;
+  }
+
+  /// Removes the content coding of a complete body.
+  ///
+  /// @throws IOException if it decompresses to more than `maxBytes`
+  static byte[] decode(HttpHeaders headers, byte[] body, int maxBytes) throws IOException {
+    if (!isCompressed(headers)) {
+      return body;
+    }
+    try (InputStream content = decode(headers, new ByteArrayInputStream(body))) {
+      byte[] decoded = content.readNBytes(maxBytes);
+      if (content.read() >= 0) {
+        throw new IOException("the response has more than %,d bytes".formatted(maxBytes));
+      }
+      return decoded;
+    }
+  }
+
+  private static boolean isCompressed(HttpHeaders headers) {
     return headers.firstValue("Content-Encoding").filter(GZIP::equalsIgnoreCase).isPresent()
-        ? new GZIPInputStream(body, GZIP_BUFFER_BYTES)
-        : body;
+        && !headers.firstValue("Content-Length").orElse("").equals("0");
   }
 
   /// Whether these bytes begin a JSON object.

@@ -209,11 +209,9 @@ final class RpcEndpoint {
         post -> {
           HttpResponse<byte[]> response = exchange(post);
           target.limiter().received(response.body().length);
-          try (InputStream content =
-              ResponseBody.decode(response.headers(), new ByteArrayInputStream(response.body()))) {
-            byte[] body = content.readNBytes(MAX_RESPONSE_BYTES);
-            return result(method, response, new String(body, StandardCharsets.UTF_8));
-          }
+          byte[] body =
+              ResponseBody.decode(response.headers(), response.body(), MAX_RESPONSE_BYTES);
+          return result(method, response, new String(body, StandardCharsets.UTF_8));
         });
   }
 
@@ -342,7 +340,8 @@ final class RpcEndpoint {
       throw errorResponse(method, error);
     }
     if (status != OK) {
-      throw noResponse(method, "HTTP status " + status + ": " + start(body), null);
+      throw noResponse(method, "HTTP status " + status + ": " + start(body), null)
+          .withHttpStatus(status);
     }
     if (!answer.has("result")) {
       throw noResponse(method, "no result: " + start(body), null);

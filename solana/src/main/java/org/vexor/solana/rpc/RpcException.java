@@ -32,6 +32,7 @@ public final class RpcException extends IOException {
   private final String said; // The name is part of the serialized form.
   private final String data;
   private final Duration retryAfter;
+  private int httpStatus;
 
   public RpcException(String message, int code) {
     this(message, code, message, "");
@@ -114,6 +115,23 @@ public final class RpcException extends IOException {
   @API(status = API.Status.INTERNAL)
   public boolean lacksHistory() {
     return code == -32011 || code == -32602;
+  }
+
+  /// Whether the node or its gateway refused the request itself, so that another request might
+  /// succeed. An outage, a rate limit and a node that is behind are no refusals.
+  @API(status = API.Status.INTERNAL)
+  public boolean isRefusal() {
+    return switch (code) {
+      case NO_RESPONSE -> httpStatus / 100 == 4;
+      case MIN_CONTEXT_SLOT_NOT_REACHED, Failover.NODE_UNHEALTHY, WRONG_CLUSTER -> false;
+      default -> true;
+    };
+  }
+
+  /// Records the status of an HTTP error without a JSON-RPC response.
+  RpcException withHttpStatus(int status) {
+    httpStatus = status;
+    return this;
   }
 
   /// Returns the error's `data` as JSON, if present.

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests responses from a server that offers only gzip.
@@ -59,6 +60,23 @@ final class ResponseBodyTest {
 
   private RpcResponse forward() throws RpcException {
     return client.forward("getBlock", MissingNode.getInstance(), IntNode.valueOf(7));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"413, true, false", "429, false, true", "502, false, false"})
+  void anEmptyErrorResponseIsClassifiedByItsStatus(
+      int status, boolean isRefusal, boolean isRateLimit) {
+    server.removeContext("/");
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("Content-Encoding", "gzip");
+          exchange.sendResponseHeaders(status, -1);
+          exchange.close();
+        });
+    RpcException failure = assertThrows(RpcException.class, () -> client.call("getSlot"));
+    assertEquals(isRefusal, failure.isRefusal());
+    assertEquals(isRateLimit, failure.retryAfter().isPresent());
   }
 
   @ParameterizedTest
