@@ -194,7 +194,9 @@ public final class Subscribers {
   }
 
   private void forward(Subscription subscription, UpstreamFeed upstream) {
-    var listener = new ObservedListener(subscription, source.upstream().orElseThrow()::onResult);
+    var listener =
+        new ObservedListener(
+            subscription.topic(), subscription, source.upstream().orElseThrow()::onResult);
     subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), listener));
     upstream.subscribe(subscription.topic(), listener);
   }
@@ -217,7 +219,7 @@ public final class Subscribers {
           @Override
           public void onRefused(RpcOutcome error) {
             // A provider that offers only other subscriptions has still responded.
-            onResult.accept(ObservedListener.failureOf(error));
+            onResult.accept(ObservedListener.failureOf(topic, error));
           }
 
           @Override

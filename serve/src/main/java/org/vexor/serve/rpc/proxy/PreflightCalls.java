@@ -6,9 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.serve.rpc.SendTransactionMethod;
@@ -22,23 +20,20 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 
-/// Makes the upstream calls of preflight checks, and judges whether simulations work. Thread-safe,
-/// except for [#probe].
+/// Makes the upstream calls of preflight checks, and judges whether simulations work. Thread-safe.
 final class PreflightCalls implements SendTransactionMethod.Bank {
   private static final String SIMULATE = "simulateTransaction";
-  private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
   private final RpcClient upstream;
-  private final LongSupplier clockNs;
-  private final JobHealth health;
-  private volatile String failure = "";
-  private long probeDueNs;
+  private final OnDemandJob job;
 
   PreflightCalls(RpcClient upstream, LongSupplier clockNs) {
     this.upstream = upstream;
-    this.clockNs = clockNs;
-    health = new JobHealth("no preflight check completed", clockNs);
-    probeDueNs = clockNs.getAsLong();
+    job =
+        new OnDemandJob(
+            "no preflight check completed",
+            "check that the RPC node (--rpc) serves simulateTransaction, and its rate limit",
+            clockNs);
   }
 
   @Override
@@ -46,15 +41,13 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
     if (!method.equals(SIMULATE)) {
       return callUpstream(method, params);
     }
-    health.idle();
     try {
       JsonNode result = simulate(params);
-      health.succeeded();
+      job.onResult(Optional.empty());
       return result;
     } catch (IOException e) {
       if (!isClientsMistake(e)) {
-        failure = String.valueOf(e.getMessage());
-        health.failed();
+        job.onResult(Optional.of(String.valueOf(e.getMessage())));
       }
       throw e;
     }
@@ -68,10 +61,9 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
 
   /// After a failure, simulates an unsigned transfer until any result arrives. It blocks.
   void probe() {
-    if (!health.needsProbe() || clockNs.getAsLong() - probeDueNs < 0) {
+    if (!job.tryBeginProbe()) {
       return;
     }
-    probeDueNs = clockNs.getAsLong() + PROBE_INTERVAL_NS;
     Pubkey payer = Pubkey.fromBase58("1nc1nerator11111111111111111111111111111111");
     var transfer =
         new Transaction(
@@ -82,9 +74,9 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
     try {
       var _ =
           simulate(Preflight.params(transfer.toByteArray(), JsonNodeFactory.instance.objectNode()));
-      health.probeSucceededAt(clockNs.getAsLong());
+      job.onProbeResult(Optional.empty());
     } catch (IOException e) {
-      failure = String.valueOf(e.getMessage());
+      job.onProbeResult(Optional.of(String.valueOf(e.getMessage())));
     }
   }
 
@@ -110,11 +102,6 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
 
   /// Why transactions fail in the preflight check, whatever their contents; empty if they do not.
   Optional<Problem> problem() {
-    health.idle();
-    return health.problem(
-        () ->
-            new Problem(
-                failure,
-                "check that the RPC node (--rpc) serves simulateTransaction, and its rate limit"));
+    return job.problem();
   }
 }

@@ -7,7 +7,6 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.ReconnectingWebSocket;
-import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -34,25 +33,18 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   private static final String FIX =
       "check that the RPC node serves WebSocket; if it has its own URL, set --ws";
 
-  private static final long PROBE_INTERVAL_NS = Duration.ofSeconds(3).toNanos();
-
   private final ReconnectingWebSocket socket;
   private final NodeLog log;
-  private final LongSupplier clockNs;
 
   /// It fails only once clients are refused, so an RPC node without a WebSocket does not affect the
   /// clients that need none.
-  private final JobHealth health;
+  private final OnDemandJob job;
 
-  private volatile String failure = "";
-  private long probeDueNs;
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
   UpstreamSocket(RpcClient client, NodeLog log, LongSupplier clockNs) {
     this.log = log;
-    this.clockNs = clockNs;
-    health = new JobHealth("no subscription forwarded", clockNs);
-    probeDueNs = clockNs.getAsLong();
+    job = new OnDemandJob("no subscription forwarded", FIX, clockNs);
     socket =
         new ReconnectingWebSocket(
             Connector.SYSTEM, () -> WebSockets.servers(client), OPTIONS, new Listener());
@@ -63,34 +55,20 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   }
 
   int doWork(long nowNs) {
-    health.idle();
-    if (health.needsProbe() && nowNs - probeDueNs >= 0) {
-      probeDueNs = nowNs + PROBE_INTERVAL_NS;
-      subscribers
-          .orElseThrow()
-          .probeUpstream(
-              result ->
-                  result.ifPresentOrElse(
-                      reason -> failure = reason,
-                      () -> health.probeSucceededAt(clockNs.getAsLong())));
+    if (job.tryBeginProbe()) {
+      subscribers.orElseThrow().probeUpstream(job::onProbeResult);
     }
     return socket.doWork(nowNs);
   }
 
   @Override
   public void onResult(Optional<String> refusal) {
-    if (refusal.isPresent()) {
-      failure = refusal.get();
-      health.failed();
-    } else {
-      health.succeeded();
-    }
+    job.onResult(refusal);
   }
 
   /// Why the clients' subscriptions are refused; empty if they are not.
   Optional<Problem> problem() {
-    health.idle();
-    return health.problem(() -> new Problem(failure, FIX));
+    return job.problem();
   }
 
   @Override

@@ -1,0 +1,58 @@
+package org.vexor.serve.rpc.proxy;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
+
+/// The health of a job whose probes would cost the user RPC calls. It counts as working until it
+/// fails for a client, and is then probed until it works again. Thread-safe.
+final class OnDemandJob {
+  private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
+
+  private final JobHealth health;
+  private final String fix;
+  private final LongSupplier clockNs;
+  private String failure = "";
+  private long probeDueNs;
+
+  /// @param missingResult see [JobHealth#JobHealth]
+  OnDemandJob(String missingResult, String fix, LongSupplier clockNs) {
+    this.fix = fix;
+    this.clockNs = clockNs;
+    health = new JobHealth(missingResult, clockNs);
+    probeDueNs = clockNs.getAsLong();
+  }
+
+  /// Records the result of a client's request.
+  ///
+  /// @param error empty for a success
+  synchronized void onResult(Optional<String> error) {
+    health.idle();
+    failure = error.orElse(failure);
+    error.ifPresentOrElse(_ -> health.failed(), health::succeeded);
+  }
+
+  /// Returns whether the caller should begin a probe now, and report it to [#onProbeResult].
+  synchronized boolean tryBeginProbe() {
+    long nowNs = clockNs.getAsLong();
+    if (!health.needsProbe() || nowNs - probeDueNs < 0) {
+      return false;
+    }
+    probeDueNs = nowNs + PROBE_INTERVAL_NS;
+    return true;
+  }
+
+  synchronized void onProbeResult(Optional<String> error) {
+    failure = error.orElse(failure);
+    if (error.isEmpty()) {
+      health.probeSucceededAt(clockNs.getAsLong());
+    }
+  }
+
+  synchronized Optional<Problem> problem() {
+    health.idle();
+    return health.problem(() -> new Problem(failure, fix));
+  }
+}
