@@ -47,7 +47,7 @@ final class NodeReadiness implements NodeListener {
             "no current block finalized|no current block completed yet");
     streaming = invariant.add("streaming", MAX_FAILURE_SECONDS, "no block streamed");
     // A table is overdue only some seconds after a block has needed it.
-    fetching = invariant.add("fetching", 30, "no lookup table fetched");
+    fetching = invariant.add("fetching", 30, "lookup tables overdue");
     // The ledger and NATS may be idle, and so working, for some time after the last block.
     publishing = invariant.add("publishing", MAX_FAILURE_SECONDS + 3, "no block published to NATS");
     storing =

@@ -56,7 +56,7 @@ final class SimulationTest {
   @CsvSource({
     "PARTITION, no current block completed for .*no gossip peer responds",
     "TURBINE_OUTAGE, no current block completed for .*the cause is unknown .*the RPC node's slot advances.*",
-    "RPC_OUTAGE, no lookup table fetched for .*connection refused",
+    "RPC_OUTAGE, lookup tables overdue for .*connection refused",
     "DISK_WRITE_ERRORS, no block stored for .*Input/output error",
     "NATS_OUTAGE, no block published to NATS for .*Connection refused"
   })

@@ -10,24 +10,28 @@ import org.vexor.runtime.internal.Problem;
 /// Whether requested lookup tables arrive. Failed requests are repeated even after their
 /// subscribers have left, and so are the probe. Not thread-safe.
 final class FetchHealth {
-  /// How long requests may go without a response. Shorter waits are normal, since the RPC node is
+  /// How long a table may wait for a response. Shorter waits are normal, since the RPC node is
   /// often a few slots behind the shreds.
   private static final long MAX_STALL_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final List<TableRequests> queues;
   private final JobHealth job;
-  private String failure = "the RPC node does not respond";
+  private final LongSupplier clockNs;
+  private String failure = "";
+  private long failureNs;
   private long failureCount;
   private boolean isStalled;
 
   FetchHealth(List<TableRequests> queues, LongSupplier clockNs) {
     this.queues = queues;
-    job = new JobHealth("no lookup table fetched", clockNs);
+    this.clockNs = clockNs;
+    job = new JobHealth("lookup tables overdue", clockNs);
     job.idle();
   }
 
   void onFailure(Exception e) {
     failureCount++;
+    failureNs = clockNs.getAsLong();
     failure = String.valueOf(e.getMessage());
   }
 
@@ -39,7 +43,7 @@ final class FetchHealth {
   void sample(long clusterSlot) {
     isStalled = false;
     for (TableRequests queue : queues) {
-      isStalled |= queue.sampleStallNs(clusterSlot) >= MAX_STALL_NS;
+      isStalled |= queue.sampleWaitNs(clusterSlot) >= MAX_STALL_NS;
     }
     if (isStalled) {
       job.failed();
@@ -58,6 +62,10 @@ final class FetchHealth {
   }
 
   private Problem cause() {
-    return new Problem(failure, "check the RPC node (--rpc)");
+    boolean hasFailedRecently =
+        failureCount > 0 && clockNs.getAsLong() - failureNs < JobHealth.TIMEOUT.toNanos();
+    return new Problem(
+        hasFailedRecently ? failure : "the RPC node is too slow",
+        "check the RPC node (--rpc), and its limits for getMultipleAccounts");
   }
 }

@@ -1,14 +1,15 @@
 package org.vexor.serve.stream.table;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.vexor.solana.Pubkey;
 
 /// Decides which address lookup tables to fetch over RPC, and records for each table the slot that
@@ -24,20 +25,10 @@ final class TableRequests {
 
   private record Response(long contextSlot, long timeNs) {}
 
-  /// The tables to request, each with the slot that the RPC node must have reached.
-  private static final class Lane {
-    final LinkedHashMap<Pubkey, Long> slots = new LinkedHashMap<>();
-    Optional<Request> inFlight = Optional.empty();
-
-    /// When the lane last got a response, or had nothing to wait for.
-    long progressNs;
-
-    /// A request for a block that its leader sent early cannot succeed yet.
-    boolean isWaiting(long clusterSlot) {
-      return inFlight.filter(request -> request.minContextSlot() <= clusterSlot).isPresent()
-          || slots.values().stream().anyMatch(slot -> slot <= clusterSlot);
-    }
-  }
+  /// A table that is queued or being fetched.
+  ///
+  /// @param minContextSlot the slot that the RPC node must have reached
+  private record Wait(long minContextSlot, long sinceNs) {}
 
   private static final int MAX_QUEUED = 16_384;
   private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -48,14 +39,14 @@ final class TableRequests {
 
   private final LongSupplier clockNs;
 
-  /// The queue of tables to request without `minContextSlot`. The values are always 0, so that both
-  /// queues have the same type. Most tables exist long before their use, and the RPC node is always
-  /// a little behind this node, so requiring the transaction's slot would only add delay.
-  private final Lane firstAttempts = new Lane();
+  /// The queue of tables to request without `minContextSlot`. Most tables exist long before their
+  /// use, and the RPC node is always a little behind this node, so requiring the transaction's slot
+  /// would only add delay.
+  private final SequencedMap<Pubkey, Wait> firstAttempts = new LinkedHashMap<>();
 
   /// The queue of tables that an earlier response did not resolve, each with the slot that the RPC
   /// node must have reached.
-  private final Lane retries = new Lane();
+  private final SequencedMap<Pubkey, Wait> retries = new LinkedHashMap<>();
 
   // The time of the last request for each table, oldest first.
   private final LinkedHashMap<Pubkey, Long> requestTimesNs = new LinkedHashMap<>();
@@ -68,8 +59,6 @@ final class TableRequests {
   TableRequests(String commitment, LongSupplier clockNs) {
     this.commitment = commitment;
     this.clockNs = clockNs;
-    firstAttempts.progressNs = clockNs.getAsLong();
-    retries.progressNs = firstAttempts.progressNs;
   }
 
   /// Whether an RPC node that had reached `slot` has responded to a request for the table.
@@ -94,42 +83,40 @@ final class TableRequests {
     requestTimesNs.remove(key);
   }
 
-  private Lane laneOf(long minContextSlot) {
+  private SequencedMap<Pubkey, Wait> queueOf(long minContextSlot) {
     return minContextSlot > 0 ? retries : firstAttempts;
   }
 
   /// Queues a table without a delay, and returns false if the queue is full.
   boolean enqueue(Pubkey key, long minContextSlot) {
-    Map<Pubkey, Long> queue = laneOf(minContextSlot).slots;
+    Map<Pubkey, Wait> queue = queueOf(minContextSlot);
     if (queuedCount() >= MAX_QUEUED && !queue.containsKey(key)) {
       // Dropping is safe, because a waiting transaction requests its table again.
       droppedCount++;
       return false;
     }
-    queue.merge(key, minContextSlot, Math::min);
+    queue.merge(
+        key,
+        new Wait(minContextSlot, clockNs.getAsLong()),
+        (old, _) -> new Wait(Math.min(old.minContextSlot(), minContextSlot), old.sinceNs()));
     return true;
   }
 
-  /// Builds the next request by removing up to `maxKeys` tables from one of the queues; empty if
-  /// both queues are empty. The two queues take turns, so that neither starves the other.
+  /// Builds the next request from the first `maxKeys` tables of one of the queues; empty if both
+  /// queues are empty. The two queues take turns, so that neither starves the other.
   Optional<Request> next(int maxKeys) {
     long nowNs = clockNs.getAsLong();
     expire(requestTimesNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_INTERVAL_NS);
     expire(responses, response -> nowNs - response.timeNs() >= RESPONSE_EXPIRY_NS);
-    isRetryTurn = firstAttempts.slots.isEmpty() || (!isRetryTurn && !retries.slots.isEmpty());
-    Lane lane = isRetryTurn ? retries : firstAttempts;
-    LinkedHashMap<Pubkey, Long> queue = lane.slots;
-    List<Pubkey> keys = new ArrayList<>();
-    long minContextSlot = Long.MAX_VALUE;
-    while (keys.size() < maxKeys && !queue.isEmpty()) {
-      Map.Entry<Pubkey, Long> entry = queue.pollFirstEntry();
-      keys.add(entry.getKey());
-      minContextSlot = Math.min(minContextSlot, entry.getValue());
-      requestTimesNs.putLast(entry.getKey(), nowNs);
-    }
-    lane.inFlight =
-        keys.isEmpty() ? Optional.empty() : Optional.of(new Request(this, keys, minContextSlot));
-    return lane.inFlight;
+    isRetryTurn = firstAttempts.isEmpty() || (!isRetryTurn && !retries.isEmpty());
+    Map<Pubkey, Wait> queue = isRetryTurn ? retries : firstAttempts;
+    List<Pubkey> keys = queue.keySet().stream().limit(maxKeys).toList();
+    keys.forEach(key -> requestTimesNs.putLast(key, nowNs));
+    return queue.values().stream()
+        .limit(maxKeys)
+        .map(Wait::minContextSlot)
+        .min(Long::compare)
+        .map(minContextSlot -> new Request(this, keys, minContextSlot));
   }
 
   private static <V> void expire(SequencedMap<Pubkey, V> map, Predicate<V> isExpired) {
@@ -141,20 +128,20 @@ final class TableRequests {
   void onResponse(Request request, long contextSlot) {
     var response = new Response(contextSlot, clockNs.getAsLong());
     request.keys().forEach(key -> responses.putLast(key, response));
-    Lane lane = laneOf(request.minContextSlot());
-    lane.inFlight = Optional.empty();
-    lane.progressNs = response.timeNs();
+    request.keys().forEach(queueOf(request.minContextSlot())::remove);
   }
 
-  /// Returns for how long a queue has waited without any response. Call it once a second.
-  long sampleStallNs(long clusterSlot) {
+  /// Returns the longest time for which a table has waited for a response. Call it once a second.
+  long sampleWaitNs(long clusterSlot) {
     long nowNs = clockNs.getAsLong();
-    long stallNs = 0;
-    for (Lane lane : List.of(firstAttempts, retries)) {
-      lane.progressNs = lane.isWaiting(clusterSlot) ? lane.progressNs : nowNs;
-      stallNs = Math.max(stallNs, nowNs - lane.progressNs);
-    }
-    return stallNs;
+    // A request for a block that its leader sent early cannot succeed yet.
+    retries.replaceAll(
+        (_, wait) ->
+            wait.minContextSlot() > clusterSlot ? new Wait(wait.minContextSlot(), nowNs) : wait);
+    return Stream.concat(firstAttempts.values().stream(), retries.values().stream())
+        .mapToLong(wait -> nowNs - wait.sinceNs())
+        .max()
+        .orElse(0);
   }
 
   /// Discards the record of a table's last response. Called when the table is evicted from the
@@ -163,15 +150,14 @@ final class TableRequests {
     responses.remove(key);
   }
 
-  /// Queues the tables of a failed request again, even beyond the queue's limit.
+  /// Moves the tables of a failed request to the end of their queue, so that others get a turn.
   void onFailure(Request request) {
-    Lane lane = laneOf(request.minContextSlot());
-    lane.inFlight = Optional.empty();
-    request.keys().forEach(key -> lane.slots.merge(key, request.minContextSlot(), Math::min));
+    SequencedMap<Pubkey, Wait> queue = queueOf(request.minContextSlot());
+    request.keys().forEach(key -> queue.putLast(key, Objects.requireNonNull(queue.get(key))));
   }
 
   int queuedCount() {
-    return firstAttempts.slots.size() + retries.slots.size();
+    return firstAttempts.size() + retries.size();
   }
 
   /// The number of fetches that were dropped because the queues were full.

@@ -155,6 +155,22 @@ final class TableFetchingTest {
   }
 
   @Test
+  void aProviderThatRespondsButCannotKeepUpIsAProblem() {
+    maxKeys = 1;
+    int table = 0;
+    for (int i = 0; i < 60 * SLOTS_PER_SECOND; i++) {
+      for (int j = 0; j < 20; j++) {
+        assertTrue(isPending(--table - 2, slot));
+      }
+      advanceSlots(1);
+    }
+    assertTrue(tables.problem().isPresent());
+    maxKeys = 100;
+    advanceSlots(90 * SLOTS_PER_SECOND);
+    assertEquals(Optional.empty(), tables.problem());
+  }
+
+  @Test
   void aBlockThatItsLeaderSentEarlyIsNoProblem() {
     assertTrue(isPending(5_000, 5_001));
     advanceSlots(60 * SLOTS_PER_SECOND);
