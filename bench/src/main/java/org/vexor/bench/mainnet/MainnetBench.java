@@ -83,6 +83,7 @@ public final class MainnetBench {
             options.clusterAddress == null
                 ? new NodeUnderTest(options, chain, timeline, verdict)
                 : null) {
+      Verdict.line("watched account", TransactionMix.WATCHED.toString());
       Verdict.line(
           "cluster ready",
           "--entrypoint %s --rpc http://%s".formatted(echo.localEndpoint(), options.rpc()));

@@ -59,7 +59,7 @@ final class NodeUnderTest implements AutoCloseable {
             new Subscriber(GRPC.toSocketAddress(), stream, verdict),
             new Subscriber(GRPC.toSocketAddress(), account, verdict));
     meter = new ResourceMeter(timeline);
-    readiness = new ReadinessCheck(HTTP, timeline, verdict);
+    readiness = new ReadinessCheck(HTTP, timeline, account, verdict);
     List<String> arguments =
         new ArrayList<>(
             List.of(

@@ -8,20 +8,23 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.vexor.packet.Endpoint;
 
-/// Requests `/readyz` once per second in the steady state, where a failure is a false alarm. Not
-/// thread-safe.
+/// Requests `/readyz` once per second in the steady state, where a failure is a false alarm, unless
+/// the account filter is behind. Not thread-safe.
 final class ReadinessCheck implements AutoCloseable {
   private static final int INTERVAL_MS = 1_000;
 
   private final HttpClient client = HttpClient.newHttpClient();
   private final HttpRequest request;
   private final Timeline timeline;
+  private final AccountCheck account;
   private final Verdict verdict;
   private final AtomicInteger passed = new AtomicInteger();
   private final AtomicInteger failed = new AtomicInteger();
+  private final AtomicInteger trueAlarms = new AtomicInteger();
   private long dueMs;
 
-  ReadinessCheck(Endpoint node, Timeline timeline, Verdict verdict) {
+  ReadinessCheck(Endpoint node, Timeline timeline, AccountCheck account, Verdict verdict) {
+    this.account = account;
     this.timeline = timeline;
     this.verdict = verdict;
     request =
@@ -37,6 +40,7 @@ final class ReadinessCheck implements AutoCloseable {
       return;
     }
     dueMs = nowMs + INTERVAL_MS;
+    boolean isFilterBehind = account.wasBehind();
     var _ =
         client
             .sendAsync(request, HttpResponse.BodyHandlers.ofString())
@@ -44,6 +48,10 @@ final class ReadinessCheck implements AutoCloseable {
                 (response, failure) -> {
                   if (failure == null && response.statusCode() == 200) {
                     passed.incrementAndGet();
+                  } else if (failure == null
+                      && isFilterBehind
+                      && response.body().contains("lookup table")) {
+                    trueAlarms.incrementAndGet();
                   } else {
                     failed.incrementAndGet();
                     verdict.fail(
@@ -54,7 +62,10 @@ final class ReadinessCheck implements AutoCloseable {
   }
 
   void report() {
-    Verdict.line("readiness", "%d checks passed, %d failed".formatted(passed.get(), failed.get()));
+    Verdict.line(
+        "readiness",
+        "%d checks passed, %d failed, and %d reported the backlog of the account filter"
+            .formatted(passed.get(), failed.get(), trueAlarms.get()));
   }
 
   @Override
