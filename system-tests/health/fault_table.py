@@ -3,6 +3,7 @@ import dataclasses
 from collections.abc import Callable
 
 import provider
+from filters import Filter
 from nodes import SHRED_VERSION_OFFSET, Follower, Sender, stuck_at_first_slot
 from proxies import DAY, Http1Flow, Proxy, Tunnels
 from verdict import NO_RESPONSE
@@ -38,6 +39,10 @@ def leaders(name, inject, **options):
 
 def upstream(name, inject, cause, *also_breaks):
     return Fault(name, inject, ("query", *also_breaks), "(?=.*(RPC|upstream|simulateTransaction)).*(%s)" % cause, "NATS|ledger", may_break=("send", "preflight"))
+
+
+def tables(name, inject, cause):
+    return Fault(name, inject, ("filter",), "lookup table.*(%s)" % cause)
 
 
 def clients(name, inject, reason, false_reason, proxy_down=False, **options):
@@ -87,10 +92,14 @@ LANES = [
     ]),
     (Sender, [
         Fault("provider-limited", lambda lane: lane.provider(
-            provider.rate_limit(12), provider.key_limit, provider.no_history, provider.without("getHealth", "getBlockTime", "isBlockhashValid"))),
+            provider.rate_limit(12), provider.key_limit(5), provider.no_history, provider.without("getHealth", "getBlockTime", "isBlockhashValid"))),
         Fault("provider-without-simulation", lambda lane: lane.provider(provider.without("simulateTransaction")), ("preflight",), "no simulateTransaction"),
         Fault("provider-simulations-mostly-fail", lambda lane: lane.provider(provider.mostly_failing("simulateTransaction")), ("preflight",), "preflight.*Internal error"),
         Fault("provider-websocket-refused", lambda lane: lane.websocket_filtered(RESET), ("subscribe",), "cannot subscribe"),
+    ]),
+    (Filter, [
+        tables("tables-refused", lambda lane: lane.provider(provider.without("getMultipleAccounts")), "Method not found"),
+        tables("tables-too-slow", lambda lane: lane.provider(provider.key_limit(1)), "too many accounts|rate limited|too slow|context slot"),
     ]),
     (Tunnels, [
         clients("proxy-silent", lambda lane: lane.clients_filtered("drop"), SILENT, NOT_NETWORK + "|Connection refused", quick=True),

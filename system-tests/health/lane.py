@@ -13,7 +13,7 @@ from clients import get, read_http
 from verdict import Failure
 
 JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmx384m"
-START_TIMEOUT_SECONDS = 180
+START_TIMEOUT_SECONDS = 300
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -99,6 +99,7 @@ def background(coroutine):
 
 
 class Lane:
+    phase = 0  # lanes of a later phase start once the earlier ones have ended, since together they would saturate two cores
     starting = asyncio.Semaphore(2)  # staggers the first starts, when JVMs need the most CPU time
 
     def __init__(self, vexor, parent, number):

@@ -1,6 +1,7 @@
 """Lanes of `vexor run`. They share one localnet on loopback: each node has its own address, and its group ID marks the packets that it sends."""
 import asyncio
 import contextlib
+import io
 import itertools
 import json
 import re
@@ -32,10 +33,10 @@ async def grpc(address, path, message, on_message):
         return struct.pack(">I", len(payload))[1:] + struct.pack(">BBI", kind, flags, stream) + payload
 
     data, headers, reset, settings, ping, window_update, window = 0, 1, 3, 4, 6, 8, 1 << 30
-    fields = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "localhost", "content-type": "application/grpc", "te": "trailers"}
+    metadata = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "localhost", "content-type": "application/grpc", "te": "trailers"}
     async with connection(None, address) as (reader, writer):
         writer.write(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(settings, 0, 0, struct.pack(">HI", 4, window)) + frame(window_update, 0, 0, struct.pack(">I", window))
-                     + frame(headers, 4, 1, b"".join(b"\0%c%s%c%s" % (len(name), name.encode(), len(value), value.encode()) for name, value in fields.items()))
+                     + frame(headers, 4, 1, b"".join(b"\0%c%s%c%s" % (len(name), name.encode(), len(value), value.encode()) for name, value in metadata.items()))
                      + frame(data, 1, 1, struct.pack(">BI", 0, len(message)) + message))
         received = b""
         while True:
@@ -50,6 +51,19 @@ async def grpc(address, path, message, on_message):
                 while len(received) >= (end := 5 + int.from_bytes(received[1:5], "big")):
                     on_message(received[5:end])
                     received = received[end:]
+
+
+def fields(message):
+    """The varints and length-delimited fields of a protobuf message, by number."""
+    def varint():
+        digits = re.compile(rb"[\x80-\xff]*.", re.S).match(message, stream.tell())[0]
+        return sum((byte & 0x7F) << 7 * i for i, byte in enumerate(stream.read(len(digits))))
+
+    stream, result = io.BytesIO(message), {}
+    while stream.tell() < len(message):
+        tag, value = varint(), varint()
+        result[tag >> 3] = stream.read(value) if tag & 7 == 2 else value
+    return result
 
 
 def stuck_at_first_slot(response):
@@ -118,6 +132,7 @@ class Follower(Lane):
     """A node that streams and stores finalized blocks, and publishes them to NATS."""
 
     options = ""
+    phase = 1
     starting = asyncio.Semaphore(4)  # nodes take longest, so they do not queue behind the proxies
 
     async def start(self):
@@ -145,15 +160,21 @@ class Follower(Lane):
                         "gRPC health": Check(self.grpc_health, ["finalize", "store"], has_reason=False)}
 
     async def subscribe(self):
-        """Records the slots of a Yellowstone subscription to `blocks_meta` at FINALIZED."""
-        def on_update(update):
-            # The filter's name, then `block_meta` and its length, and then the slot. All numbers are varints.
-            if block := re.match(re.escape(field(1, b"all")) + rb"\x3a[\x80-\xff]*.\x08([\x80-\xff]*.)", update, re.S):
-                self.finalized = sum((byte & 0x7F) << 7 * i for i, byte in enumerate(block[1]))
+        """Records the slots of a subscription to `blocks_meta`."""
+        def on_block(block):
+            self.finalized = block[1]
+
+        await self.subscribe_finalized(field(5, field(1, b"all"), field(2)), 7, on_block)
+
+    async def subscribe_finalized(self, filters, kind, on_update):
+        """Keeps a Yellowstone subscription at FINALIZED, and passes on the updates with this field number."""
+        def on_message(message):
+            if update := fields(message).get(kind):
+                on_update(fields(update))
 
         while True:
             with contextlib.suppress(*CLOSED):
-                await grpc((self.ip, GRPC), "/geyser.Geyser/Subscribe", field(5, field(1, b"all"), field(2)) + b"\x30\x02", on_update)
+                await grpc((self.ip, GRPC), "/geyser.Geyser/Subscribe", filters + b"\x30\x02", on_message)
             await asyncio.sleep(1)
 
     async def finalized_slot(self):
@@ -178,6 +199,9 @@ class Follower(Lane):
         if responses != [b"\x08\x01"]:
             raise Failure("not SERVING")
 
+    async def call_cluster(self, body):
+        return 200, await self.localnet.call(body)
+
     async def relay_rpc(self, reader, writer):
         """The node's upstream RPC node: the localnet, unless a fault responds instead."""
         self.tasks.append(asyncio.current_task())  # asyncio drops its reference when the node disconnects
@@ -185,7 +209,7 @@ class Follower(Lane):
             while True:
                 body = (await read_http(reader))[1]
                 refusal = next(filter(None, (limit(json.loads(body)) for limit in self.limits)), None)
-                status, response = refusal or (200, await self.localnet.call(body))
+                status, response = refusal or await self.call_cluster(body)
                 if self.respond:
                     status, response = self.respond(response)
                 writer.write(b"HTTP/1.1 %d \r\nContent-Length: %d\r\n\r\n" % (status, len(response)) + response)

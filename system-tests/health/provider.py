@@ -14,9 +14,12 @@ def without(*methods):
     return lambda call: error(call, -32601, "Method not found") if call["method"] in methods else None
 
 
-def key_limit(call):
-    if call["method"] == "getMultipleAccounts" and len(call["params"][0]) > 5:
-        return error(call, -32602, "too many accounts for this plan", 413)
+def key_limit(count):
+    def limit(call):
+        if call["method"] == "getMultipleAccounts" and len(call["params"][0]) > count:
+            return error(call, -32602, "too many accounts for this plan", 413)
+
+    return limit
 
 
 def no_history(call):
