@@ -89,6 +89,7 @@ public final class ReceiveHealth {
 
   private volatile boolean isStarting = true;
   private long observedBlocks;
+  private long observedAbandoned;
   private long lastValidNs;
   private long validShreds;
   private long datagramsAtLastValid;
@@ -127,7 +128,10 @@ public final class ReceiveHealth {
 
   private synchronized void observeBlocks() {
     long blocks = receiver.finishedBlocks();
-    if (blocks > observedBlocks && lag().isEmpty()) {
+    for (long slots = receiver.abandonedSlots(); observedAbandoned < slots; observedAbandoned++) {
+      job.failed();
+    }
+    for (long block = observedBlocks; block < blocks && lag().isEmpty(); block++) {
       job.succeeded();
     }
     observedBlocks = blocks;

@@ -10,10 +10,13 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
@@ -27,10 +30,16 @@ import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.ReceiveHealth.Trouble;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.EntryChain;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -127,6 +136,33 @@ final class TvuWatchTest {
             .orElseThrow()
             .why()
             .contains("node Twin advertises the same"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "9, true"})
+  void mostBlocksMustBeComplete(int completeOfTen, boolean isWorking) {
+    for (long slot = 1; slot <= 100; slot++) {
+      List<byte[]> shreds = new ArrayList<>();
+      ShredSink sink =
+          (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+      var shredder = new BlockShredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 1);
+      shredder.begin(
+          slot, new BlockComponent.Header(slot - 1, Hash.ZERO), new byte[32], sink::accept);
+      var footer =
+          new BlockComponent.Footer(
+              Hash.ZERO, 0, "", Optional.empty(), Optional.empty(), Optional.empty());
+      var _ = shredder.end(footer, new EntryChain(Hash.ZERO).tick(1), sink::accept);
+      for (byte[] shred : slot % 10 < completeOfTen ? shreds : shreds.subList(0, 1)) {
+        assertTrue(
+            sender.send(
+                MemorySegment.ofArray(shred), 0, shred.length, receiver.port().localEndpoint()));
+        senders.doWork();
+        receiver.doWork();
+      }
+      runOneSecond(0);
+    }
+    assertEquals(10 * completeOfTen, receiver.finishedBlocks());
+    assertEquals(isWorking, watch.receiveHealth().problem().isEmpty());
   }
 
   private Trouble diagnose(Optional<Boolean> portCheck, Duration standstill) {
