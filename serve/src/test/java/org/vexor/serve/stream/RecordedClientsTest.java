@@ -38,9 +38,13 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
 import org.vexor.proto.SubscribeRequestFilterEntry;
 import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.transaction.AddressTable;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Replays the recorded requests of the published Yellowstone clients, and checks that nothing is
@@ -159,16 +163,59 @@ final class RecordedClientsTest {
             .clearSlots()
             .putSlots("__internal_slot_tracker_1", SubscribeRequestFilterSlots.getDefaultInstance())
             .setFromSlot(10);
-    var headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("x-sdk-name", Metadata.ASCII_STRING_MARSHALLER), "laserstream-javascript");
-    var call = send(new RecordedRequest("", "tonic/0.12.3", request.build()), headers);
+    var call = send(new RecordedRequest("", "tonic/0.12.3", request.build()), heliusHeaders());
     assertTrue(
         call.until(status(13, SLOT_DEAD))
             .getLast()
             .getFiltersList()
             .containsAll(request.getTransactionsMap().keySet()));
     call.until(each -> each.getBlockMeta().getSlot() == 15);
+  }
+
+  @Test
+  void heliusLibrariesDoNotGetFarAheadOfATransactionThatAwaitsItsTable() throws Exception {
+    var table = new AddressTable(TestBlock.key(1), List.of(TestBlock.key(0)));
+    var response = new CompletableFuture<List<AddressTable>>();
+    var tables = new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(99, response.join()));
+    rig.close();
+    rig =
+        new StreamRig(
+            directory,
+            GrpcConfig.of(StreamRig.ANY_PORT),
+            Optional.empty(),
+            tables,
+            Optional.empty());
+    var filter =
+        SubscribeRequestFilterTransactions.newBuilder()
+            .addAccountInclude(TestBlock.key(0).toString());
+    var request =
+        all()
+            .putTransactions("t", filter.build())
+            .setPing(SubscribeRequestPing.getDefaultInstance());
+    var call = send(new RecordedRequest("", "tonic/0.12.3", request.build()), heliusHeaders());
+    call.until(SubscribeUpdate::hasPong);
+    var unfiltered = rig.subscribe(all());
+    rig.receive(
+        TestBlock.of(10, 9, List.of(), List.of(List.of(TestBlock.transferVia(table)))).shreds());
+    for (long slot = 11; slot < 50; slot++) {
+      rig.receive(TestBlock.aborted(slot, 10));
+      unfiltered.until(status(slot, SLOT_DEAD));
+    }
+    response.complete(List.of(table));
+    long resumeSlot =
+        call.until(SubscribeUpdate::hasTransaction).stream()
+            .mapToLong(each -> each.getSlot().getSlot() - 31)
+            .max()
+            .orElseThrow();
+    assertTrue(resumeSlot <= 10, "the library would resume at " + resumeSlot);
+    call.until(status(49, SLOT_DEAD));
+  }
+
+  private static Metadata heliusHeaders() {
+    var headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("x-sdk-name", Metadata.ASCII_STRING_MARSHALLER), "laserstream-javascript");
+    return headers;
   }
 
   @Test

@@ -55,6 +55,9 @@ final class AutoReconnect {
   /// The maximum number of blocks that a library receives again when it resumes.
   private static final int REPEATED_BLOCKS = REWOUND_SLOTS + 1;
 
+  /// Helius's libraries resume 31 slots before their latest slot status of any kind.
+  static final int MAX_STATUS_LEAD_SLOTS = 16;
+
   private static final int MAX_DEAD_SLOTS = 256;
 
   private static final Set<Status.Code> RETRIED_CODES =

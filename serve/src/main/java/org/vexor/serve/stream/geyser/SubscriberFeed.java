@@ -119,8 +119,17 @@ abstract class SubscriberFeed implements Output<Subscriber> {
             || !(subscriber.isFinalizedOnly
                 || !subscriber.blockRoutes.isEmpty()
                 || subscriber.awaitedBlock != null
-                || router.isFull()))
+                || router.isFull()
+                || mayResumePastDeferred(subscriber)))
         && subscriber.outbox.hasRoom();
+  }
+
+  /// Whether a later slot's status could make the client's library resume after a deferred
+  /// transaction, which would then be lost without notice.
+  private boolean mayResumePastDeferred(Subscriber subscriber) {
+    return subscriber.autoReconnect.retriesEveryStatus()
+        && history.live().newestSlot() - subscriber.firstDeferredSlot()
+            > AutoReconnect.MAX_STATUS_LEAD_SLOTS;
   }
 
   @Override
