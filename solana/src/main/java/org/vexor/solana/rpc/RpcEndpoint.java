@@ -337,7 +337,7 @@ final class RpcEndpoint {
     }
     JsonNode error = answer.path("error");
     if (error.isObject() || error.isTextual()) {
-      throw errorResponse(method, error);
+      throw errorResponse(method, error).withHttpStatus(status);
     }
     if (status != OK) {
       throw noResponse(method, "HTTP status " + status + ": " + start(body), null)

@@ -28,6 +28,8 @@ public final class RpcException extends IOException {
   /// The code for a node whose genesis hash is not the expected one. Set by the client.
   public static final int WRONG_CLUSTER = Integer.MIN_VALUE;
 
+  private static final int INTERNAL_ERROR = -32603;
+
   private final int code;
   private final String said; // The name is part of the serialized form.
   private final String data;
@@ -122,13 +124,14 @@ public final class RpcException extends IOException {
   @API(status = API.Status.INTERNAL)
   public boolean isRefusal() {
     return switch (code) {
-      case NO_RESPONSE -> httpStatus / 100 == 4;
-      case MIN_CONTEXT_SLOT_NOT_REACHED, Failover.NODE_UNHEALTHY, WRONG_CLUSTER -> false;
+      case NO_RESPONSE -> httpStatus / 100 == 4 && retryAfter.isZero();
+      case INTERNAL_ERROR, MIN_CONTEXT_SLOT_NOT_REACHED, Failover.NODE_UNHEALTHY, WRONG_CLUSTER ->
+          false;
       default -> true;
     };
   }
 
-  /// Records the status of an HTTP error without a JSON-RPC response.
+  /// Records the HTTP status of the response.
   RpcException withHttpStatus(int status) {
     httpStatus = status;
     return this;

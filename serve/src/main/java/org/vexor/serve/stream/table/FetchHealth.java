@@ -19,6 +19,7 @@ final class FetchHealth {
   private final LongSupplier clockNs;
   private String failure = "";
   private long failureNs;
+  private long lagSlots;
   private long failureCount;
   private boolean isStalled;
 
@@ -35,6 +36,11 @@ final class FetchHealth {
     failure = String.valueOf(e.getMessage());
   }
 
+  /// Records how far the RPC node's latest response was behind the cluster.
+  void onResponse(long newLagSlots) {
+    lagSlots = newLagSlots;
+  }
+
   long failureCount() {
     return failureCount;
   }
@@ -43,7 +49,9 @@ final class FetchHealth {
   void sample(long clusterSlot) {
     isStalled = false;
     for (TableRequests queue : queues) {
-      isStalled |= queue.sampleWaitNs(clusterSlot) >= MAX_STALL_NS;
+      isStalled |=
+          queue.sampleWaitNs(clusterSlot) >= MAX_STALL_NS
+              || (isBehind() && queue.awaitsSlot(clusterSlot));
     }
     if (isStalled) {
       job.failed();
@@ -61,11 +69,19 @@ final class FetchHealth {
     return job.problem(this::cause);
   }
 
+  private boolean isBehind() {
+    return lagSlots > JobHealth.MAX_LAG_SLOTS;
+  }
+
   private Problem cause() {
     boolean hasFailedRecently =
         failureCount > 0 && clockNs.getAsLong() - failureNs < JobHealth.TIMEOUT.toNanos();
     return new Problem(
-        hasFailedRecently ? failure : "the RPC node is too slow",
+        hasFailedRecently
+            ? failure
+            : isBehind()
+                ? "the RPC node is %d slots behind".formatted(lagSlots)
+                : "the RPC node is too slow",
         "check the RPC node (--rpc), and its limits for getMultipleAccounts");
   }
 }

@@ -24,14 +24,12 @@ final class KeyLimit {
     return clockNs.getAsLong() - refusedNs < REFUSAL_NS ? limit : AGAVE_LIMIT;
   }
 
-  /// Applies the failure of a request, and returns whether the next one will be smaller.
-  boolean onFailure(int keyCount, Exception failure) {
-    if (!(failure instanceof RpcException e && e.isRefusal())) {
-      return false;
+  /// Applies the failure of a request.
+  void onFailure(int keyCount, Exception failure) {
+    if (failure instanceof RpcException e && e.isRefusal()) {
+      refusedNs = clockNs.getAsLong();
+      // If even one key is refused, the size is not the cause.
+      limit = keyCount > 1 ? Math.ceilDiv(keyCount, 2) : AGAVE_LIMIT;
     }
-    refusedNs = clockNs.getAsLong();
-    // If even one key is refused, the size is not the cause.
-    limit = keyCount > 1 ? Math.ceilDiv(keyCount, 2) : AGAVE_LIMIT;
-    return keyCount > 1;
   }
 }

@@ -188,6 +188,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private synchronized Duration onFetched(
       TableRequests.Request request, ClusterRpc.Tables response) {
     revision++;
+    health.onResponse(clusterSlot - response.slot());
     request.queue().onResponse(request, response.slot());
     TableCache cache = request.queue().equals(requests) ? tables : provisionalTables;
     if (provisionalTables.size() == 0) {
@@ -239,7 +240,8 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private synchronized Duration onFetchFailed(TableRequests.Request request, Exception e) {
     health.onFailure(e);
     request.queue().onFailure(request);
-    return keyLimit.onFailure(request.keys().size(), e) ? Duration.ZERO : FETCH_PAUSE;
+    keyLimit.onFailure(request.keys().size(), e);
+    return FETCH_PAUSE;
   }
 
   /// Records whether a requested table is overdue. Call it once a second.

@@ -131,6 +131,11 @@ final class TableRequests {
     request.keys().forEach(queueOf(request.minContextSlot())::remove);
   }
 
+  /// Whether a table waits for the RPC node to reach a slot that the cluster has reached.
+  boolean awaitsSlot(long clusterSlot) {
+    return retries.values().stream().anyMatch(wait -> wait.minContextSlot() <= clusterSlot);
+  }
+
   /// Returns the longest time for which a table has waited for a response. Call it once a second.
   long sampleWaitNs(long clusterSlot) {
     long nowNs = clockNs.getAsLong();

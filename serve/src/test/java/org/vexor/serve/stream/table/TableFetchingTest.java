@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -99,7 +101,7 @@ final class TableFetchingTest {
     for (int table = 1; table <= 20; table++) {
       assertTrue(isPending(table, slot));
     }
-    advanceSlots(1);
+    advanceSlots(SLOTS_PER_SECOND);
     assertEquals(List.of(20, 10, 5, 5, 5, 5), requestSizes);
     assertFalse(isPending(20, slot));
   }
@@ -144,10 +146,11 @@ final class TableFetchingTest {
     assertEquals(Optional.empty(), tables.problem());
   }
 
-  @Test
-  void responsesOfANodeThatIsFarBehindDoNotHideItsFailures() {
-    lagSlots = 900;
-    for (int i = 0; i < 25 * SLOTS_PER_SECOND; i++) {
+  @ParameterizedTest
+  @ValueSource(ints = {60, 900})
+  void responsesOfANodeThatIsFarBehindDoNotHideItsFailures(int lag) {
+    lagSlots = lag;
+    for (int i = 0; i < 80 * SLOTS_PER_SECOND; i++) {
       assertTrue(isPending(slot - 1, slot));
       advanceSlots(1);
     }
