@@ -49,7 +49,7 @@ final class RateLimiter {
     pausedUntilNs = clockNs.getAsLong();
   }
 
-  /// Pauses all calls, at the server's request.
+  /// Pauses the node's own calls, at the server's request.
   synchronized void pause(Duration duration) {
     if (duration.compareTo(remainingPause()) > 0) {
       pausedUntilNs = clockNs.getAsLong() + duration.toNanos();

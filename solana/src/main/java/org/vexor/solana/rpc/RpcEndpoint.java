@@ -250,7 +250,8 @@ final class RpcEndpoint {
 
   private <T> T send(String method, String request, Exchange<T> exchange) throws RpcException {
     Duration pause = target.limiter().remainingPause();
-    if (!pause.isZero()) {
+    // The limit may be for one method, so the server itself answers the clients of a proxy.
+    if (!pause.isZero() && !isProxy()) {
       throw rateLimited(method, pause);
     }
     Duration wait = target.limiter().tryAcquire(method, caller);

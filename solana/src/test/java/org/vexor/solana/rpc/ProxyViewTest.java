@@ -103,6 +103,14 @@ final class ProxyViewTest {
   }
 
   @Test
+  void isNotPausedByTheRateLimitOfOtherClients() throws RpcException {
+    first.blockStatus = 429;
+    second.blockStatus = 429;
+    assertThrows(RpcException.class, () -> own.call("getBlock"));
+    assertEquals("first", proxy.call("getSlot").asText());
+  }
+
+  @Test
   void followsTheFailoverOfTheOtherClients() throws RpcException {
     first.blockStatus = 504;
     assertEquals("second", own.call("getBlock").asText());
