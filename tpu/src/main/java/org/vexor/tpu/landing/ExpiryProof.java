@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 /// 2. **The end** is a confirmed slot, at or after the horizon, at which the lifetime is invalid,
 ///    or the blockhash is more than 150 blocks old. No later block can include the transaction.
 /// 3. **The search** of the history does not find the transaction in the finalized chain up to the
-///    end.
+///    end. A nonce that was never seen valid may have been used at any time, so its search needs
+///    the whole history.
 ///
 /// Each response carries its own slot, so the steps may come from different RPC nodes. Not
 /// thread-safe.
@@ -30,6 +31,7 @@ final class ExpiryProof {
   private long horizonSlot = UNKNOWN;
   private long lastBlockHeight = UNKNOWN;
   private long endSlot = UNKNOWN;
+  private boolean wasValid;
 
   /// @param submittedNs when the first transaction with this lifetime was submitted
   ExpiryProof(Lifetime lifetime, long submittedNs) {
@@ -60,6 +62,7 @@ final class ExpiryProof {
   /// Applies responses at `confirmed` commitment.
   void onValidity(Lifetime.Validity validity) {
     if (validity.isValid()) {
+      wasValid = true;
       onHorizon(validity.newestSlot() + FORK_MARGIN_SLOTS);
     } else if (validity.oldestSlot() >= horizonSlot) {
       endSlot = Math.min(endSlot, validity.newestSlot());
@@ -72,6 +75,10 @@ final class ExpiryProof {
       lastBlockHeight = Math.min(lastBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
       endSlot = blockHeight > lastBlockHeight ? Math.min(endSlot, slot) : endSlot;
     }
+  }
+
+  boolean needsWholeHistory() {
+    return lifetime instanceof Lifetime.OfNonce && !wasValid;
   }
 
   boolean hasEnded() {

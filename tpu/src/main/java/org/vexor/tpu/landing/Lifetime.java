@@ -58,7 +58,7 @@ sealed interface Lifetime {
 
     @Override
     public String expiryReason() {
-      return "its durable nonce was used by another transaction";
+      return "its durable nonce was used";
     }
   }
 

@@ -205,8 +205,7 @@ final class OutcomeTest extends SendTransactionFixture {
     isNonceUsed = true;
     advanceSlots(40);
     assertEquals(
-        new Expired(
-            "its durable nonce was used by another transaction; the RPC node found it in no block"),
+        new Expired("its durable nonce was used; the RPC node found it in no block"),
         outcome(signature));
   }
 

@@ -92,6 +92,7 @@ abstract class SendTransactionFixture {
   int maxSearchSize = Integer.MAX_VALUE;
 
   long payerBalance = 1;
+  long firstAvailableSlot;
   long rpcLagSlots;
 
   /// A method that the provider routes to a node without [#rpcLagSlots].
@@ -225,6 +226,9 @@ abstract class SendTransactionFixture {
     }
     if (method.equals(failingMethod)) {
       throw new RpcException("failed", historyErrorCode);
+    }
+    if (method.equals("getFirstAvailableBlock")) {
+      return JSON.valueToTree(firstAvailableSlot);
     }
     if (method.equals("getEpochInfo")) {
       return JSON.valueToTree(

@@ -156,6 +156,15 @@ final class StatusPollingTest extends SendTransactionFixture {
   }
 
   @Test
+  void aNonceThatWasNeverSeenValidNeedsTheWholeHistory() {
+    firstAvailableSlot = 1;
+    isNonceUsed = true;
+    submit(newNonceRequest());
+    advanceSlots(200);
+    assertEquals(Map.of(EndReason.NO_HISTORY, 1L), endings());
+  }
+
+  @Test
   void aNonceThatCannotBeCheckedEndsTheWait() {
     failingMethod = "isBlockhashValid";
     isNonceUsed = true;
