@@ -213,7 +213,7 @@ public final class SendingService implements Service {
           new LeaderHealth(
               service,
               Objects.requireNonNull(sender.get()),
-              () -> feed.newestSlot() + epochs.latestPoll().slot(),
+              () -> Math.max(feed.newestSlot(), epochs.latestPoll().slot()),
               clockNs);
       driver =
           new SendDriver(

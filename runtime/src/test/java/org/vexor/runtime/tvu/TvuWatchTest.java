@@ -161,7 +161,7 @@ final class TvuWatchTest {
       }
       runOneSecond(0);
     }
-    assertEquals(10 * completeOfTen, receiver.finishedBlocks());
+    assertEquals(10L * completeOfTen, receiver.finishedBlocks());
     assertEquals(isWorking, watch.receiveHealth().problem().isEmpty());
   }
 

@@ -3,6 +3,7 @@ package org.vexor.serve.simulation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.vexor.solana.rpc.RpcException;
@@ -46,6 +47,7 @@ final class Provider {
   private final Node node;
   private final Predicate<Limit> isActive;
   private final LongSupplier clockNs;
+  private final SplittableRandom random = new SplittableRandom(1);
 
   /// When the rate limit's bucket is full again.
   private long refilledNs;
@@ -85,7 +87,8 @@ final class Provider {
 
   private synchronized boolean tryAcquire() {
     long nowNs = clockNs.getAsLong();
-    if (refilledNs - nowNs >= BURST_CALLS * NS_PER_CALL) {
+    // The user's calls arrive at random, so the first caller of each step has no certain advantage.
+    if (refilledNs - nowNs >= random.nextInt(BURST_CALLS / 2, BURST_CALLS + 1) * NS_PER_CALL) {
       return false;
     }
     refilledNs = Math.max(refilledNs, nowNs) + NS_PER_CALL;

@@ -46,6 +46,7 @@ final class SendingInvariants {
   private final ExecutingChain chain;
   private final SendingFaults faults;
   private final Map<Signature, Submitted> submitted = new LinkedHashMap<>();
+  private long newestReportedSlot;
   private long lastSlotNs;
   private long lastBlindNs;
 
@@ -113,7 +114,12 @@ final class SendingInvariants {
 
   void onBlock(ExecutingChain.Block block, boolean isReceived) {
     lastMissedSlot = isReceived ? lastMissedSlot : block.slot();
-    lastSlotNs = faults.nowNs();
+    long reportedSlot =
+        block.slot() - (faults.has(Provider.Limit.FAR_BEHIND) ? Provider.FAR_BEHIND_SLOTS : 0);
+    if (reportedSlot > newestReportedSlot && (isReceived || !faults.isRpcDown())) {
+      newestReportedSlot = reportedSlot;
+      lastSlotNs = faults.nowNs();
+    }
     if (!block.isDead()) {
       for (Signature signature : block.errors().keySet()) {
         assertFalse(get(signature).isExpired, "an expired transaction landed");
@@ -162,7 +168,8 @@ final class SendingInvariants {
   /// Checks the retries and the slot estimate.
   void afterStep(SendTransactionService service) {
     long nowNs = faults.nowNs();
-    if (faults.isStalled() && faults.isRpcDown() && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS) {
+    boolean missesPolls = faults.isRpcDown() || faults.has(Provider.Limit.RATE);
+    if (missesPolls && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS) {
       lastBlindNs = nowNs;
     }
     submitted.forEach(

@@ -46,8 +46,10 @@ final class SendingReadiness {
     }
     if (!faults.isStalled() && faults.fault() != Fault.TURBINE_OUTAGE) {
       // This node does not repair, so finality resumes late after an outage, and only one block in
-      // three has a certificate.
-      if (faults.fault() == Fault.SLOW || faults.fault() == Fault.LEADER_OUTAGE) {
+      // three has a certificate. A rate limit can delay a rank map beyond these short epochs.
+      if (faults.fault() == Fault.SLOW
+          || faults.fault() == Fault.LEADER_OUTAGE
+          || faults.has(Provider.Limit.RATE)) {
         following.succeededInPart();
       } else {
         following.succeeded();
