@@ -38,7 +38,7 @@ def leaders(name, inject, **options):
 
 
 def upstream(name, inject, cause, *also_breaks):
-    return Fault(name, inject, ("query", *also_breaks), "(?=.*(RPC|upstream|simulateTransaction)).*(%s)" % cause, "NATS|ledger", may_break=("send", "preflight"))
+    return Fault(name, inject, ("query", *also_breaks), "(?=.*(RPC|upstream|simulateTransaction)).*(%s)" % cause, "NATS|ledger", may_break=("send", "preflight", "blockhash"))
 
 
 def tables(name, inject, cause):
@@ -92,9 +92,10 @@ LANES = [
     ]),
     (Sender, [
         Fault("provider-limited", lambda lane: lane.provider(
-            provider.rate_limit(12), provider.key_limit(5), provider.no_history, provider.without("getHealth", "getBlockTime", "isBlockhashValid"))),
+            provider.rate_limit(14), provider.key_limit(5), provider.no_history, provider.without("getHealth", "getBlockTime", "isBlockhashValid"))),
         Fault("provider-without-simulation", lambda lane: lane.provider(provider.without("simulateTransaction")), ("preflight",), "no simulateTransaction"),
         Fault("provider-simulations-mostly-fail", lambda lane: lane.provider(provider.mostly_failing("simulateTransaction")), ("preflight",), "preflight.*Internal error"),
+        Fault("provider-blockhashes-mostly-fail", lambda lane: lane.provider(provider.mostly_failing("getLatestBlockhash")), ("blockhash",), "blockhash.*Internal error"),
         Fault("provider-websocket-refused", lambda lane: lane.websocket_filtered(RESET), ("subscribe",), "cannot subscribe"),
     ]),
     (Filter, [

@@ -261,12 +261,16 @@ class Sender(Follower):
         await super().start()
         self.websocket = await asyncio.start_server(Upstream(None).serve, self.ip, UPSTREAM_WEBSOCKET)  # the localnet has no accountSubscribe
         self.jobs |= {"query": Job(self.query), "send": Job(lambda: self.localnet.transfer((self.ip, RPC)), "no leader reached"),
+                      "blockhash": Job(self.blockhash, "no blockhash forwarded"),
                       "preflight": Job(self.preflight, "no preflight check"), "subscribe": Job(self.subscribe_account, "no subscription forwarded")}
-        calls = ["query", "send", "preflight"]
+        calls = ["query", "send", "blockhash", "preflight"]
         self.checks["/readyz"].covers += calls + ["subscribe"]
         self.checks |= {"getHealth": Check(lambda: rpc((self.ip, RPC), "getHealth"), calls),
                         "/readyz/rpc": Check(readyz(None, (self.ip, METRICS), "/rpc"), calls),
                         "/readyz/websocket": Check(readyz(None, (self.ip, METRICS), "/websocket"), ["subscribe"])}
+
+    async def blockhash(self):
+        await asyncio.gather(*(rpc((self.ip, RPC), "getLatestBlockhash") for _ in range(2)))
 
     async def preflight(self):
         """Several calls must pass the preflight check."""

@@ -194,9 +194,10 @@ public final class Subscribers {
   }
 
   private void forward(Subscription subscription, UpstreamFeed upstream) {
+    Consumer<Optional<String>> onResult = source.upstream().orElseThrow()::onResult;
     var listener =
         new ObservedListener(
-            subscription.topic(), subscription, source.upstream().orElseThrow()::onResult);
+            subscription.topic(), subscription, onResult, () -> probeUpstream(onResult));
     subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), listener));
     upstream.subscribe(subscription.topic(), listener);
   }
@@ -219,7 +220,7 @@ public final class Subscribers {
           @Override
           public void onRefused(RpcOutcome error) {
             // A provider that offers only other subscriptions has still responded.
-            onResult.accept(ObservedListener.failureOf(topic, error));
+            onResult.accept(ObservedListener.failureOf(error));
           }
 
           @Override

@@ -106,6 +106,7 @@ final class SignatureSubscriptionsTest {
       assertEquals(List.of(), wallet.take());
       proxy.respond("'error':{'code':-1,'message':'no'}");
       assertEquals(List.of(error(-1, "no")), wallet.take());
+      proxy.respond("'error':{'code':-1,'message':'no'}"); // the health probe
     }
   }
 

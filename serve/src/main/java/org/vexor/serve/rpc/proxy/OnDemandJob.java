@@ -1,10 +1,13 @@
 package org.vexor.serve.rpc.proxy;
 
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
+import org.vexor.serve.rpc.RpcOutcome;
+import org.vexor.solana.rpc.RpcException;
 
 /// The health of a job whose probes would cost the user RPC calls. It counts as working until it
 /// fails for a client, and is then probed until it works again. Thread-safe.
@@ -16,6 +19,11 @@ final class OnDemandJob {
   private final LongSupplier clockNs;
   private String failure = "";
   private long probeDueNs;
+
+  @FunctionalInterface
+  interface Call {
+    void run() throws IOException;
+  }
 
   /// @param missingResult see [JobHealth#JobHealth]
   OnDemandJob(String missingResult, String fix, LongSupplier clockNs) {
@@ -32,6 +40,27 @@ final class OnDemandJob {
     health.idle();
     failure = error.orElse(failure);
     error.ifPresentOrElse(_ -> health.failed(), health::succeeded);
+  }
+
+  /// Records the failure of a call, unless the client's parameters caused it.
+  void onFailure(IOException failure) {
+    if (!(failure instanceof RpcException e
+        && (e.code() == RpcOutcome.INVALID_PARAMS
+            || e.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED))) {
+      onResult(Optional.of(String.valueOf(failure.getMessage())));
+    }
+  }
+
+  /// Makes the call if a probe is due. It blocks.
+  void probe(Call call) {
+    if (tryBeginProbe()) {
+      try {
+        call.run();
+        onProbeResult(Optional.empty());
+      } catch (IOException e) {
+        onProbeResult(Optional.of(String.valueOf(e.getMessage())));
+      }
+    }
   }
 
   /// Returns whether the caller should begin a probe now, and report it to [#onProbeResult].

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.internal.Problem;
-import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.serve.rpc.SendTransactionMethod;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -46,24 +45,17 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
       job.onResult(Optional.empty());
       return result;
     } catch (IOException e) {
-      if (!isClientsMistake(e)) {
-        job.onResult(Optional.of(String.valueOf(e.getMessage())));
-      }
+      job.onFailure(e);
       throw e;
     }
   }
 
-  private static boolean isClientsMistake(IOException e) {
-    return e instanceof RpcException error
-        && (error.code() == RpcOutcome.INVALID_PARAMS
-            || error.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED);
-  }
-
   /// After a failure, simulates an unsigned transfer until any result arrives. It blocks.
   void probe() {
-    if (!job.tryBeginProbe()) {
-      return;
-    }
+    job.probe(this::simulateTransfer);
+  }
+
+  private void simulateTransfer() throws IOException {
     Pubkey payer = Pubkey.fromBase58("1nc1nerator11111111111111111111111111111111");
     var transfer =
         new Transaction(
@@ -71,13 +63,8 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
             new MessageBuilder(payer)
                 .add(SystemProgram.transfer(payer, payer, 0))
                 .buildLegacy(Hash.ZERO));
-    try {
-      var _ =
-          simulate(Preflight.params(transfer.toByteArray(), JsonNodeFactory.instance.objectNode()));
-      job.onProbeResult(Optional.empty());
-    } catch (IOException e) {
-      job.onProbeResult(Optional.of(String.valueOf(e.getMessage())));
-    }
+    var _ =
+        simulate(Preflight.params(transfer.toByteArray(), JsonNodeFactory.instance.objectNode()));
   }
 
   private JsonNode simulate(ArrayNode params) throws IOException {

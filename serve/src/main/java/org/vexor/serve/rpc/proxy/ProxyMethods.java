@@ -29,7 +29,8 @@ final class ProxyMethods implements RpcMethods {
   /// idle connection, so that the client receives the error.
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(100);
 
-  /// The timeout of the calls for a preflight check or a health check, which are cheap.
+  /// The timeout of the calls for a blockhash, a preflight check or a health check, which are
+  /// cheap.
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   /// Matches the methods with which providers send transactions, such as `sendBundle` and
@@ -40,7 +41,8 @@ final class ProxyMethods implements RpcMethods {
   private final RpcClient forwarding;
   private final RpcClient checking;
   private final SendTransactionMethod sendTransaction;
-  final PreflightCalls preflight;
+  private final PreflightCalls preflight;
+  private final BlockhashCalls blockhashes;
 
   /// What the local node adds to the upstream node. Thread-safe.
   interface LocalNode extends SendTransactionMethod.Sender {
@@ -64,6 +66,7 @@ final class ProxyMethods implements RpcMethods {
     forwarding = upstream.forProxy(FORWARD_TIMEOUT);
     checking = upstream.forProxy(CHECK_TIMEOUT);
     preflight = new PreflightCalls(checking, clockNs);
+    blockhashes = new BlockhashCalls(checking, clockNs);
     sendTransaction = new SendTransactionMethod(preflight, node);
   }
 
@@ -92,7 +95,11 @@ final class ProxyMethods implements RpcMethods {
   }
 
   private RpcOutcome forward(String method, RpcParams params) throws RpcException {
-    return switch (forwarding.forward(method, params.list(), params.id())) {
+    RpcResponse response =
+        method.equals(BlockhashCalls.METHOD)
+            ? blockhashes.forward(params)
+            : forwarding.forward(method, params.list(), params.id());
+    return switch (response) {
       case RpcResponse.Result(JsonNode value) -> new RpcOutcome.Result(value);
       case RpcResponse.Streamed(InputStream body) -> new RpcOutcome.Streamed(body);
     };
@@ -150,9 +157,20 @@ final class ProxyMethods implements RpcMethods {
       }
     }
     return node.problem()
-        .or(() -> preflight.problem().map(Problem::reason))
+        .or(() -> problem().map(Problem::reason))
         .map(ProxyMethods::unhealthy)
         .orElseGet(() -> RpcOutcome.of("ok"));
+  }
+
+  /// Why the upstream calls that a payment needs fail; empty if they do not.
+  Optional<Problem> problem() {
+    return preflight.problem().or(blockhashes::problem);
+  }
+
+  /// Repeats those calls after a failure. It blocks.
+  void probe() {
+    preflight.probe();
+    blockhashes.probe();
   }
 
   private static RpcOutcome unhealthy(String reason) {

@@ -33,7 +33,7 @@ public final class RpcProxyService implements Service {
   private final boolean restrictsLeaders;
   private volatile Optional<ProxySubscriptions> subscriptions = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
-  private volatile Supplier<Optional<Problem>> preflightProblem = Optional::empty;
+  private volatile Supplier<Optional<Problem>> upstreamProblem = Optional::empty;
 
   /// Creates a service that sends transactions over QUIC.
   ///
@@ -79,7 +79,7 @@ public final class RpcProxyService implements Service {
             new RunningNode(sending, nodes, node.environment()::nanoTime, restrictsLeaders),
             node.rpcClient().orElseThrow(),
             node.environment()::nanoTime);
-    preflightProblem = methods.preflight::problem;
+    upstreamProblem = methods::problem;
     var proxySubscriptions = new ProxySubscriptions(node, sending);
     subscriptions = Optional.of(proxySubscriptions);
     sending.onBlock((slot, _, signatures) -> proxySubscriptions.onBlock(slot, signatures));
@@ -97,7 +97,7 @@ public final class RpcProxyService implements Service {
                     Worker.agent(
                         "rpc-probe",
                         () -> {
-                          methods.preflight.probe();
+                          methods.probe();
                           return 0;
                         }),
                     () -> LockSupport.parkNanos(PROBE_PARK_NS))
@@ -132,25 +132,25 @@ public final class RpcProxyService implements Service {
   public List<ComponentStatus> status() {
     Optional<ComponentStatus> row =
         server.flatMap(_ -> subscriptions).map(ProxySubscriptions::status);
-    Optional<ComponentStatus> preflight =
-        preflightProblem
+    Optional<ComponentStatus> upstream =
+        upstreamProblem
             .get()
             .map(
                 problem ->
                     new ComponentStatus(
-                        "preflight",
+                        "RPC calls",
                         ComponentStatus.State.DEGRADED,
                         problem.reason(),
                         "",
                         problem.action()));
-    return Stream.of(sending.status().stream(), preflight.stream(), row.stream())
+    return Stream.of(sending.status().stream(), upstream.stream(), row.stream())
         .flatMap(rows -> rows)
         .toList();
   }
 
   /// Why the JSON-RPC port does not serve its clients; empty if it does.
   public Optional<String> rpcProblem() {
-    return sending.notReadyReason().or(() -> preflightProblem.get().map(Problem::reason));
+    return sending.notReadyReason().or(() -> upstreamProblem.get().map(Problem::reason));
   }
 
   /// Why the WebSocket port refuses subscriptions; empty if it does not.

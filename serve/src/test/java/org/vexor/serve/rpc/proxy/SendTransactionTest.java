@@ -171,7 +171,7 @@ final class SendTransactionTest {
     proxy.result("getHealth", "'ok'");
     proxy.httpStatus(SIMULATE, 500);
     for (int i = 0; i < 4; i++) {
-      assertEquals(Optional.empty(), proxy.methods.preflight.problem());
+      assertEquals(Optional.empty(), proxy.methods.problem());
       proxy.nowNs = (i + 1) * 6_000_000_000L;
       var _ = refusal(send(BASE64, ""));
       assertTrue(send(BASE64, ",'skipPreflight':true").has("result"));
@@ -182,13 +182,26 @@ final class SendTransactionTest {
         message.startsWith("Node is unhealthy: no preflight check completed for 18 s: "), message);
 
     proxy.nowNs = 35_000_000_000L;
-    proxy.methods.preflight.probe();
+    proxy.methods.probe();
     assertTrue(proxy.calls.call("getHealth", "[]").has("error"), "idleness is no success");
 
     proxy.nowNs = 40_000_000_000L;
     proxy.result(SIMULATE, "{'value':{'err':'BlockhashNotFound'}}");
-    proxy.methods.preflight.probe();
+    proxy.methods.probe();
     assertEquals("ok", proxy.calls.call("getHealth", "[]").path("result").asText());
+  }
+
+  @Test
+  void theProxyIsUnhealthyWhileClientsGetNoBlockhash() {
+    proxy.httpStatus("getLatestBlockhash", 503);
+    assertTrue(proxy.calls.call("getLatestBlockhash", "[]").has("error"));
+    proxy.nowNs = 20_000_000_000L;
+    proxy.methods.probe();
+    assertTrue(proxy.methods.problem().orElseThrow().reason().startsWith("no blockhash forwarded"));
+    proxy.nowNs = 25_000_000_000L;
+    proxy.result("getLatestBlockhash", "{}");
+    proxy.methods.probe();
+    assertEquals(Optional.empty(), proxy.methods.problem());
   }
 
   @Test
@@ -196,8 +209,8 @@ final class SendTransactionTest {
     proxy.error(SIMULATE, "{'code':-32602,'message':'invalid transaction'}");
     var _ = refusal(send(BASE64, ""));
     proxy.nowNs = 60_000_000_000L;
-    proxy.methods.preflight.probe();
-    assertEquals(Optional.empty(), proxy.methods.preflight.problem());
+    proxy.methods.probe();
+    assertEquals(Optional.empty(), proxy.methods.problem());
     assertEquals(List.of(SIMULATE), proxy.upstreamMethods());
   }
 
@@ -231,7 +244,7 @@ final class SendTransactionTest {
         SIMULATE,
         () -> {
           proxy.nowNs = (isHealthy.size() + 1) * 12_000_000_000L;
-          isHealthy.add(proxy.methods.preflight.problem().isEmpty());
+          isHealthy.add(proxy.methods.problem().isEmpty());
         });
     for (int i = 0; i < 4; i++) {
       var _ = refusal(send(BASE64, ""));
