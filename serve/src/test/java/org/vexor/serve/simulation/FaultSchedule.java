@@ -132,6 +132,8 @@ record FaultSchedule(List<Fault> faults) {
     List<Fault> all = new ArrayList<>(faults);
     for (Kind kind : kinds) {
       long firstSlot = random.nextLong(ScriptedChain.FIRST_SLOT, lastSlot() + 1);
+      // The first node must start in the first slot, at which the consumers begin.
+      firstSlot += kind == Kind.PROVIDER_RATE && firstSlot == ScriptedChain.FIRST_SLOT ? 1 : 0;
       all.add(
           new Fault(
               kind, firstSlot, Math.min(lastSlot(), firstSlot + random.nextInt(kind.maxSlots))));

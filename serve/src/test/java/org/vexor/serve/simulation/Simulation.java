@@ -143,7 +143,10 @@ final class Simulation implements AutoCloseable {
     }
     do {
       // A node that waits for its RPC node at start runs the cluster, but not the other node.
-      boolean mayStart = nodes.size() == 1 || !cluster.isRpcDown();
+      boolean mayStart =
+          nodes.size() == 1
+              || !(cluster.isRpcDown()
+                  || scenario.faults().isActive(Kind.PROVIDER_RATE, cluster.slot()));
       for (SimulatedNode node : nodes) {
         node.step(mayStart, natsSubscriber.lastBlockSlot());
       }
