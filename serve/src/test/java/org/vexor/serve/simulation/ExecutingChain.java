@@ -245,7 +245,7 @@ final class ExecutingChain {
         Optional.empty());
   }
 
-  private Block newestBlock(long slot, boolean mayBeDead) {
+  Block newestBlock(long slot, boolean mayBeDead) {
     return blocks.headMap(slot, true).reversed().values().stream()
         .filter(block -> mayBeDead || !block.isDead())
         .findFirst()

@@ -201,10 +201,20 @@ final class SendingInvariants {
   private boolean canLand(Submitted request) {
     // As in Agave, the 150 blocks of a durable nonce begin at the RPC node's height.
     int toleranceBlocks = FORK_BLOCKS + (request.usesNonce() ? SendingFaults.LAG_SLOTS : 0);
+    // A node that is far behind counts the blocks of other slots.
+    long height = chain.tip().height();
+    if (request.usesNonce() && maxLagSlots() > 0) {
+      long blocks = laggingHeight(faults.slot()) - laggingHeight(request.origin.slot());
+      height = Math.max(height, request.origin.height() + blocks);
+    }
     return !request.hasLanded
         && !chain.isCancelled(request.transaction.signatures().getFirst(), faults.slot())
         && !request.origin.isDead()
-        && chain.tip().height() + toleranceBlocks <= request.lastValidHeight();
+        && height + toleranceBlocks <= request.lastValidHeight();
+  }
+
+  private long laggingHeight(long slot) {
+    return chain.newestBlock(slot - maxLagSlots(), false).height();
   }
 
   /// Checks that each cached status, at any commitment, has the execution result of its block.
