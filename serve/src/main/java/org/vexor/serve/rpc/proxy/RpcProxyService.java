@@ -138,7 +138,7 @@ public final class RpcProxyService implements Service {
             .map(
                 problem ->
                     new ComponentStatus(
-                        "RPC calls",
+                        "preflight",
                         ComponentStatus.State.DEGRADED,
                         problem.reason(),
                         "",
