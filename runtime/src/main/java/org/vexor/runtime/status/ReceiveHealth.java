@@ -131,8 +131,10 @@ public final class ReceiveHealth {
     for (long slots = receiver.abandonedSlots(); observedAbandoned < slots; observedAbandoned++) {
       job.failed();
     }
-    for (long block = observedBlocks; block < blocks && lag().isEmpty(); block++) {
-      job.succeeded();
+    if (lag().isEmpty()) {
+      for (long block = observedBlocks; block < blocks; block++) {
+        job.succeeded();
+      }
     }
     observedBlocks = blocks;
   }

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 /// 2. **The end** is a confirmed slot, at or after the horizon, at which the lifetime is invalid,
 ///    or the blockhash is more than 150 blocks old. No later block can include the transaction.
 /// 3. **The search** of the history does not find the transaction in the finalized chain up to the
-///    end. A nonce that was never seen valid may have been used at any time, so its search needs
-///    the whole history.
+///    end. If the lifetime was never seen valid, the transaction may have landed at any time, so
+///    the search needs the whole history.
 ///
 /// Each response carries its own slot, so the steps may come from different RPC nodes. Not
 /// thread-safe.
@@ -78,7 +78,7 @@ final class ExpiryProof {
   }
 
   boolean needsWholeHistory() {
-    return lifetime instanceof Lifetime.OfNonce && !wasValid;
+    return !wasValid;
   }
 
   boolean hasEnded() {

@@ -164,6 +164,17 @@ final class StatusPollingTest extends SendTransactionFixture {
     assertEquals(Map.of(EndReason.NO_HISTORY, 1L), endings());
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, NO_HISTORY", "20, EXPIRED"})
+  void aPrunedHistorySufficesOnlyForABlockhashThatWasSeenValid(int validSlots, EndReason reason) {
+    firstAvailableSlot = 1;
+    long lastValidSlot = slot + validSlots;
+    isBlockhashValid = _ -> slot < lastValidSlot;
+    submit(newRequest());
+    advanceSlots(200);
+    assertEquals(Map.of(reason, 1L), endings());
+  }
+
   @Test
   void aNonceThatCannotBeCheckedEndsTheWait() {
     failingMethod = "isBlockhashValid";

@@ -122,7 +122,7 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
         return sendWithRpc(parsedTransactions, rpc, landing, out);
       }
     } catch (RpcException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new UserException(e.getMessage() + "; nothing was sent", e);
     }
   }
 

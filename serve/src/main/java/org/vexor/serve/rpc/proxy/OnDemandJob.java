@@ -21,8 +21,8 @@ final class OnDemandJob {
   private long probeDueNs;
 
   @FunctionalInterface
-  interface Call {
-    void run() throws IOException;
+  interface Call<T> {
+    T run() throws IOException;
   }
 
   /// @param missingResult see [JobHealth#JobHealth]
@@ -42,20 +42,31 @@ final class OnDemandJob {
     error.ifPresentOrElse(_ -> health.failed(), health::succeeded);
   }
 
-  /// Records the failure of a call, unless the client's parameters caused it.
-  void onFailure(IOException failure) {
-    if (!(failure instanceof RpcException e
-        && (e.code() == RpcOutcome.INVALID_PARAMS
-            || e.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED))) {
-      onResult(Optional.of(String.valueOf(failure.getMessage())));
+  /// Makes a client's call and records its result, unless the client's parameters made it fail.
+  <T> T call(Call<T> call) throws IOException {
+    try {
+      T result = call.run();
+      onResult(Optional.empty());
+      return result;
+    } catch (IOException e) {
+      if (!isClientError(e)) {
+        onResult(Optional.of(String.valueOf(e.getMessage())));
+      }
+      throw e;
     }
   }
 
+  private static boolean isClientError(IOException failure) {
+    return failure instanceof RpcException e
+        && (e.code() == RpcOutcome.INVALID_PARAMS
+            || e.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED);
+  }
+
   /// Makes the call if a probe is due. It blocks.
-  void probe(Call call) {
+  void probe(Call<?> call) {
     if (tryBeginProbe()) {
       try {
-        call.run();
+        var _ = call.run();
         onProbeResult(Optional.empty());
       } catch (IOException e) {
         onProbeResult(Optional.of(String.valueOf(e.getMessage())));

@@ -37,17 +37,9 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
 
   @Override
   public JsonNode call(String method, ArrayNode params) throws IOException {
-    if (!method.equals(SIMULATE)) {
-      return callUpstream(method, params);
-    }
-    try {
-      JsonNode result = simulate(params);
-      job.onResult(Optional.empty());
-      return result;
-    } catch (IOException e) {
-      job.onFailure(e);
-      throw e;
-    }
+    return method.equals(SIMULATE)
+        ? job.call(() -> simulate(params))
+        : callUpstream(method, params);
   }
 
   /// After a failure, simulates an unsigned transfer until any result arrives. It blocks.
@@ -55,7 +47,7 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
     job.probe(this::simulateTransfer);
   }
 
-  private void simulateTransfer() throws IOException {
+  private JsonNode simulateTransfer() throws IOException {
     Pubkey payer = Pubkey.fromBase58("1nc1nerator11111111111111111111111111111111");
     var transfer =
         new Transaction(
@@ -63,8 +55,8 @@ final class PreflightCalls implements SendTransactionMethod.Bank {
             new MessageBuilder(payer)
                 .add(SystemProgram.transfer(payer, payer, 0))
                 .buildLegacy(Hash.ZERO));
-    var _ =
-        simulate(Preflight.params(transfer.toByteArray(), JsonNodeFactory.instance.objectNode()));
+    return simulate(
+        Preflight.params(transfer.toByteArray(), JsonNodeFactory.instance.objectNode()));
   }
 
   private JsonNode simulate(ArrayNode params) throws IOException {

@@ -37,12 +37,17 @@ final class ProxyMethods implements RpcMethods {
   /// `qn_sendSmartTransaction`. Agave has none besides `sendTransaction`.
   private static final Pattern SENDING_METHOD = Pattern.compile("(?i)send|submit|broadcast");
 
+  private static final String GET_BLOCKHASH = "getLatestBlockhash";
+
   private final LocalNode node;
   private final RpcClient forwarding;
   private final RpcClient checking;
   private final SendTransactionMethod sendTransaction;
   private final PreflightCalls preflight;
-  private final BlockhashCalls blockhashes;
+
+  /// The results of `getLatestBlockhash` stand for those of all forwarded calls: every payment
+  /// begins with it, and unlike other methods it costs the same for any parameters.
+  private final OnDemandJob blockhashes;
 
   /// What the local node adds to the upstream node. Thread-safe.
   interface LocalNode extends SendTransactionMethod.Sender {
@@ -66,7 +71,9 @@ final class ProxyMethods implements RpcMethods {
     forwarding = upstream.forProxy(FORWARD_TIMEOUT);
     checking = upstream.forProxy(CHECK_TIMEOUT);
     preflight = new PreflightCalls(checking, clockNs);
-    blockhashes = new BlockhashCalls(checking, clockNs);
+    blockhashes =
+        new OnDemandJob(
+            "no blockhash forwarded", "check the RPC node (--rpc), and its rate limit", clockNs);
     sendTransaction = new SendTransactionMethod(preflight, node);
   }
 
@@ -94,10 +101,10 @@ final class ProxyMethods implements RpcMethods {
     return method.equals("getClusterNodes");
   }
 
-  private RpcOutcome forward(String method, RpcParams params) throws RpcException {
+  private RpcOutcome forward(String method, RpcParams params) throws IOException {
     RpcResponse response =
-        method.equals(BlockhashCalls.METHOD)
-            ? blockhashes.forward(params)
+        method.equals(GET_BLOCKHASH)
+            ? blockhashes.call(() -> checking.forward(method, params.list(), params.id()))
             : forwarding.forward(method, params.list(), params.id());
     return switch (response) {
       case RpcResponse.Result(JsonNode value) -> new RpcOutcome.Result(value);
@@ -107,13 +114,13 @@ final class ProxyMethods implements RpcMethods {
 
   /// Forwards a call of a method that has another name in some versions of Agave.
   private RpcOutcome forwardRenamed(String method, String otherName, RpcParams params)
-      throws RpcException {
+      throws IOException {
     Optional<RpcOutcome> outcome = forwardIfSupported(method, params);
     return outcome.isPresent() ? outcome.get() : forward(otherName, params);
   }
 
   private Optional<RpcOutcome> forwardIfSupported(String method, RpcParams params)
-      throws RpcException {
+      throws IOException {
     try {
       return Optional.of(forward(method, params));
     } catch (RpcException e) {
@@ -170,7 +177,7 @@ final class ProxyMethods implements RpcMethods {
   /// Repeats those calls after a failure. It blocks.
   void probe() {
     preflight.probe();
-    blockhashes.probe();
+    blockhashes.probe(() -> checking.call(GET_BLOCKHASH));
   }
 
   private static RpcOutcome unhealthy(String reason) {

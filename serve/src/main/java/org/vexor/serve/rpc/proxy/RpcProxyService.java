@@ -138,7 +138,7 @@ public final class RpcProxyService implements Service {
             .map(
                 problem ->
                     new ComponentStatus(
-                        "preflight",
+                        "preflight", // a released name; the row covers blockhashes too
                         ComponentStatus.State.DEGRADED,
                         problem.reason(),
                         "",

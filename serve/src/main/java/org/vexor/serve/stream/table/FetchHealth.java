@@ -74,14 +74,16 @@ final class FetchHealth {
   }
 
   private Problem cause() {
-    boolean hasFailedRecently =
-        failureCount > 0 && clockNs.getAsLong() - failureNs < JobHealth.TIMEOUT.toNanos();
     return new Problem(
-        hasFailedRecently
-            ? failure
-            : isBehind()
-                ? "the RPC node is %d slots behind".formatted(lagSlots)
-                : "the RPC node is too slow",
-        "check the RPC node (--rpc), and its limits for getMultipleAccounts");
+        reason(), "check the RPC node (--rpc), and its limits for getMultipleAccounts");
+  }
+
+  private String reason() {
+    if (failureCount > 0 && clockNs.getAsLong() - failureNs < JobHealth.TIMEOUT.toNanos()) {
+      return failure;
+    }
+    return isBehind()
+        ? "the RPC node is %d slots behind".formatted(lagSlots)
+        : "the RPC node is too slow";
   }
 }

@@ -90,15 +90,15 @@ final class TableRequests {
   /// Queues a table without a delay, and returns false if the queue is full.
   boolean enqueue(Pubkey key, long minContextSlot) {
     Map<Pubkey, Wait> queue = queueOf(minContextSlot);
-    if (queuedCount() >= MAX_QUEUED && !queue.containsKey(key)) {
+    Wait wait = queue.get(key);
+    if (wait == null && queuedCount() >= MAX_QUEUED) {
       // Dropping is safe, because a waiting transaction requests its table again.
       droppedCount++;
       return false;
     }
-    queue.merge(
-        key,
-        new Wait(minContextSlot, clockNs.getAsLong()),
-        (old, _) -> new Wait(Math.min(old.minContextSlot(), minContextSlot), old.sinceNs()));
+    if (wait == null || minContextSlot < wait.minContextSlot()) {
+      queue.put(key, new Wait(minContextSlot, wait == null ? clockNs.getAsLong() : wait.sinceNs()));
+    }
     return true;
   }
 
