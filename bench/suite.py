@@ -108,6 +108,7 @@ BENCHMARKS = {
     "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),
     "send-echo": Benchmark(2, PACKETS, [Run("bench/packets --only send,echo --seconds 1 " + ROUNDS)]),
     "masque": Benchmark(3, "go/masque-proxy go/masque-echo go/udp-echo go/h3-origin go/h3-fetch", [Run("bench/masque " + ROUNDS)]),
+    "masque-paths": Benchmark(10, "root ip c/wan go/masque-proxy", [Run("bench/masque --only paths " + ROUNDS)]),
     "ip-tunnels": Benchmark(2, "root ip iperf3 ping go/connect-ip-proxy go/connect-ip-client", [Run("bench/ip-tunnels " + ROUNDS)]),
     "quic": Benchmark(2, "rust/quinn-rates", [Run("bench/quic " + ROUNDS)]),
     "tpu-delivery": Benchmark(4, TPU, [Run("bench/tpu --only burst,paced " + ROUNDS)]),

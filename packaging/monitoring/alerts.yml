@@ -123,11 +123,19 @@ groups:
         annotations:
           summary: "Blocks have a format that this release cannot read; upgrade Vexor"
       - alert: VexorProxyDown
-        expr: vexor_component_state{component=~"MASQUE|MASQUE client", state!="ready"} == 1
+        expr: vexor_component_state{component=~"MASQUE|MASQUE client", state="off"} == 1
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "The MASQUE proxy is unreachable or refuses tunnels"
+      - alert: VexorTunnelDrops
+        expr: >
+          rate(vexor_proxy_dropped_client_send_queue_full_total[5m]) > 10 or rate(vexor_proxy_dropped_client_send_too_large_total[5m]) > 10
+          or rate(vexor_component_masque_dropped[5m]) > 10 or rate(vexor_component_masque_client_dropped[5m]) > 10
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Datagrams exceed the capacity or the MTU of the path between a MASQUE client and its proxy"
       - alert: VexorCertificateExpires
         expr: vexor_component_state{component="certificate", state="degraded"} == 1
         labels: { severity: warning }

@@ -101,8 +101,6 @@ class Proxy(Lane):
         await self.add_host("far", "far", "203.0.113.1", ECHO[0])
         await sh("echo 1 >/proc/sys/net/ipv4/ip_forward; nft 'table ip router { chain forward { type filter hook forward priority 0; %s drop; }; }'" % FROM_CLIENTS, self.server)
         await sh("; ".join("ip address add %s/24 dev eth0" % address for address, _ in DESTINATIONS), self.far)
-        # A filter on the clients' packets lets the echo servers' retransmissions through, and a tunnel is ready while data arrives. These limits end them within 7 s.
-        await sh("cd /proc/sys/net/ipv4; echo 2 >tcp_synack_retries; echo 4 >tcp_retries2; echo 4 >tcp_orphan_retries", self.far)
         self.echo_server = await asyncio.start_server(serve_echo, sock=bound_socket(self.far, ("0.0.0.0", ECHO[1])))
         self.tasks.append(asyncio.create_task(serve_udp_echo(self.far, DESTINATIONS[0])))
 

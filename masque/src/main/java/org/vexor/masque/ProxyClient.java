@@ -61,7 +61,10 @@ public final class ProxyClient implements AutoCloseable {
   private final MasqueClient client;
 
   private ProxyClient(
-      ClientOptions options, Optional<MarkedSockets> markedSockets, ProxyResolver resolver) {
+      ClientOptions options,
+      Optional<MarkedSockets> markedSockets,
+      ProxyResolver resolver,
+      int minPayloadBytes) {
     packetLoops = PortLoops.start("masque-packets", 1, () -> engine);
     tcpLoops =
         new MultiThreadIoEventLoopGroup(
@@ -77,7 +80,12 @@ public final class ProxyClient implements AutoCloseable {
             .orElseGet(ProxyClient::startTcpTransport);
     ownConnectionLoops = Optional.of(tcpTransport.loops()).filter(_ -> markedSockets.isEmpty());
     client =
-        MasqueClient.start(options, Optional.of(udpTransport), Optional.of(tcpTransport), resolver);
+        MasqueClient.start(
+            options,
+            Optional.of(udpTransport),
+            Optional.of(tcpTransport),
+            resolver,
+            minPayloadBytes);
   }
 
   /// Prefers epoll, which can set `TCP_USER_TIMEOUT`. Without it, a tunnel over HTTP/1.1 notices a
@@ -116,7 +124,13 @@ public final class ProxyClient implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static ProxyClient start(ClientOptions options) {
-    return new ProxyClient(options, Optional.empty(), ProxyResolver.SYSTEM);
+    return start(options, 0);
+  }
+
+  /// Starts a client that avoids HTTP/3 while the path MTU does not allow `minPayloadBytes`.
+  @API(status = API.Status.INTERNAL)
+  public static ProxyClient start(ClientOptions options, int minPayloadBytes) {
+    return new ProxyClient(options, Optional.empty(), ProxyResolver.SYSTEM, minPayloadBytes);
   }
 
   /// Starts a client for a host that routes its traffic into the tunnel. All connections to the
@@ -129,7 +143,7 @@ public final class ProxyClient implements AutoCloseable {
   @API(status = API.Status.INTERNAL)
   public static ProxyClient start(
       ClientOptions options, MarkedSockets sockets, ProxyResolver resolver) {
-    return new ProxyClient(options, Optional.of(sockets), resolver);
+    return new ProxyClient(options, Optional.of(sockets), resolver, 0);
   }
 
   /// Opens a UDP tunnel. A limited number of outgoing payloads are queued until the proxy accepts

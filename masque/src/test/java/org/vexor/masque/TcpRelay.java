@@ -62,6 +62,12 @@ public final class TcpRelay implements AutoCloseable {
     connections.forEach(channel -> channel.config().setAutoRead(!paused));
   }
 
+  /// Like [#setPaused], but data from the server still passes on the open connections.
+  public synchronized void pauseToServer() {
+    isPaused = true;
+    connections.forEach(channel -> channel.config().setAutoRead(channel.parent() == null));
+  }
+
   private synchronized void register(Channel channel) {
     connections.add(channel);
     channel.config().setAutoRead(!isPaused);

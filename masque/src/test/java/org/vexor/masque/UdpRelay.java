@@ -36,6 +36,7 @@ public final class UdpRelay implements AutoCloseable {
   private final Random random = new Random(7);
   private final Thread thread;
   private volatile boolean outage;
+  private volatile boolean dropsToServer;
   private volatile boolean rebindPending;
   private volatile int maxBytes = MAX_DATAGRAM_BYTES;
   private volatile long delayNs;
@@ -64,6 +65,11 @@ public final class UdpRelay implements AutoCloseable {
   /// Simulates an outage: while `dropAll` is true, all datagrams are silently dropped.
   public void outage(boolean dropAll) {
     outage = dropAll;
+  }
+
+  /// Starts an outage of only the direction to the server.
+  public void dropToServer() {
+    dropsToServer = true;
   }
 
   /// Emulates NAT rebinding: the relay closes its sockets towards the server, so that the server
@@ -134,7 +140,10 @@ public final class UdpRelay implements AutoCloseable {
         source != null;
         source = channel.receive(buffer.clear())) {
       buffer.flip();
-      if (outage || buffer.remaining() > maxBytes || random.nextDouble() < dropProbability) {
+      if (outage
+          || (dropsToServer && client == null)
+          || buffer.remaining() > maxBytes
+          || random.nextDouble() < dropProbability) {
         continue;
       }
       long waitNs = (client == null ? toServerShaper : toClientShaper).transmit(buffer.remaining());

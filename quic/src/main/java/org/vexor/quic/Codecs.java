@@ -19,6 +19,9 @@ final class Codecs {
   /// rebinding.
   private static final long ACTIVE_CONNECTION_ID_LIMIT = 8;
 
+  /// The length of quiche's send queue; see [DatagramSender].
+  private static final int SEND_QUEUE_DATAGRAMS = 32;
+
   private Codecs() {}
 
   static QuicClientCodecBuilder client(EndpointOptions options) {
@@ -53,7 +56,11 @@ final class Codecs {
               case BBR -> QuicCongestionControlAlgorithm.BBR;
             });
     if (options.datagramQueue() > 0) {
-      builder.datagram(options.datagramQueue(), options.datagramQueue());
+      builder.datagram(
+          options.datagramQueue(), Math.min(options.datagramQueue(), SEND_QUEUE_DATAGRAMS));
+    }
+    if (options.maxBytesPerSecond() > 0) {
+      builder.maxPacingRate(options.maxBytesPerSecond());
     }
     return builder;
   }

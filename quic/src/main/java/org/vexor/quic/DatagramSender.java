@@ -2,6 +2,8 @@ package org.vexor.quic;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import io.netty.handler.codec.quic.QuicConnectionStats;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -17,9 +19,9 @@ import org.vexor.quic.quiche.Scratch;
 /// Sends the datagrams (RFC 9221) of one connection. It calls quiche, the QUIC library, directly,
 /// because Netty reports discarded datagrams as sent.
 ///
-/// A datagram offered on another thread than the event loop first waits in this class's own bounded
-/// queue. If nothing waits there, a datagram offered on the event loop goes straight into quiche's
-/// send queue, and is dropped if that is full. The `offer` methods return false if they drop it.
+/// quiche's send queue is short, because nothing can be removed from it. A datagram waits in this
+/// class's own bounded queue if that one is full, or if it is offered on another thread than the
+/// event loop. The `offer` methods return false if they drop it.
 final class DatagramSender {
   /// The result of a write to a connection that quiche has freed; not one of quiche's error codes.
   private static final int FREED = Integer.MIN_VALUE;
@@ -29,10 +31,16 @@ final class DatagramSender {
   private static final int MAX_HELD = 64;
 
   private static final long HELD_RETRY_MS = 2;
+  private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final QuicChannel channel;
   private final DirectIoHandler directIoHandler;
   private final PathLimit sizeLimit;
+
+  /// Present with BBR; the other algorithms respond to loss themselves.
+  private final Optional<CircuitBreaker> breaker;
+
+  private final Runnable resumeTask = this::resume;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final Runnable drainTask = this::runScheduledDrain;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -53,7 +61,11 @@ final class DatagramSender {
   /// Datagrams that exceed the current path MTU while discovery may still raise it.
   private final Queue<ByteBuf> held = new ArrayDeque<>();
 
-  /// Whether quiche's send queue was full. If so, nothing is written until [#resume] is called.
+  /// The callbacks of [#isWritableOrNotify], in the order of their turns.
+  private final Queue<Runnable> waiters = new ArrayDeque<>();
+
+  /// Whether quiche's send queue was full, or the rate was too high. If so, nothing is written
+  /// until [#resume] is called.
   private boolean blocked;
 
   private volatile boolean closed;
@@ -75,6 +87,10 @@ final class DatagramSender {
     this.sizeLimit =
         new PathLimit(
             channel, options.discoverPathMtu() ? options.maxUdpPayloadBytes() : 0, pathChanged);
+    this.breaker =
+        options.congestionControl() == EndpointOptions.CongestionControl.BBR
+            ? Optional.of(new CircuitBreaker(System.nanoTime()))
+            : Optional.empty();
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, options.datagramQueue()));
   }
 
@@ -126,16 +142,14 @@ final class DatagramSender {
       return skip(payload);
     }
     if (canWriteNow() && length <= sizeLimit.maxBytes()) {
-      if (blocked) {
-        boolean _ = handleResult(WriteResult.QUEUE_FULL);
-        return skip(payload);
-      }
       Scratch scratch = Scratch.ofThread();
       ByteBuf buffer = scratch.buffer().clear();
       buffer.writeBytes(prefix).writeBytes(payload, payload.readerIndex(), payload.readableBytes());
-      boolean accepted = handleResult(write(scratch.address(), length));
-      boolean _ = skip(payload);
-      return accepted;
+      WriteResult result = write(scratch.address(), length);
+      if (result != WriteResult.QUEUE_FULL) {
+        boolean _ = skip(payload);
+        return result == WriteResult.ACCEPTED;
+      }
     }
     return enqueue(channel.alloc().directBuffer(length).writeBytes(prefix).writeBytes(payload));
   }
@@ -175,6 +189,7 @@ final class DatagramSender {
   private boolean canWriteNow() {
     return channel.eventLoop().inEventLoop()
         && connection.isPresent()
+        && !blocked
         && head.isEmpty()
         && queue.isEmpty();
   }
@@ -225,10 +240,10 @@ final class DatagramSender {
     if (payload.readableBytes() > sizeLimit.maxBytes() && channel.eventLoop().inEventLoop()) {
       return hold(payload);
     }
-    if (canWriteNow()) {
-      boolean accepted = handleResult(blocked ? WriteResult.QUEUE_FULL : write(payload));
+    WriteResult result = canWriteNow() ? write(payload) : WriteResult.QUEUE_FULL;
+    if (result != WriteResult.QUEUE_FULL) {
       payload.release();
-      return accepted;
+      return result == WriteResult.ACCEPTED;
     }
     if (!queue.offer(payload)) {
       payload.release();
@@ -244,18 +259,14 @@ final class DatagramSender {
     return true;
   }
 
-  /// Handles the result of a write that bypassed `queue`, and returns whether quiche accepted the
-  /// datagram. If quiche's queue is full, the datagram is dropped: under congestion, dropping some
-  /// datagrams is better than delaying all of them.
-  private boolean handleResult(WriteResult result) {
-    if (result == WriteResult.QUEUE_FULL) {
-      queueFull.incrementAndGet();
-      if (!blocked) {
-        blocked = true;
-        directIoHandler.resumeLater(this);
-      }
+  /// Returns whether quiche takes datagrams now. If not, `onWritable` runs once when it does. Event
+  /// loop only.
+  boolean isWritableOrNotify(Runnable onWritable) {
+    if (blocked && !closed) {
+      waiters.add(onWritable);
+      return false;
     }
-    return result == WriteResult.ACCEPTED;
+    return true;
   }
 
   private void scheduleDrain() {
@@ -276,6 +287,9 @@ final class DatagramSender {
   }
 
   private WriteResult write(long payloadAddress, int length) {
+    if (breaker.isPresent() && !tryAcquire(breaker.get(), length)) {
+      return WriteResult.QUEUE_FULL;
+    }
     DirectConnection directConnection = connection.orElseThrow();
     int result = write(directConnection, payloadAddress, length);
     if (result == QuicheCalls.DONE) {
@@ -284,6 +298,8 @@ final class DatagramSender {
       result = write(directConnection, payloadAddress, length);
     }
     if (result == QuicheCalls.DONE) {
+      blocked = true;
+      directIoHandler.resumeLater(this);
       return WriteResult.QUEUE_FULL;
     }
     if (result >= 0) {
@@ -301,6 +317,28 @@ final class DatagramSender {
     return WriteResult.DROPPED;
   }
 
+  /// Returns whether the rate allows a datagram now. If not, blocks until it does.
+  private boolean tryAcquire(CircuitBreaker rate, int length) {
+    long nowNs = System.nanoTime();
+    if (rate.isSampleDue(nowNs)) {
+      QuicConnectionPathStats path = channel.collectPathStats(0).getNow();
+      QuicConnectionStats totals =
+          channel.collectStats().getNow(); // BBR leaves a path's losses at 0
+      if (path != null && totals != null) {
+        rate.sample(totals.sentBytes(), totals.lostBytes(), path.rtt(), nowNs);
+      }
+    }
+    long waitNs = rate.acquire(length, nowNs);
+    if (waitNs > 0) {
+      blocked = true;
+      var _ =
+          channel
+              .eventLoop()
+              .schedule(resumeTask, Math.max(waitNs, MIN_PAUSE_NS), TimeUnit.NANOSECONDS);
+    }
+    return waitNs == 0;
+  }
+
   private static int write(DirectConnection directConnection, long payloadAddress, int length) {
     long address = directConnection.address();
     return address == -1 ? FREED : QuicheCalls.sendDatagram(address, payloadAddress, length);
@@ -315,6 +353,9 @@ final class DatagramSender {
   void resume() {
     blocked = false;
     drain();
+    while (!blocked && !waiters.isEmpty()) {
+      waiters.remove().run();
+    }
   }
 
   /// Moves queued datagrams to quiche until quiche's queue is full. Event loop only.
@@ -326,8 +367,6 @@ final class DatagramSender {
     while (peek().isPresent()) {
       ByteBuf next = head.orElseThrow();
       if (write(next) == WriteResult.QUEUE_FULL) {
-        blocked = true;
-        directIoHandler.resumeLater(this);
         break;
       }
       head = Optional.empty();
@@ -354,6 +393,7 @@ final class DatagramSender {
   void close() {
     closed = true;
     sizeLimit.close();
+    waiters.clear();
     held.forEach(ByteBuf::release);
     closedDrops.addAndGet(held.size());
     held.clear();

@@ -30,7 +30,9 @@ import org.apiguardian.api.API;
 ///   traffic has its own congestion control
 /// @param migration whether the peer may migrate to another address
 /// @param qlogDirectory the directory for qlog files, one per connection, or empty for no qlog
-/// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes
+/// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes. With BBR
+///   it is also the minimum
+/// @param maxBytesPerSecond limits BBR's congestion window to what this rate needs; 0 for no limit
 @API(status = API.Status.STABLE)
 public record EndpointOptions(
     Duration idleTimeout,
@@ -46,7 +48,8 @@ public record EndpointOptions(
     boolean hystart,
     boolean migration,
     Optional<Path> qlogDirectory,
-    int initialWindowPackets) {
+    int initialWindowPackets,
+    long maxBytesPerSecond) {
   /// A connection window so large that only the stream windows limit the peer. With a smaller
   /// connection window, a few unread streams can block all others (RFC 9000 §4.1).
   public static final long UNBOUNDED_BYTES = 1L << 60;
@@ -68,6 +71,8 @@ public record EndpointOptions(
   /// An initial congestion window that holds 128 transactions of 1,232 bytes, as in Agave's
   /// tpu-client-next. A burst of that size is sent without waiting for an acknowledgement.
   private static final int TPU_WINDOW_PACKETS = 132;
+
+  private static final long MAX_RTT_MS = 300;
 
   /// The default options. The connection's flow control window of 8 MiB allows 1 Gbit/s at a
   /// round-trip time of 64 ms.
@@ -132,6 +137,40 @@ public record EndpointOptions(
     }
   }
 
+  /// Creates options without a limit on the rate.
+  public EndpointOptions(
+      Duration idleTimeout,
+      int maxUdpPayloadBytes,
+      boolean discoverPathMtu,
+      int maxReceivedUdpPayloadBytes,
+      long connectionWindowBytes,
+      long streamWindowBytes,
+      long bidirectionalStreams,
+      long unidirectionalStreams,
+      int datagramQueue,
+      CongestionControl congestionControl,
+      boolean hystart,
+      boolean migration,
+      Optional<Path> qlogDirectory,
+      int initialWindowPackets) {
+    this(
+        idleTimeout,
+        maxUdpPayloadBytes,
+        discoverPathMtu,
+        maxReceivedUdpPayloadBytes,
+        connectionWindowBytes,
+        streamWindowBytes,
+        bidirectionalStreams,
+        unidirectionalStreams,
+        datagramQueue,
+        congestionControl,
+        hystart,
+        migration,
+        qlogDirectory,
+        initialWindowPackets,
+        0);
+  }
+
   /// Creates options with the initial congestion window that RFC 9002 recommends.
   public EndpointOptions(
       Duration idleTimeout,
@@ -166,6 +205,19 @@ public record EndpointOptions(
 
   public EndpointOptions withInitialWindow(int packets) {
     return with(builder -> builder.initialWindowPackets = packets);
+  }
+
+  /// Returns a copy for a link whose capacity is known. Each connection may send at that rate
+  /// whatever its packet loss, up to a round-trip time of 300 ms, and so does not yield to others.
+  public EndpointOptions withLinkCapacity(long bytesPerSecond) {
+    long packets = bytesPerSecond * MAX_RTT_MS / 1_000 / MIN_MTU_BYTES;
+    return with(
+        builder -> {
+          builder.congestionControl = CongestionControl.BBR;
+          builder.initialWindowPackets =
+              Math.clamp(packets, DEFAULT_WINDOW_PACKETS, Integer.MAX_VALUE);
+          builder.maxBytesPerSecond = bytesPerSecond;
+        });
   }
 
   public EndpointOptions withIdleTimeout(Duration timeout) {
@@ -246,6 +298,7 @@ public record EndpointOptions(
     private boolean migration;
     private Optional<Path> qlogFolder;
     private int initialWindowPackets;
+    private long maxBytesPerSecond;
 
     private Builder(EndpointOptions original) {
       idleTimeout = original.idleTimeout;
@@ -262,6 +315,7 @@ public record EndpointOptions(
       migration = original.migration;
       qlogFolder = original.qlogDirectory;
       initialWindowPackets = original.initialWindowPackets;
+      maxBytesPerSecond = original.maxBytesPerSecond;
     }
 
     private EndpointOptions build() {
@@ -279,7 +333,8 @@ public record EndpointOptions(
           hystart,
           migration,
           qlogFolder,
-          initialWindowPackets);
+          initialWindowPackets,
+          maxBytesPerSecond);
     }
   }
 

@@ -295,6 +295,13 @@ public final class QuicConnection {
     return datagrams.offer(prefix, payload);
   }
 
+  /// Returns whether a datagram would be sent without waiting for the congestion window. If not,
+  /// `onWritable` runs once when it would; callers take turns. Event loop only.
+  @API(status = API.Status.INTERNAL)
+  public boolean isDatagramWritableOrNotify(Runnable onWritable) {
+    return datagrams.isWritableOrNotify(onWritable);
+  }
+
   /// Returns the largest datagram size that the current path MTU and the peer allow, or 0 if the
   /// peer has not enabled datagrams.
   public int maxDatagramBytes() {

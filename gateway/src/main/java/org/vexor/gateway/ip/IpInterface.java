@@ -62,12 +62,14 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
         POLL_INTERVAL,
         new InboundReplies(host, tableSuffix, routes.interfaceIndex(), warnings));
     host.keep("the link and routes", HostState.ON_CHANGE, this::restoreRoutes);
+    host.keep("the precedence of the routes", HostState.ON_CHANGE, routes::requireNoOverride);
     host.keep("the DNS settings", POLL_INTERVAL, this::restoreNameServers);
     if (!options.dns().isEmpty()) {
       host.keep(
-          "the local resolver's queries",
+          "the host's DNS queries",
           RESOLVER_INTERVAL,
-          new LocalResolverCheck(
+          new ResolverCheck(
+              options.dns(),
               () -> guard.isPresent() && outage.isEmpty(),
               () -> LeakGuard.hasOnlyUnansweredQueries(guardTable)));
     }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.vexor.linux.Errno;
@@ -233,6 +234,17 @@ final class TunnelRoutes implements AutoCloseable {
       families.values().forEach(this::installRoutes);
     }
     return isDamaged;
+  }
+
+  /// Fails if a tunnel that was started earlier takes the traffic to one of this tunnel's subnets.
+  boolean requireNoOverride() {
+    OptionalInt table = routing.overridingTable(subnets);
+    if (table.isPresent()) {
+      throw new IllegalStateException(
+          "the tunnel of table %d overrides them; start this tunnel before that one"
+              .formatted(table.getAsInt()));
+    }
+    return false;
   }
 
   private boolean isIntact(InterfaceSetup device, Collection<IpPrefix> expected) {

@@ -13,16 +13,15 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// The status row of a MASQUE client.
 public final class ClientRow implements ComponentSource {
   private final TunnelHealth health;
-  private final RefusalTracker refused;
+  private final RequestHealth requests;
 
   public ClientRow(TunnelHealth health) {
-    this(health, new RefusalTracker(System::nanoTime));
+    this(health, new RequestHealth(System::nanoTime));
   }
 
-  /// @param refused tracks the refusals of the client's tunnels
-  public ClientRow(TunnelHealth health, RefusalTracker refused) {
+  public ClientRow(TunnelHealth health, RequestHealth requests) {
     this.health = health;
-    this.refused = refused;
+    this.requests = requests;
   }
 
   @Override
@@ -45,18 +44,17 @@ public final class ClientRow implements ComponentSource {
     if (status.phase() != ClientStatus.Phase.READY) {
       return Optional.of(new Problem(status.toString(), health.doctorAction()));
     }
-    return refused
-        .totalFailure()
-        .filter(refusal -> !refusal.isLoss())
-        .or(() -> refused.last().filter(refusal -> !refusal.affectsAll()))
+    return requests
+        .refusal()
         .map(
             refusal ->
                 new Problem(
                     "no tunnel to " + refusal.target() + ": " + refusal.reason(),
-                    health.action(refusal.cause())));
+                    health.action(refusal.cause())))
+        .or(health.drops()::problem);
   }
 
-  private static Metrics metrics(ClientStatus status) {
+  private Metrics metrics(ClientStatus status) {
     var metrics = new Metrics();
     metrics.gauge(
         "connected_now", "1 while connected to the proxy", status.version().isPresent() ? 1 : 0);
@@ -64,6 +62,7 @@ public final class ClientRow implements ComponentSource {
         "http_version_now",
         "HTTP version of the connection to the proxy: 3, 2, 1, or 0 without one",
         status.version().map(used -> 3 - used.ordinal()).orElse(0));
+    health.drops().addMetric(metrics);
     return metrics;
   }
 }

@@ -16,6 +16,7 @@ import org.vexor.gateway.masque.ProxyVerdict.Kind;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.link.PathMtu;
 import org.vexor.masque.tunnel.BoundEngine;
 import org.vexor.masque.tunnel.TunnelEngine;
 import org.vexor.masque.tunnel.TunnelOptions;
@@ -25,6 +26,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.route.ProxyPath;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -44,6 +46,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private final String proxy;
   private final ProxyClient client;
   private final ProxyHealthCheck healthCheck;
+  private final DropHealth drops;
 
   private MasqueNode(
       MasqueConfig config,
@@ -52,13 +55,15 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
       BiConsumer<ProxyVerdict, String> healthListener) {
     this.config = config;
     this.proxy = options.template().authority();
-    client = ProxyClient.start(options);
+    client = ProxyClient.start(options, config.hasBoundPorts() ? PathMtu.BOUND_SOLANA_BYTES : 0);
+    drops = DropHealth.of(client.client());
     healthCheck =
         new ProxyHealthCheck(
             client.client(),
             echo,
             client.connectionLoops(),
             verdict -> healthListener.accept(verdict, logLine(verdict)));
+    var _ = client.connectionLoops().scheduleWithFixedDelay(drops::sample, 1, 1, TimeUnit.SECONDS);
   }
 
   /// Starts connecting and checking the proxy's health.
@@ -206,15 +211,16 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   @Override
   public List<ComponentStatus> status() {
     ProxyVerdict now = healthCheck.verdict();
+    Optional<Problem> dropping = drops.problem().filter(_ -> now.isUsable());
     return List.of(
         new ComponentStatus(
             "MASQUE",
-            state(now.kind()),
-            now.toString(),
+            dropping.isPresent() ? ComponentStatus.State.DEGRADED : state(now.kind()),
+            now + dropping.map(problem -> "; " + problem.reason()).orElse(""),
             healthCheck.roundTripNs().isPresent()
                 ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
                 : "",
-            action(now.kind()),
+            dropping.map(Problem::action).orElse(action(now.kind())),
             metrics(now)));
   }
 
@@ -254,6 +260,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
         "connections",
         "1 while connected to the proxy",
         client.client().status().version().isPresent() ? 1 : 0);
+    drops.addMetric(metrics);
     return metrics;
   }
 

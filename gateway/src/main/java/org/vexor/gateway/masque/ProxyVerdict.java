@@ -39,9 +39,12 @@ public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String deta
     return kind == Kind.READY || kind == Kind.DEGRADED || kind == Kind.SILENT;
   }
 
-  /// Whether the kind and the HTTP version are equal. A change of the detail alone is not logged.
+  /// Whether the kind and the HTTP version are equal. A change of the detail alone is logged only
+  /// for a fallback, whose cause is often known later.
   boolean hasSameState(ProxyVerdict other) {
-    return kind == other.kind && version.equals(other.version);
+    return kind == other.kind
+        && version.equals(other.version)
+        && (kind != Kind.DEGRADED || detail.equals(other.detail));
   }
 
   /// For example `ready over HTTP/3` or `unreachable: REASON`.

@@ -14,12 +14,15 @@ import org.vexor.runtime.internal.Problem;
 /// thread-safe.
 public final class TunnelHealth {
   private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(2);
+  private static final long SAMPLE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final MasqueClient client;
   private final ProxyProbe probe;
   private final String authOption;
   private final LongSupplier clockNs;
   private final JobHealth job;
+  private final DropHealth drops;
+  private long sampleDueNs;
   private long lastSuccesses;
   private long idleFromNs;
   private volatile Optional<Problem> trafficFailure = Optional.empty();
@@ -33,19 +36,27 @@ public final class TunnelHealth {
     this.authOption = authOption;
     this.clockNs = clockNs;
     job = new JobHealth("no tunnel through " + client.options().template().authority(), clockNs);
+    drops = DropHealth.of(client);
     idleFromNs = clockNs.getAsLong();
+    sampleDueNs = idleFromNs;
   }
 
   /// Records the results since the last call. Call it at least once a second.
   ///
   /// @param successes a counter that grows only if the proxy serves the users' traffic
   /// @param failure why that traffic is failing now, if it is; a probe then proves nothing
-  /// @return whether the counter has grown
+  /// @return whether traffic has succeeded
   public boolean poll(long successes, Optional<Problem> failure) {
     long nowNs = clockNs.getAsLong();
     trafficFailure = failure;
-    if (successes != lastSuccesses) {
-      lastSuccesses = successes;
+    if (nowNs - sampleDueNs >= 0) {
+      sampleDueNs = nowNs + SAMPLE_INTERVAL_NS;
+      drops.sample();
+    }
+    boolean hasGrown = successes != lastSuccesses;
+    lastSuccesses = successes;
+    // Data also arrives from a proxy that no longer hears this client.
+    if (hasGrown && client.status().version().isPresent()) {
       idleFromNs = nowNs + IDLE_NS;
       job.succeeded();
       return true;
@@ -110,6 +121,10 @@ public final class TunnelHealth {
 
   String doctorAction() {
     return "run vexor doctor --proxy " + client.options().template().authority();
+  }
+
+  DropHealth drops() {
+    return drops;
   }
 
   MasqueClient client() {

@@ -39,6 +39,7 @@ import org.vexor.runtime.status.ConfigException;
 /// @param backend the packet backend of HTTP/3
 /// @param networkInterface for AF_XDP; empty for that of the listen address
 /// @param packetBytes the maximum size of a QUIC packet
+/// @param linkMbps the capacity of the path to each client in Mbit/s; 0 if it is unknown
 /// @param accessLog a file, or `-` for standard output
 /// @param logTargets whether the access log includes targets
 /// @param drain how long tunnels may continue after SIGTERM
@@ -61,6 +62,7 @@ public record ProxyConfig(
     BackendPreference backend,
     Optional<String> networkInterface,
     int packetBytes,
+    int linkMbps,
     Optional<String> accessLog,
     boolean logTargets,
     Duration drain,
@@ -86,6 +88,7 @@ public record ProxyConfig(
           "backend",
           "interface",
           "packet_bytes",
+          "link_mbps",
           "access_log",
           "log_targets",
           "drain_seconds",
@@ -131,6 +134,7 @@ public record ProxyConfig(
           BackendPreference.UDP,
           Optional.empty(),
           ProxyOptions.PACKET_BYTES,
+          0,
           Optional.empty(),
           false,
           Duration.ZERO,
@@ -169,6 +173,7 @@ public record ProxyConfig(
         table.parse("backend", ProxyConfig::backend).orElse(DEFAULT.backend),
         table.text("interface"),
         table.integer("packet_bytes").orElse(DEFAULT.packetBytes),
+        table.integer("link_mbps").orElse(DEFAULT.linkMbps),
         table.text("access_log"),
         table.flag("log_targets").orElse(false),
         table.seconds("drain_seconds").orElse(DEFAULT.drain),
@@ -225,6 +230,7 @@ public record ProxyConfig(
             Map.entry("backend", backend == other.backend),
             Map.entry("interface", networkInterface.equals(other.networkInterface)),
             Map.entry("packet_bytes", packetBytes == other.packetBytes),
+            Map.entry("link_mbps", linkMbps == other.linkMbps),
             Map.entry("access_log", accessLog.equals(other.accessLog)),
             Map.entry("drain_seconds", drain.equals(other.drain)),
             Map.entry("connection and DNS lookup limits", sameStartupLimits(limits, other.limits)));

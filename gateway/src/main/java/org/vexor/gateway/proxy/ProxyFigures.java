@@ -174,7 +174,7 @@ public final class ProxyFigures {
     }
   }
 
-  private static long sum(MasqueProxy proxy, ToLongFunction<FlowCounters> counter) {
+  static long sum(MasqueProxy proxy, ToLongFunction<FlowCounters> counter) {
     return proxy.sockets().flows().stream().mapToLong(counter).sum();
   }
 

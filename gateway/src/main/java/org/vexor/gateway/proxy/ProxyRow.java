@@ -3,6 +3,12 @@ package org.vexor.gateway.proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.vexor.gateway.masque.DropHealth;
+import org.vexor.masque.http.FlowCounters;
+import org.vexor.masque.http.FlowDrop;
+import org.vexor.masque.ip.proxy.IpCounters;
+import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.runtime.internal.Problem;
@@ -16,11 +22,30 @@ final class ProxyRow implements ComponentSource {
 
   private final ListenerHealth listeners;
   private final CertificateExpiry certificate;
+  private final DropHealth drops;
 
   ProxyRow(MasqueProxy proxy, ListenerHealth listeners, CertificateExpiry certificate) {
+    drops =
+        new DropHealth(
+            () ->
+                ProxyFigures.sum(proxy, FlowCounters::sent) + packets(proxy, IpCounters::toClients),
+            () ->
+                ProxyFigures.sum(proxy, flows -> flows.total(FlowDrop.SEND_QUEUE_FULL))
+                    + packets(proxy, ip -> ip.dropped(IpDrop.QUEUE_FULL)),
+            () -> ProxyFigures.sum(proxy, flows -> flows.total(FlowDrop.SEND_TOO_LARGE)),
+            System::nanoTime);
     this.proxy = proxy;
     this.listeners = listeners;
     this.certificate = certificate;
+  }
+
+  private static long packets(MasqueProxy proxy, ToLongFunction<IpCounters> counter) {
+    return proxy.ip().map(ip -> counter.applyAsLong(ip.counters())).orElse(0L);
+  }
+
+  /// Call it once a second.
+  void sample() {
+    drops.sample();
   }
 
   /// Why the proxy refuses new clients; empty if it accepts them.
@@ -40,7 +65,7 @@ final class ProxyRow implements ComponentSource {
   public List<ComponentStatus> status() {
     Map<String, Number> metrics = ProxyFigures.of(proxy);
     long others = proxy.counters().open(TunnelKind.IP) + proxy.counters().open(TunnelKind.BIND);
-    Optional<Problem> problem = problem().or(listeners::quicProblem);
+    Optional<Problem> problem = problem().or(listeners::quicProblem).or(drops::problem);
     return List.of(
         new ComponentStatus(
             "MASQUE proxy",

@@ -172,6 +172,7 @@ public final class ProxyService implements AutoCloseable {
       }
       if (poll % POLLS_PER_SECOND == 0) {
         boolean _ = rates.sample();
+        row.sample();
         if (staked.filter(StakedNodes::poll).isPresent()) {
           reload.requestReload();
         }

@@ -21,6 +21,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
+import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.tls.ClientCertificate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
@@ -28,6 +29,8 @@ import org.vexor.runtime.status.ConfigException;
 
 /// Converts a [ProxyConfig] into the options and settings of the proxy library.
 public final class ProxySetup {
+  private static final int MAX_LINK_MBPS = 10_000;
+
   private ProxySetup() {}
 
   /// The listen address.
@@ -103,18 +106,23 @@ public final class ProxySetup {
                 .withClientCertificate(ClientCertificate.REQUESTED);
       }
       return new ProxyOptions(
-          config.name(),
-          listen,
-          tls,
-          config.cores(),
-          true,
-          true,
-          ProxyOptions.quic(config.limits().streamsPerConnection())
-              .withPathMtu(config.packetBytes(), true),
-          packets(config));
+          config.name(), listen, tls, config.cores(), true, true, quic(config), packets(config));
     } catch (IllegalArgumentException | UncheckedIOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static EndpointOptions quic(ProxyConfig config) throws ConfigException {
+    if (config.linkMbps() < 0 || config.linkMbps() > MAX_LINK_MBPS) {
+      throw new ConfigException(
+          "link_mbps = %d: must be between 0 and %d".formatted(config.linkMbps(), MAX_LINK_MBPS));
+    }
+    EndpointOptions quic =
+        ProxyOptions.quic(config.limits().streamsPerConnection())
+            .withPathMtu(config.packetBytes(), true);
+    return config.linkMbps() == 0
+        ? quic
+        : quic.withLinkCapacity(config.linkMbps() * 1_000_000L / Byte.SIZE);
   }
 
   private static Selection packets(ProxyConfig config) throws ConfigException {

@@ -3,6 +3,7 @@ package org.vexor.gateway.transparent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
@@ -18,6 +19,11 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
   public RedirectRules {
     only = List.copyOf(only);
     outside = List.copyOf(outside);
+  }
+
+  /// Returns a copy that does not capture these destinations either.
+  RedirectRules except(List<Network> networks) {
+    return new RedirectRules(only, Stream.concat(outside.stream(), networks.stream()).toList());
   }
 
   /// Rules that mark local traffic, which policy routing sends to the loopback, and divert it there

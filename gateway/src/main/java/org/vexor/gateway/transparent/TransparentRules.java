@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.host.NftTable;
@@ -35,6 +37,7 @@ public final class TransparentRules implements AutoCloseable {
   private static final List<Network> SAMPLE_DESTINATIONS =
       List.of(Network.parse("192.88.99.1"), Network.parse("3fff::1"));
 
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final String TABLE = "inet vexor_transparent";
   private static final String ALREADY_RUNNING =
       "another `vexor tunnel transparent` is running in this network namespace; stop it first";
@@ -52,10 +55,11 @@ public final class TransparentRules implements AutoCloseable {
   /// Installs the rules, with TPROXY or else REDIRECT, and has `host` keep them. This object closes
   /// `host`.
   ///
+  /// @param traffic called every second, since the exempt destinations may change
   /// @throws IllegalStateException if the kernel supports neither, `nft` fails, or another instance
   ///   is running
   public static TransparentRules open(
-      HostState host, RedirectRules traffic, TransparentFront front) {
+      HostState host, Supplier<RedirectRules> traffic, TransparentFront front) {
     // A second instance must not touch the policy routing, even before the first has its table.
     NamespaceLock lock =
         NamespaceLock.tryAcquire("vexor-transparent")
@@ -72,11 +76,11 @@ public final class TransparentRules implements AutoCloseable {
   }
 
   private static TransparentRules install(
-      HostState host, RedirectRules traffic, TransparentFront front, NamespaceLock lock) {
+      HostState host, Supplier<RedirectRules> traffic, TransparentFront front, NamespaceLock lock) {
     if (!NftTable.deleteStale(TABLE)) {
       throw new IllegalStateException(ALREADY_RUNNING);
     }
-    boolean ownRoutes = traffic.only().isEmpty();
+    boolean ownRoutes = traffic.get().only().isEmpty();
     MarkedRoutes routes;
     try {
       routes =
@@ -90,13 +94,13 @@ public final class TransparentRules implements AutoCloseable {
       throw new IllegalStateException(e.getMessage(), e);
     }
     try {
-      if (NftTable.open(host, TABLE, traffic.tproxy(front.tcp(), front.udp()))
+      if (openTable(host, TABLE, () -> traffic.get().tproxy(front.tcp(), front.udp()))
           instanceof NftTable.Attempt.Done) {
         host.keep("the policy routing", HostState.ON_CHANGE, () -> restore(routes));
         host.keep(
             "the capture of new connections",
             HostState.ON_CHANGE,
-            () -> requireNoOverride(routes, traffic));
+            () -> requireNoOverride(routes, traffic.get()));
         return new TransparentRules(lock, host, Optional.of(routes));
       }
     } catch (IllegalStateException e) {
@@ -104,18 +108,31 @@ public final class TransparentRules implements AutoCloseable {
       throw e;
     }
     routes.close();
-    var outside = new ArrayList<>(traffic.outside());
-    if (ownRoutes) {
-      outside.addAll(connectedNetworks());
-    }
-    return switch (NftTable.open(
-        host, TABLE, new RedirectRules(traffic.only(), outside).redirect(front.tcp()))) {
+    List<Network> connected = ownRoutes ? connectedNetworks() : List.of();
+    return switch (openTable(
+        host, TABLE, () -> traffic.get().except(connected).redirect(front.tcp()))) {
       case NftTable.Attempt.Done _ -> new TransparentRules(lock, host, Optional.empty());
       case NftTable.Attempt.Refused refused ->
           throw new IllegalStateException(
               "this kernel has neither TPROXY nor REDIRECT for nftables (modules nft_tproxy, nft_redir): "
                   + refused.reason());
     };
+  }
+
+  /// Creates a table, and has `host` keep it at the current rules.
+  private static NftTable.Attempt openTable(
+      HostState host, String name, Supplier<List<String>> rules) {
+    NftTable.Attempt attempt = NftTable.open(host, name, rules.get());
+    if (attempt instanceof NftTable.Attempt.Done(NftTable table)) {
+      host.keep(
+          "the exemptions of nftables table " + name,
+          POLL_INTERVAL,
+          () -> {
+            table.update(rules.get());
+            return false;
+          });
+    }
+    return attempt;
   }
 
   private static boolean restore(MarkedRoutes routes) throws IOException {
@@ -175,13 +192,15 @@ public final class TransparentRules implements AutoCloseable {
   /// @param listeners one for each address family
   /// @return the reason if the kernel cannot
   /// @throws IllegalStateException if `nft` fails
-  public Optional<String> captureBridges(RedirectRules traffic, List<Endpoint> listeners) {
+  public Optional<String> captureBridges(
+      Supplier<RedirectRules> traffic, List<Endpoint> listeners) {
     if (routes.isEmpty()) {
       return Optional.of("this kernel has no TPROXY");
     }
+    List<Network> connected = connectedNetworks();
     for (Endpoint listener : listeners) {
       String name = (listener.isIpv4() ? "ip" : "ip6") + " vexor_bridges";
-      if (NftTable.open(host, name, traffic.bridges(listener.isIpv4(), connectedNetworks()))
+      if (openTable(host, name, () -> traffic.get().bridges(listener.isIpv4(), connected))
           instanceof NftTable.Attempt.Refused(String reason)) {
         return Optional.of(
             "the kernel needs nft_dup, nft_socket, and nft_fib in the forward hook: " + reason);

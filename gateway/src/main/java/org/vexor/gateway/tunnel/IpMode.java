@@ -61,7 +61,7 @@ public final class IpMode implements TunnelMode {
     observed =
         new ObservedPort(
             port,
-            key -> events.refusals().unanswered(key, "no response to TCP, ICMP or DNS packets"));
+            key -> events.requests().onUnanswered(key, "no response to TCP, ICMP or DNS packets"));
     tunnel = IpTunnel.open(proxy, template, scope, observed, configuration);
   }
 

@@ -3,7 +3,7 @@ package org.vexor.gateway.tunnel;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.vexor.gateway.masque.RefusalTracker;
+import org.vexor.gateway.masque.RequestHealth;
 import org.vexor.masque.ip.packet.IcmpError;
 import org.vexor.masque.ip.packet.IpHeader;
 import org.vexor.masque.ip.port.IpPort;
@@ -15,7 +15,7 @@ import org.vexor.packet.EngineThread;
 final class ObservedPort implements IpPort {
   private static final int TCP = 6;
   private static final int UDP = 17;
-  private static final int UDP_PORTS_BYTES = 4;
+  private static final int PORTS_BYTES = 4;
 
   private final IpPort port;
   private final Consumer<String> onRequest;
@@ -24,7 +24,7 @@ final class ObservedPort implements IpPort {
   private long responses;
 
   /// @param onRequest called, while no responses arrive, for each packet that expects one. The
-  ///   argument identifies its destination host or its DNS query.
+  ///   argument identifies its flow.
   ObservedPort(IpPort port, Consumer<String> onRequest) {
     this.port = port;
     this.onRequest = onRequest;
@@ -58,12 +58,14 @@ final class ObservedPort implements IpPort {
       return;
     }
     int ports = packet.readerIndex() + header.payloadOffset();
-    if (header.protocol() == TCP || header.isIcmp()) {
-      onRequest.accept(header.targetHigh() + ":" + header.targetLow());
-    } else if (header.protocol() == UDP
-        && ports + UDP_PORTS_BYTES <= packet.writerIndex()
-        && packet.getUnsignedShort(ports + Short.BYTES) == RefusalTracker.DNS_PORT) {
-      onRequest.accept("query from port " + packet.getUnsignedShort(ports));
+    String host = header.targetHigh() + ":" + header.targetLow();
+    if (header.isIcmp()) {
+      onRequest.accept(host);
+    } else if (ports + PORTS_BYTES <= packet.writerIndex()
+        && (header.protocol() == TCP
+            || (header.protocol() == UDP
+                && packet.getUnsignedShort(ports + Short.BYTES) == RequestHealth.DNS_PORT))) {
+      onRequest.accept(host + " from port " + packet.getUnsignedShort(ports));
     }
   }
 

@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
@@ -42,10 +43,12 @@ public final class TransparentMode implements TunnelMode {
     this.events = events;
     UriTemplate template = proxy.client().options().template();
     List<Network> only = selection.only();
-    var traffic =
-        new RedirectRules(
-            only,
-            Stream.concat(directHosts(template.host()), selection.outside().stream()).toList());
+    List<Network> fixed =
+        Stream.concat(hosts(resolve(template.host())), selection.outside().stream()).toList();
+    Supplier<RedirectRules> traffic =
+        () ->
+            new RedirectRules(
+                only, Stream.concat(hosts(NameServers.ofHost()), fixed.stream()).toList());
     listener = TransparentFront.start(proxy.client(), limits, events);
     host = new HostState(warning -> report(Level.WARNING, warning));
     // IPv6 destinations are selected, but there is no IPv6 listener.
@@ -92,13 +95,16 @@ public final class TransparentMode implements TunnelMode {
     host.start();
   }
 
-  /// The host's name servers, and the proxy's host, which refuses tunnels to itself.
-  private static Stream<Network> directHosts(String proxy) {
+  private static Stream<Network> hosts(List<InetAddress> addresses) {
+    return addresses.stream()
+        .map(each -> Endpoint.of(each, 0))
+        .map(each -> new Network(each.high(), each.low(), 128));
+  }
+
+  /// The addresses of the proxy's host, which refuses tunnels to itself.
+  private static List<InetAddress> resolve(String proxy) {
     try {
-      return Stream.concat(
-              NameServers.ofHost().stream(), Stream.of(InetAddress.getAllByName(proxy)))
-          .map(each -> Endpoint.of(each, 0))
-          .map(each -> new Network(each.high(), each.low(), 128));
+      return List.of(InetAddress.getAllByName(proxy));
     } catch (UnknownHostException e) {
       throw new IllegalStateException("cannot resolve the host of --proxy: " + e.getMessage(), e);
     }

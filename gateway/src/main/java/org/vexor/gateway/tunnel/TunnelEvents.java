@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.vexor.gateway.masque.RefusalCause;
-import org.vexor.gateway.masque.RefusalTracker;
+import org.vexor.gateway.masque.RequestHealth;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
@@ -30,7 +30,7 @@ public final class TunnelEvents implements FrontListener {
   private final String proxy;
   private final Consumer<Event> sink;
   private final Map<UdpTarget, String> lastReported = new HashMap<>();
-  private final RefusalTracker refusals = new RefusalTracker(System::nanoTime);
+  private final RequestHealth requests = new RequestHealth(System::nanoTime);
   private final LongAdder tcpSuccesses = new LongAdder();
   private final DatagramSizes sizes = new DatagramSizes();
 
@@ -47,8 +47,8 @@ public final class TunnelEvents implements FrontListener {
     this.sink = sink;
   }
 
-  RefusalTracker refusals() {
-    return refusals;
+  RequestHealth requests() {
+    return requests;
   }
 
   @Override
@@ -56,7 +56,7 @@ public final class TunnelEvents implements FrontListener {
     if (response.isSuccess()) {
       tcpSuccesses.increment();
     }
-    refusals.tcpResponse(target, response);
+    requests.onTcpResponse(target, response);
   }
 
   @Override
@@ -127,15 +127,15 @@ public final class TunnelEvents implements FrontListener {
   @Override
   public void udpState(UdpTarget target, UdpTunnel tunnel, TunnelState state) {
     state(target, state);
+    requests.onState(target, state);
     // A flow that has had a response is only being reopened.
     if (state instanceof TunnelState.Open && tunnel.counters().received() == 0) {
-      refusals.onNewFlow(target);
+      requests.onNewFlow(target);
     }
   }
 
   @Override
   public synchronized void state(UdpTarget target, TunnelState state) {
-    refusals.state(target, state);
     switch (state) {
       case TunnelState.Refused refused -> {
         boolean concernsClient =

@@ -51,7 +51,7 @@ public final class TunnelRunner implements AutoCloseable {
                     new CertificateExpiry(
                         () -> client.options().tls().identity().orElseThrow().certificates(),
                         "renew --cert"));
-    components.add(new ClientRow(health, events.refusals()));
+    components.add(new ClientRow(health, events.requests()));
     components.add(
         () ->
             mode.problem().stream()
@@ -93,22 +93,12 @@ public final class TunnelRunner implements AutoCloseable {
   private Optional<Problem> trafficFailure() {
     return mode.problem()
         .or(limits::currentProblem)
-        .or(events.refusals()::egressFailure)
+        .or(events.requests()::egressFailure)
         .or(
             () ->
                 FileDescriptors.PROCESS
                     .recentFailure()
-                    .map(why -> new Problem(why, FileDescriptors.REMEDY)))
-        .or(
-            () ->
-                events
-                    .refusals()
-                    .totalFailure()
-                    .map(
-                        refusal ->
-                            new Problem(
-                                refusal.target() + ": " + refusal.reason(),
-                                health.action(refusal.cause()))));
+                    .map(why -> new Problem(why, FileDescriptors.REMEDY)));
   }
 
   /// Runs the periodic work on the calling thread until `isDone`.
@@ -116,7 +106,7 @@ public final class TunnelRunner implements AutoCloseable {
     for (long poll = 1; !isDone.getAsBoolean(); poll++) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / POLLS_PER_SECOND);
       if (health.poll(mode.received() + events.tcpSuccesses(), trafficFailure())) {
-        events.refusals().trafficSucceeded();
+        events.requests().onTraffic();
       }
       if (mode.reportsDatagramSize()) {
         events.sampleDatagramSize(proxy.client().maxPayloadBytes());

@@ -22,7 +22,7 @@ public final class UdpMode implements TunnelMode {
   /// @throws IllegalStateException if a port cannot be bound
   public UdpMode(ProxyClient proxy, TunnelEvents events, List<Port> ports, FrontLimits limits) {
     targets = ports.stream().map(Port::target).distinct().toList();
-    events.refusals().setFixedTargets(targets);
+    events.requests().setFixedTargets(targets);
     try {
       for (Port port : ports) {
         UdpFront listener =

@@ -68,14 +68,15 @@ final class ObservedPortTest {
   }
 
   @Test
-  void eachHostAndEachDnsQueryIsOneRequest() {
+  void eachFlowIsOneRequest() {
     host.packet(packet("192.0.2.1", TCP, "c0000050"));
-    host.packet(packet("192.0.2.1", ICMP, ECHO_REQUEST));
+    host.packet(packet("192.0.2.1", TCP, "c0000050"));
     assertEquals(1, requests.size());
+    host.packet(packet("192.0.2.1", TCP, "c0010050"));
     host.packet(packet("192.0.2.2", ICMP, ECHO_REQUEST));
-    host.packet(packet("192.0.2.1", UDP, "c0000035"));
-    host.packet(packet("192.0.2.1", UDP, "c0010035"));
-    assertEquals(4, requests.size());
+    host.packet(packet("192.0.2.1", UDP, "c0020035"));
+    host.packet(packet("192.0.2.1", UDP, "c0030035"));
+    assertEquals(5, requests.size());
   }
 
   @Test

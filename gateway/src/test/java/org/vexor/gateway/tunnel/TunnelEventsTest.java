@@ -30,6 +30,6 @@ final class TunnelEventsTest {
           tunnel,
           new TunnelState.Open(HttpVersion.HTTP_3, true, List.of()));
     }
-    assertEquals(received == 0, events.refusals().egressFailure().isPresent());
+    assertEquals(received == 0, events.requests().egressFailure().isPresent());
   }
 }

@@ -20,6 +20,15 @@ public record IpPrefix(long high, long low, int bits) {
     return isIpv4() ? bits - MAPPED_BITS : bits;
   }
 
+  /// Whether `other` is of the same address family, and lies within this prefix.
+  boolean covers(IpPrefix other) {
+    int commonBits =
+        high == other.high
+            ? Long.SIZE + Long.numberOfLeadingZeros(low ^ other.low)
+            : Long.numberOfLeadingZeros(high ^ other.high);
+    return isIpv4() == other.isIpv4() && bits <= Math.min(commonBits, other.bits);
+  }
+
   AddressFamily family() {
     return isIpv4() ? AddressFamily.INET : AddressFamily.INET6;
   }

@@ -3,6 +3,7 @@ package org.vexor.linux.netlink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -180,6 +181,25 @@ public final class TunnelRouting implements AutoCloseable {
         .filter(each -> new IpPrefix(each.high(), each.low(), each.prefix()).length() == 0)
         .map(each -> each.route().interfaceIndex())
         .collect(Collectors.toSet());
+  }
+
+  /// Returns the table of another tunnel whose rules come first, if it has a route that covers one
+  /// of these subnets.
+  ///
+  /// @throws KernelException if the kernel refuses
+  @API(status = API.Status.INTERNAL)
+  public OptionalInt overridingTable(Set<IpPrefix> subnets) {
+    if (base == FIRST_PRIORITY || subnets.isEmpty()) {
+      return OptionalInt.empty();
+    }
+    return NetworkReader.routes(socket).stream()
+        .filter(each -> each.table() >= FIRST_PRIORITY && each.table() < base)
+        .filter(
+            each ->
+                subnets.stream()
+                    .anyMatch(new IpPrefix(each.high(), each.low(), each.prefix())::covers))
+        .mapToInt(RouteEntry::table)
+        .min();
   }
 
   private void addRules(List<RuleRequest> rules, AddressFamily family, Selectors wanted) {

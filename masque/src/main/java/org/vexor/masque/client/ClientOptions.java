@@ -69,6 +69,7 @@ public record ClientOptions(
             .withStreams(0, UNIDIRECTIONAL_STREAMS)
             .withWindows(
                 EndpointOptions.UNBOUNDED_BYTES, EndpointOptions.DEFAULT.streamWindowBytes())
+            .withCongestionControl(EndpointOptions.CongestionControl.BBR)
             .withHystart(false),
         Http3Options.CLIENT,
         ClientTimeouts.DEFAULT,

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.FlowCounters;
+import org.vexor.masque.http.FlowDrop;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.internal.Listeners;
 import org.vexor.masque.uri.UdpTarget;
@@ -32,7 +33,7 @@ final class ManagedTunnel implements UdpTunnel {
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
   private final Runnable drainTask = this::drain;
-  private final FlowCounters flowCounters = new FlowCounters();
+  private final FlowCounters flowCounters;
   private final AtomicLong offeredCount = new AtomicLong();
   private final AtomicLong queueFullDrops = new AtomicLong();
   private final AtomicLong notOpenDrops = new AtomicLong();
@@ -66,6 +67,7 @@ final class ManagedTunnel implements UdpTunnel {
     this.target = target;
     this.listener = listener;
     this.connections = connections;
+    this.flowCounters = new FlowCounters(connections.flowCounters());
     this.initialQueueSize = Math.min(queue, initialQueueSize);
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, queue));
   }
@@ -83,6 +85,7 @@ final class ManagedTunnel implements UdpTunnel {
       return drop(payload, notOpenDrops);
     }
     if (!queue.offer(payload)) {
+      connections.flowCounters().dropped(FlowDrop.SEND_QUEUE_FULL);
       return drop(payload, queueFullDrops);
     }
     if (closed) {

@@ -11,12 +11,14 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.vexor.base.internal.Shutdown;
 import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.link.Destination;
 import org.vexor.masque.link.Dialer;
 import org.vexor.masque.link.Http3Dialer;
+import org.vexor.masque.link.PathMtu;
 import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.link.QuicEndpoints;
 import org.vexor.masque.link.TcpDialer;
@@ -45,7 +47,8 @@ public final class MasqueClient implements AutoCloseable {
       ClientOptions options,
       Optional<DatagramTransport> udp,
       Optional<TcpTransport> tcp,
-      ProxyResolver resolver) {
+      ProxyResolver resolver,
+      int minPayloadBytes) {
     Destination proxy =
         new Destination(options.template().host(), options.template().port(), resolver);
     var dialers = new ArrayList<Dialer>();
@@ -67,6 +70,9 @@ public final class MasqueClient implements AutoCloseable {
                     new TcpDialer(
                         proxy, each, options.tls(), tcpVersions, options.timeouts().handshake()));
     tcpDialer.ifPresent(dialers::add);
+    if (dialers.size() > 1) {
+      dialers.set(0, PathMtu.require(dialers.getFirst(), minPayloadBytes));
+    }
     if (dialers.isEmpty()) {
       throw new IllegalArgumentException(
           "no transport for HTTP versions "
@@ -80,7 +86,8 @@ public final class MasqueClient implements AutoCloseable {
             .next();
     statusPublisher =
         new StatusPublisher(options.template().authority(), options.versions().getFirst());
-    connections = new ProxyConnections(controlLoop, options, dialers, statusPublisher);
+    connections =
+        new ProxyConnections(controlLoop, options, dialers, statusPublisher, minPayloadBytes);
   }
 
   /// Creates a client and starts connecting.
@@ -100,7 +107,19 @@ public final class MasqueClient implements AutoCloseable {
       Optional<DatagramTransport> udp,
       Optional<TcpTransport> tcp,
       ProxyResolver resolver) {
-    var client = new MasqueClient(options, udp, tcp, resolver);
+    return start(options, udp, tcp, resolver, 0);
+  }
+
+  /// Creates a client that avoids HTTP/3 while the path MTU does not allow `minPayloadBytes`. If it
+  /// may use no other version, it is degraded instead.
+  @API(status = API.Status.INTERNAL)
+  public static MasqueClient start(
+      ClientOptions options,
+      Optional<DatagramTransport> udp,
+      Optional<TcpTransport> tcp,
+      ProxyResolver resolver,
+      int minPayloadBytes) {
+    var client = new MasqueClient(options, udp, tcp, resolver, minPayloadBytes);
     client.controlLoop.execute(client.connections::start);
     return client;
   }
@@ -168,6 +187,12 @@ public final class MasqueClient implements AutoCloseable {
       tcpDialer.ifPresent(each -> each.updateTls(tls));
     }
     connections.updateCredentials(tls, credentials);
+  }
+
+  /// The payload counters of all UDP and IP tunnels, including closed ones.
+  @API(status = API.Status.INTERNAL)
+  public FlowCounters flowCounters() {
+    return connections.flowCounters();
   }
 
   /// The tunnels that are not closed.

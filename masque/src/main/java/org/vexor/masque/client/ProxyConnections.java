@@ -11,10 +11,12 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.link.Dialer;
+import org.vexor.masque.link.PathMtu;
 import org.vexor.masque.link.ProxyLink;
 import org.vexor.quic.tls.TlsOptions;
 
@@ -27,22 +29,33 @@ import org.vexor.quic.tls.TlsOptions;
 /// connection is retired when one with a more preferred HTTP version becomes active, when the proxy
 /// sends GOAWAY, or when it is suspect, which means that the proxy has stopped responding on it.
 final class ProxyConnections {
+  private static final String CAPSULES_IGNORED =
+      "QUIC datagrams were not negotiated and capsules get no response; the proxy may not support them";
+
   private final EventLoop controlLoop;
   private final StatusPublisher status;
+  private final int minPayloadBytes;
   private final Failback failback;
   private final LinkOpener linkOpener;
   private final TunnelOpener tunnels;
   private final RequestDispatcher requests;
   private final List<LinkState> activeLinks = new ArrayList<>();
   private final Set<LinkState> retiredLinks = new LinkedHashSet<>();
+  private final FlowCounters flowCounters = FlowCounters.shared();
   private volatile ClientOptions options;
   private boolean closed;
 
   /// Creates an instance that connects once [#start] is called.
   ///
   /// @param dialers the dialers, in order of preference
+  /// @param minPayloadBytes the payload size that the path MTU must allow
   ProxyConnections(
-      EventLoop controlLoop, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
+      EventLoop controlLoop,
+      ClientOptions options,
+      List<Dialer> dialers,
+      StatusPublisher status,
+      int minPayloadBytes) {
+    this.minPayloadBytes = minPayloadBytes;
     this.controlLoop = controlLoop;
     this.options = options;
     this.status = status;
@@ -54,6 +67,11 @@ final class ProxyConnections {
 
   EventLoop controlLoop() {
     return controlLoop;
+  }
+
+  /// The totals of all tunnels. Thread-safe.
+  FlowCounters flowCounters() {
+    return flowCounters;
   }
 
   TunnelOpener tunnels() {
@@ -78,7 +96,7 @@ final class ProxyConnections {
   void start() {
     linkOpener.race();
     schedulePeriodic(options.timeouts().probeInterval(), this::probe);
-    schedulePeriodic(options.timeouts().probeInterval(), this::checkCapsules);
+    schedulePeriodic(options.timeouts().probeInterval(), this::checkLimitations);
     schedulePeriodic(options.timeouts().http3RetryInterval(), this::tryPreferredVersion);
   }
 
@@ -255,10 +273,20 @@ final class ProxyConnections {
     return allLinks;
   }
 
-  /// Updates the client's status with whether the proxy appears to ignore DATAGRAM capsules.
-  private void checkCapsules() {
-    if (!activeLinks.isEmpty()) {
-      status.setCapsulesIgnored(tunnels.areCapsulesIgnored(System.nanoTime()));
+  /// Reports a connection that does not carry all payloads.
+  private void checkLimitations() {
+    if (activeLinks.isEmpty()) {
+      return;
+    }
+    boolean areCapsulesIgnored = tunnels.areCapsulesIgnored(System.nanoTime());
+    int maxBytes = maxPayloadBytes();
+    if (maxBytes < minPayloadBytes
+        && activeLinks
+            .getFirst()
+            .isOlderThan(options.timeouts().probeInterval(), PathMtu.DISCOVERY_TIME)) {
+      status.setLimitation(PathMtu.tooSmall(maxBytes, minPayloadBytes) + "; allow HTTP/2");
+    } else {
+      status.setLimitation(areCapsulesIgnored ? CAPSULES_IGNORED : "");
     }
   }
 

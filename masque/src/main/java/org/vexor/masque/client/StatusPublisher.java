@@ -17,10 +17,6 @@ import org.vexor.masque.internal.Listeners;
 final class StatusPublisher {
   private static final System.Logger LOG = System.getLogger(StatusPublisher.class.getName());
 
-  private static final String CAPSULES_IGNORED =
-      "QUIC datagrams were not negotiated and capsules get no response; the proxy may not "
-          + "support them";
-
   private final String proxyAuthority;
   private final HttpVersion preferredVersion;
   private final List<Consumer<ClientStatus>> listeners = new CopyOnWriteArrayList<>();
@@ -64,14 +60,11 @@ final class StatusPublisher {
     }
   }
 
-  /// Sets whether the proxy appears to ignore DATAGRAM capsules. While it does, a connection that
-  /// would be ready is reported as degraded.
-  void setCapsulesIgnored(boolean newValue) {
-    boolean isReportedAsIgnored = status.reason().equals(CAPSULES_IGNORED);
-    if (newValue && status.phase() == Phase.READY) {
-      updateStatus(Phase.DEGRADED, status.version(), CAPSULES_IGNORED);
-    } else if (!newValue && isReportedAsIgnored) {
-      updateStatus(Phase.READY, status.version(), "");
+  /// Sets why some payloads do not pass, or empty if all do. It makes a connection over the
+  /// preferred version degraded.
+  void setLimitation(String reason) {
+    if (status.version().filter(preferredVersion::equals).isPresent()) {
+      updateStatus(reason.isEmpty() ? Phase.READY : Phase.DEGRADED, status.version(), reason);
     }
   }
 

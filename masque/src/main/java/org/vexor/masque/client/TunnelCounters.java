@@ -4,8 +4,9 @@ import java.util.Map;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.FlowDrop;
 
-/// A snapshot of a tunnel's payload counters. While no payload is being processed, `offered` equals
-/// `sent` plus `queued` plus the number of dropped outbound payloads.
+/// A snapshot of a tunnel's payload counters. While no payload is being processed or waiting for a
+/// congested connection, `offered` equals `sent` plus `queued` plus the number of dropped outbound
+/// payloads.
 ///
 /// @param offered payloads passed to [UdpTunnel#send]
 /// @param sent payloads passed to the connection

@@ -22,13 +22,25 @@ public final class FlowCounters {
 
   private final long[] counts = new long[FIRST_DROP_INDEX + DROP_REASONS.length];
   private final FlowCounters[] parents;
+  private final boolean isShared;
 
   /// Creates counters that start at zero.
   ///
   /// @param parents aggregate counters to which every update is also applied; they must be written
   ///   by the same event loop
   public FlowCounters(FlowCounters... parents) {
-    this.parents = parents.clone();
+    this(false, parents.clone());
+  }
+
+  private FlowCounters(boolean isShared, FlowCounters[] parents) {
+    this.isShared = isShared;
+    this.parents = parents;
+  }
+
+  /// Creates aggregate counters that any thread may update.
+  @API(status = API.Status.INTERNAL)
+  public static FlowCounters shared() {
+    return new FlowCounters(true, new FlowCounters[0]);
   }
 
   /// Counts a payload that was queued for sending.
@@ -92,7 +104,11 @@ public final class FlowCounters {
   }
 
   private void add(int index, long amount) {
-    COUNT.setRelease(counts, index, counts[index] + amount);
+    if (isShared) {
+      long _ = (long) COUNT.getAndAdd(counts, index, amount);
+    } else {
+      COUNT.setRelease(counts, index, counts[index] + amount);
+    }
     for (FlowCounters parent : parents) {
       parent.add(index, amount);
     }

@@ -8,7 +8,7 @@ public enum FlowDrop {
   /// The outbound payload exceeds the path's maximum datagram size, or the maximum size of a UDP
   /// payload.
   SEND_TOO_LARGE,
-  /// The datagram queue or the stream's write buffer is full.
+  /// The connection is congested: the send queue is full, or the payload has waited in it too long.
   SEND_QUEUE_FULL,
   /// The tunnel is closed.
   SEND_CLOSED,

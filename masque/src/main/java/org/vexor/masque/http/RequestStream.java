@@ -84,6 +84,12 @@ public interface RequestStream {
   /// aborted.
   default void refuseDatagrams() {}
 
+  /// Like [#isWritable], for [#sendDatagram]. After false, [StreamListener#writable] is called.
+  @API(status = API.Status.INTERNAL)
+  default boolean isDatagramWritable() {
+    return true;
+  }
+
   /// Sends an HTTP Datagram, without a delivery guarantee. [#hasDatagrams] must be true. No flush
   /// is needed.
   ///

@@ -18,14 +18,11 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// The maximum size of a UDP payload: 65,535 bytes minus the 8-byte UDP header.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_527;
 
-  /// The size of the write buffer for capsules. It is large enough for the burst of packets
-  /// (shreds) in which a Solana block is broadcast.
-  private static final int WRITE_BUFFER_BYTES = 1 << 20;
-
   private final RequestStream stream;
   private final UdpFlowHandler handler;
   private final FlowCounters counters;
   private final CapsuleParser capsuleParser;
+  private final SendBacklog backlog;
 
   /// The context ID that [#send(ByteBuf)] uses, and whose payloads are passed to
   /// [UdpFlowHandler#payload(ByteBuf)].
@@ -42,7 +39,8 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   /// The result of sending a payload.
   public enum Sent {
-    /// Queued for sending.
+    /// Queued for sending. If congestion delays the payload for 250 ms, it is still dropped, as
+    /// [FlowDrop#SEND_QUEUE_FULL].
     QUEUED,
     /// Dropped, as [FlowDrop#SEND_TOO_LARGE].
     TOO_LARGE,
@@ -59,7 +57,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     this.stream = stream;
     this.handler = handler;
     this.counters = counters;
-    stream.setWriteBufferLimit(WRITE_BUFFER_BYTES);
+    this.backlog = new SendBacklog(stream, this::onExpired);
     this.capsuleParser =
         new CapsuleParser(
             stream.allocator(), new CapsuleHandler(), Varint.MAX_BYTES + MAX_UDP_PAYLOAD_BYTES);
@@ -96,17 +94,36 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
         && !stream.holdsDatagram(contextIdBytes + length)) {
       return drop(payload, FlowDrop.SEND_TOO_LARGE, Sent.TOO_LARGE);
     }
-    boolean datagram = stream.hasDatagrams();
-    boolean queued =
-        datagram
-            ? stream.sendDatagram(contextId, payload)
-            : sendCapsule(contextId, payload, length);
-    if (!queued) {
+    if (backlog.isEmpty() && isWritable()) {
+      return write(payload, contextId);
+    }
+    if (backlog.offer(contextId, payload)) {
+      return Sent.QUEUED;
+    }
+    awaitsWritable = true;
+    return drop(payload, FlowDrop.SEND_QUEUE_FULL, Sent.QUEUE_FULL);
+  }
+
+  private boolean isWritable() {
+    return stream.hasDatagrams() ? stream.isDatagramWritable() : stream.isWritable();
+  }
+
+  private Sent write(ByteBuf payload, long contextId) {
+    int length = payload.readableBytes();
+    boolean asCapsule = !stream.hasDatagrams();
+    if (asCapsule) {
+      writeCapsule(contextId, payload, length);
+    } else if (!stream.sendDatagram(contextId, payload)) {
       awaitsWritable = true;
       return drop(payload, FlowDrop.SEND_QUEUE_FULL, Sent.QUEUE_FULL);
     }
-    counters.sent(length, !datagram);
+    counters.sent(length, asCapsule);
     return Sent.QUEUED;
+  }
+
+  private void onExpired() {
+    counters.dropped(FlowDrop.SEND_QUEUE_FULL);
+    handler.expired();
   }
 
   private Sent drop(ByteBuf payload, FlowDrop reason, Sent outcome) {
@@ -115,10 +132,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     return outcome;
   }
 
-  private boolean sendCapsule(long contextId, ByteBuf payload, int length) {
-    if (!stream.isWritable()) {
-      return false;
-    }
+  private void writeCapsule(long contextId, ByteBuf payload, int length) {
     int valueBytes = Varint.length(contextId) + length;
     int headerBytes = CapsuleWriter.headerBytes(CapsuleType.DATAGRAM, valueBytes);
     ByteBuf capsule = stream.allocator().directBuffer(headerBytes + valueBytes);
@@ -126,7 +140,6 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     Varint.write(capsule, contextId);
     capsule.writeBytes(payload);
     stream.write(capsule);
-    return true;
   }
 
   /// Flushes the queued capsules. Call it after each batch of payloads.
@@ -166,6 +179,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// Closes the tunnel cleanly.
   public void close() {
     if (!isClosed) {
+      backlog.drain(() -> true, this::write);
       stream.finish();
       end(new FlowEnd(FlowEnd.Kind.LOCAL, 0, ""));
     }
@@ -192,6 +206,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     if (!isClosed) {
       isClosed = true;
       capsuleParser.close();
+      backlog.drain(() -> true, (_, _) -> counters.dropped(FlowDrop.SEND_CLOSED));
       handler.ended(flowEnd);
     }
   }
@@ -266,6 +281,10 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void writable() {
+    if (!backlog.isEmpty()) {
+      backlog.drain(this::isWritable, this::write);
+      flush();
+    }
     if (awaitsWritable && !isClosed) {
       awaitsWritable = false;
       handler.writable();

@@ -40,6 +40,10 @@ public interface UdpFlowHandler {
   /// datagram queue.
   default void writable() {}
 
+  /// Called when a payload that was reported as queued is dropped, because it has waited too long.
+  @API(status = API.Status.INTERNAL)
+  default void expired() {}
+
   /// Called when [UdpFlow#maxPayloadBytes] has changed.
   default void maxPayloadChanged() {}
 

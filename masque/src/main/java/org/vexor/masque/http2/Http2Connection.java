@@ -22,6 +22,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestFailure;
@@ -55,12 +56,17 @@ public final class Http2Connection {
         }
       };
 
+  /// Data keeps arriving only while the peer gets TCP's acknowledgements. After this much silence,
+  /// some may also arrive from a peer that gets none.
+  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
+
   private final Channel channel;
   private final CompletableFuture<PeerSettings> peerSettings = new CompletableFuture<>();
   private final CompletableFuture<Integer> receivedGoAway = new CompletableFuture<>();
   private long peerMaxStreams = Long.MAX_VALUE;
   private final AtomicInteger openStreams = new AtomicInteger();
   private volatile long lastReceivedNs = System.nanoTime();
+  private volatile long lastResponsiveNs = lastReceivedNs;
 
   private Http2Connection(Channel channel) {
     this.channel = channel;
@@ -213,6 +219,12 @@ public final class Http2Connection {
             });
   }
 
+  /// Like [#lastReceivedNs], but after a silence, data counts only once a PING has been
+  /// acknowledged. Thread-safe.
+  public long lastResponsiveNs() {
+    return lastResponsiveNs;
+  }
+
   /// Returns the `System.nanoTime` at which data was last read from the connection. Thread-safe.
   public long lastReceivedNs() {
     return lastReceivedNs;
@@ -261,10 +273,7 @@ public final class Http2Connection {
             peerSettings.complete(PeerSettings.of(received.settings()));
           }
           case Http2GoAwayFrame received -> receivedGoAway.complete(received.lastStreamId());
-          case Http2PingFrame _ -> {
-            // Netty acknowledges the peer's pings itself. An acknowledgement of our own ping only
-            // needs to update lastReceivedNs, which channelReadComplete does.
-          }
+          case Http2PingFrame ping when ping.ack() -> lastResponsiveNs = System.nanoTime();
           default -> {
             // Other frame types need no handling.
           }
@@ -276,7 +285,11 @@ public final class Http2Connection {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-      lastReceivedNs = System.nanoTime();
+      long nowNs = System.nanoTime();
+      lastReceivedNs = nowNs;
+      if (nowNs - lastResponsiveNs < SILENCE_NS) {
+        lastResponsiveNs = nowNs;
+      }
       context.fireChannelReadComplete();
     }
 

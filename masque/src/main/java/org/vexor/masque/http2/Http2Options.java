@@ -18,14 +18,23 @@ public record Http2Options(
     int maxHeaderBytes) {
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// The client's defaults. The 1 MiB stream window allows 100 Mbit/s at a round-trip time of 80
-  /// ms.
+  /// The receive window of a UDP or IP tunnel, which takes no memory because such a tunnel never
+  /// stops reading. Netty refills a window when half is used, so it allows 110 Mbit/s at a
+  /// round-trip time of 300 ms.
+  static final int DATAGRAM_WINDOW_BYTES = 8 << 20;
+
+  /// The most that a TCP tunnel with a slow receiver holds in memory.
+  private static final int STREAM_WINDOW_BYTES = 1 << 20;
+
+  private static final int CONNECTION_WINDOW_BYTES = 2 * DATAGRAM_WINDOW_BYTES;
+
+  /// The client's defaults.
   public static final Http2Options CLIENT =
-      new Http2Options(false, 0, 1 << 20, 4 << 20, MAX_HEADER_BYTES);
+      new Http2Options(false, 0, STREAM_WINDOW_BYTES, CONNECTION_WINDOW_BYTES, MAX_HEADER_BYTES);
 
   /// The proxy's defaults, with Extended CONNECT.
   public static final Http2Options SERVER =
-      new Http2Options(true, 100, 1 << 20, 4 << 20, MAX_HEADER_BYTES);
+      new Http2Options(true, 100, STREAM_WINDOW_BYTES, CONNECTION_WINDOW_BYTES, MAX_HEADER_BYTES);
 
   public Http2Options withExtendedConnect(boolean offered) {
     return new Http2Options(

@@ -10,8 +10,12 @@ import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameCodec;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import java.util.Optional;
+import org.vexor.masque.datagram.DatagramReceiver;
 import org.vexor.masque.http.HeaderSections;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
@@ -107,6 +111,23 @@ final class Http2Stream implements ServerStream {
   @Override
   public void setReading(boolean reading) {
     channel.config().setAutoRead(reading);
+  }
+
+  /// Enlarges the receive window; see [Http2Options#DATAGRAM_WINDOW_BYTES].
+  @Override
+  public void acceptDatagrams(DatagramReceiver receiver) {
+    Http2FrameCodec codec = channel.parent().pipeline().get(Http2FrameCodec.class);
+    var state = codec == null ? null : codec.connection().stream(channel.stream().id());
+    if (codec != null && state != null) {
+      Http2LocalFlowController windows = codec.connection().local().flowController();
+      try {
+        windows.incrementWindowSize(
+            state, Http2Options.DATAGRAM_WINDOW_BYTES - windows.initialWindowSize(state));
+        channel.parent().flush();
+      } catch (Http2Exception e) {
+        channel.pipeline().fireExceptionCaught(e);
+      }
+    }
   }
 
   @Override

@@ -41,6 +41,8 @@ final class Http3Stream implements ServerStream {
   private boolean isOutputOpen = true;
   private boolean isInputOpen = true;
   private boolean responded;
+  private boolean awaitsDatagramWritable;
+  private final Runnable onDatagramWritable = this::onDatagramWritable;
 
   /// Whether the [StreamReaper] has taken over closing the channel.
   private boolean isHandedToReaper;
@@ -222,6 +224,19 @@ final class Http3Stream implements ServerStream {
     if (isInputOpen) {
       connection.registry().refuse(quarterId, () -> abort(StreamError.DATAGRAM));
     }
+  }
+
+  @Override
+  public boolean isDatagramWritable() {
+    if (!awaitsDatagramWritable) {
+      awaitsDatagramWritable = !connection.quic().isDatagramWritableOrNotify(onDatagramWritable);
+    }
+    return !awaitsDatagramWritable;
+  }
+
+  private void onDatagramWritable() {
+    awaitsDatagramWritable = false;
+    listener.ifPresent(StreamListener::writable);
   }
 
   @Override

@@ -46,7 +46,7 @@ final class Http2Link extends MultiplexedLink {
       lastQueuedBytes = queuedBytes;
       lastProgressNs = nowNs;
     }
-    return Math.max(0, nowNs - Math.max(connection.lastReceivedNs(), lastProgressNs));
+    return Math.max(0, nowNs - Math.max(connection.lastResponsiveNs(), lastProgressNs));
   }
 
   @Override

@@ -22,11 +22,12 @@ final class Http3Link extends MultiplexedLink {
 
   private final Http3Connection connection;
 
-  /// The connection's count of received packets, as of the last probe.
-  private volatile long packetsReceived;
+  /// The smoothed round-trip time as of the last probe. Only an acknowledgement changes it, whereas
+  /// other packets arrive even if the proxy no longer hears this client.
+  private volatile long rttNs;
 
-  /// The time at which a probe last found that more packets had been received.
-  private volatile long lastReceivedNs = System.nanoTime();
+  /// The time at which a probe last found a new acknowledgement.
+  private volatile long lastAcknowledgedNs = System.nanoTime();
 
   Http3Link(Http3Connection connection) {
     super(connection.goAway(), connection::close);
@@ -66,13 +67,13 @@ final class Http3Link extends MultiplexedLink {
             .statistics()
             .thenAccept(
                 statistics -> {
-                  if (statistics.packetsReceived() != packetsReceived) {
-                    packetsReceived = statistics.packetsReceived();
-                    lastReceivedNs = System.nanoTime();
+                  if (statistics.rttNs() != rttNs) {
+                    rttNs = statistics.rttNs();
+                    lastAcknowledgedNs = System.nanoTime();
                   }
                 });
     connection.ping();
-    return Math.max(0, nowNs - lastReceivedNs);
+    return Math.max(0, nowNs - lastAcknowledgedNs);
   }
 
   @Override

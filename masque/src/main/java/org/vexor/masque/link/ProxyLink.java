@@ -22,7 +22,7 @@ public interface ProxyLink {
   /// Sends a liveness probe.
   ///
   /// @param nowNs the current `System.nanoTime`
-  /// @return the nanoseconds since the proxy last showed activity on this link
+  /// @return the nanoseconds since the proxy last showed that it receives what this link sends
   long probe(long nowNs);
 
   /// Returns the number of open streams that [#close] would end. The value may be slightly stale.

@@ -52,9 +52,7 @@ public record ProxyOptions(
   /// idle tunnel stay open for at least two minutes.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  /// The length of the QUIC datagram queue in each direction, which is enough for a few event loop
-  /// iterations. Under overload, a longer queue would delay every datagram instead of dropping
-  /// some.
+  /// The length of the QUIC datagram queues, which is enough for the datagrams of any one packet.
   private static final int DATAGRAM_QUEUE_LENGTH = 512;
 
   /// The number of unidirectional streams that a client may open: the HTTP/3 control stream, two
@@ -115,7 +113,8 @@ public record ProxyOptions(
     return packets(listen, BackendPreference.AUTO).withWanted(wanted);
   }
 
-  /// Returns the default QUIC options for connections from clients.
+  /// Returns the default QUIC options for connections from clients. They use BBR, because 0.5 %
+  /// random loss reduces CUBIC to a fraction of a shred feed.
   public static EndpointOptions quic(int streamsPerConnection) {
     return EndpointOptions.DEFAULT
         .withIdleTimeout(IDLE_TIMEOUT)
@@ -123,6 +122,7 @@ public record ProxyOptions(
         .withStreams(streamsPerConnection, UNIDIRECTIONAL_STREAMS)
         .withDatagramQueue(DATAGRAM_QUEUE_LENGTH)
         .withWindows(EndpointOptions.UNBOUNDED_BYTES, STREAM_WINDOW_BYTES)
+        .withCongestionControl(EndpointOptions.CongestionControl.BBR)
         .withHystart(false);
   }
 }

@@ -45,7 +45,8 @@ final class FailbackTest {
           loop.eventLoop(),
           ClientOptions.of(UriTemplate.ofProxy("https://proxy"), MasqueLab.clientTls()),
           List.of(quic, tcp),
-          status);
+          status,
+          0);
 
   /// The connections on which the tunnel was established, in order.
   private final List<FakeLink> carriers = new ArrayList<>();

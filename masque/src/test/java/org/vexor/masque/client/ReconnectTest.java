@@ -33,7 +33,8 @@ final class ReconnectTest {
           loop.eventLoop(),
           ClientOptions.of(UriTemplate.ofProxy("https://proxy"), MasqueLab.clientTls()),
           List.of(dialer),
-          status);
+          status,
+          0);
 
   @BeforeEach
   void connect() {

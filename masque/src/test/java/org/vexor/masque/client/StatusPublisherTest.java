@@ -34,7 +34,7 @@ final class StatusPublisherTest {
   @Test
   void dialFailureDoesNotChangeStatusOfPreferredVersion() {
     publisher.connected(HttpVersion.HTTP_3);
-    publisher.setCapsulesIgnored(true);
+    publisher.setLimitation("capsules get no response");
     ClientStatus before = publisher.status();
     publisher.dialFailed("HTTP/3", "handshake timeout");
     assertEquals(before, publisher.status());

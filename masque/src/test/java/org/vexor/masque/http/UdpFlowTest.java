@@ -1,18 +1,86 @@
 package org.vexor.masque.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.capsule.CapsuleWriter;
 
 final class UdpFlowTest {
+  private final EmbeddedChannel loop = new EmbeddedChannel();
+  private final RecordingStream stream = new RecordingStream();
+  private final FlowCounters counters = new FlowCounters();
+
+  private UdpFlow congestedFlow() {
+    loop.freezeTime();
+    stream.isWritable = false;
+    return new UdpFlow(
+        stream,
+        new UdpFlowHandler() {
+          @Override
+          public void payload(ByteBuf payload) {}
+
+          @Override
+          public void ended(FlowEnd end) {}
+        },
+        counters);
+  }
+
+  private static void send(UdpFlow flow, int value) {
+    assertEquals(UdpFlow.Sent.QUEUED, flow.send(Unpooled.wrappedBuffer(new byte[] {(byte) value})));
+  }
+
+  @Test
+  void dropsOnlyThePayloadsThatHaveWaitedTooLong() {
+    UdpFlow flow = congestedFlow();
+    send(flow, 1);
+    loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+    send(flow, 2);
+    loop.advanceTimeBy(249, TimeUnit.MILLISECONDS);
+    stream.isWritable = true;
+    send(flow, 3);
+    flow.writable();
+    assertEquals(List.of(2, 3), stream.lastBytes);
+    assertEquals(2, counters.sent());
+    assertEquals(Map.of(FlowDrop.SEND_QUEUE_FULL, 1L), counters.drops());
+  }
+
+  @Test
+  void aStalledFlowHoldsBoundedMemoryForABoundedTime() {
+    UdpFlow flow = congestedFlow();
+    int offered = 1;
+    while (flow.send(Unpooled.wrappedBuffer(new byte[1_228])) == UdpFlow.Sent.QUEUED) {
+      assertTrue(offered++ * 1_228 <= SendBacklog.MAX_BYTES);
+    }
+    assertTrue(offered > 5_400 / 4, "holds mainnet's feed for as long as it may wait");
+    loop.advanceTimeBy(SendBacklog.MAX_WAIT_NS, TimeUnit.NANOSECONDS);
+    loop.runScheduledPendingTasks();
+    assertEquals(Map.of(FlowDrop.SEND_QUEUE_FULL, (long) offered), counters.drops());
+  }
+
+  @Test
+  void anOrderlyCloseSendsTheBacklogAndALostConnectionCountsIt() {
+    UdpFlow closed = congestedFlow();
+    UdpFlow lost = congestedFlow();
+    send(closed, 1);
+    send(lost, 2);
+    closed.close();
+    lost.closed();
+    assertEquals(List.of(1), stream.lastBytes);
+    assertEquals(Map.of(FlowDrop.SEND_CLOSED, 1L), counters.drops());
+  }
+
   @ParameterizedTest
   @CsvSource({"0, a DATAGRAM capsule of 70000 bytes", "17, a type 0x11 capsule of 70000 bytes"})
   void namesTypeOfOversizedCapsule(long capsuleType, String expectedText) {
@@ -34,11 +102,14 @@ final class UdpFlowTest {
         };
     ByteBuf header = Unpooled.buffer();
     CapsuleWriter.writeHeader(header, capsuleType, 70_000);
-    new UdpFlow(new DiscardingStream(), handler, new FlowCounters()).data(header);
+    new UdpFlow(stream, handler, new FlowCounters()).data(header);
     assertEquals(List.of(new FlowEnd(FlowEnd.Kind.MALFORMED, 0, expectedText)), ends);
   }
 
-  private static final class DiscardingStream implements RequestStream {
+  private final class RecordingStream implements RequestStream {
+    private final List<Integer> lastBytes = new ArrayList<>();
+    private boolean isWritable = true;
+
     @Override
     public HttpVersion version() {
       return HttpVersion.HTTP_2;
@@ -46,7 +117,7 @@ final class UdpFlowTest {
 
     @Override
     public EventLoop eventLoop() {
-      throw new UnsupportedOperationException();
+      return loop.eventLoop();
     }
 
     @Override
@@ -56,6 +127,7 @@ final class UdpFlowTest {
 
     @Override
     public void write(ByteBuf bytes) {
+      lastBytes.add((int) bytes.getByte(bytes.writerIndex() - 1));
       bytes.release();
     }
 
@@ -64,7 +136,7 @@ final class UdpFlowTest {
 
     @Override
     public boolean isWritable() {
-      return true;
+      return isWritable;
     }
 
     @Override

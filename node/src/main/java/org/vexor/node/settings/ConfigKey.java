@@ -70,6 +70,10 @@ public record ConfigKey(String name, String sample, String description) {
                   "name", "\"vexor\"", "Name of the proxy in the Proxy-Status and Via headers"),
               new ConfigKey("packet_bytes", "1452", "Maximum QUIC packet size in bytes"),
               new ConfigKey(
+                  "link_mbps",
+                  "0",
+                  "Known capacity of the path to each client, in Mbit/s; HTTP/3 then ignores loss up to this rate"),
+              new ConfigKey(
                   "drain_seconds", "0", "Grace period for open tunnels at shutdown, in seconds")),
           "proxy.limits",
           List.of(

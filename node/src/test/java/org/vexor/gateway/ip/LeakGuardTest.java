@@ -16,11 +16,13 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Verifies that traffic stays in a tunnel while the host's routing or resolver points elsewhere.
 @RequiresRoot
@@ -65,8 +67,7 @@ final class LeakGuardTest {
               lab.laptop,
               "resolver",
               "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.1 --local=/com/");
-      tunnel.await(
-          () -> (tunnel.out() + " " + tunnel.err()).contains("restored the local resolver's"));
+      tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("restored the host's DNS"));
       Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 2001:db8:1::1\n");
       tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("queries go to 2001:db8:1:"));
 
@@ -86,6 +87,47 @@ final class LeakGuardTest {
       Files.writeString(
           directory.resolve("etc/resolv.conf"), "nameserver ::1\nnameserver 127.0.0.1\n");
       awaitUnansweredQueries(lab, tunnel);
+    }
+  }
+
+  @Test
+  void aSilentNameServerIsNamedWithoutALocalResolver() throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      var _ = lab.startProxy(PROXY, 99);
+      VexorProcess tunnel = lab.startTunnel("ip --dns 10.20.0.53");
+      awaitUnansweredQueries(lab, tunnel);
+      assertTrue((tunnel.out() + " " + tunnel.err()).contains("from 10.20.0.53; check"));
+    }
+  }
+
+  @Test
+  void transparentModeExemptsOnlyTheCurrentNameServers() throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      sh(lab.router, "ip addr add %s dev lo".formatted(TUNNEL_DNS));
+      lab.startServer(lab.router, TUNNEL_DNS, 53);
+      var _ = lab.startProxy(PROXY, 99);
+      var _ = lab.startTunnel("transparent");
+      for (String server : List.of(TUNNEL_DNS, LAN_DNS)) {
+        Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver " + server + "\n");
+        String source = server.equals(TUNNEL_DNS) ? "192.0.2.2" : PROXY;
+        for (Host host : List.of(lab.laptop, lab.container)) {
+          await(
+              "queries from " + source,
+              () -> lab.sourceSeenOverTcp(host, TUNNEL_DNS, 53).equals(source));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aSplitTunnelReportsThatAnEarlierTunnelTakesItsTraffic() throws Exception {
+    try (var lab = new NetworkLab(directory)) {
+      var _ = lab.startProxy(PROXY, 99);
+      VexorProcess full = lab.startTunnel("ip");
+      VexorProcess split = lab.startTunnel("ip --route 203.0.113.0/24");
+      split.await(() -> (split.out() + " " + split.err()).contains("table 30400 overrides them"));
+      assertEquals(0, full.terminate());
+      split.await(() -> (split.out() + " " + split.err()).contains("restored the precedence"));
     }
   }
 
@@ -204,7 +246,8 @@ final class LeakGuardTest {
         "a report of the unanswered queries",
         () -> {
           var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
-          return (tunnel.out() + " " + tunnel.err()).contains("they get no response");
+          return (tunnel.out() + " " + tunnel.err())
+              .contains("no response through the tunnel from");
         });
   }
 }

@@ -2,12 +2,13 @@ package org.vexor.gateway.masque.doctor;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.gateway.masque.RefusalCause;
 import org.vexor.gateway.masque.doctor.TunnelProbe.Answer;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.link.PathMtu;
+import org.vexor.masque.link.ProxyLink;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
@@ -17,11 +18,6 @@ import org.vexor.packet.doctor.State;
 final class TunnelCheck {
   /// Exceeds the proxy's DNS timeout.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
-
-  /// Path MTU discovery takes several round trips, and advances only when there is data to send.
-  private static final int MTU_POLLS = 30;
-
-  private static final long MTU_POLL_INTERVAL_MS = 50;
 
   /// The minimum size of QUIC Initial packets (RFC 9000 §14.1).
   private static final int INNER_QUIC_BYTES = 1_200;
@@ -62,7 +58,8 @@ final class TunnelCheck {
   /// Runs the checks, and returns whether tunnels work.
   ///
   /// @param pathBytes the largest packet that is known to reach the proxy
-  boolean run(TunnelProbe probe, Optional<Integer> pathBytes) throws InterruptedException {
+  boolean run(ProxyLink link, TunnelProbe probe, Optional<Integer> pathBytes)
+      throws InterruptedException {
     return switch (probe.answer(RESPONSE_TIMEOUT)) {
       case Answer.Failed(String why) -> {
         report(
@@ -75,9 +72,11 @@ final class TunnelCheck {
       }
       case Answer.Answered answered -> {
         settings(answered.datagrams());
-        yield answered.head().isSuccess()
-            ? granted(probe, answered, pathBytes)
-            : refused(answered, pathBytes);
+        boolean works = answered.head().isSuccess() ? granted(probe, answered) : refused(answered);
+        if (works && answered.datagrams()) {
+          pathMtu(link, probe, pathBytes);
+        }
+        yield works;
       }
     };
   }
@@ -105,8 +104,7 @@ final class TunnelCheck {
     }
   }
 
-  private boolean granted(TunnelProbe probe, Answer.Answered answered, Optional<Integer> pathBytes)
-      throws InterruptedException {
+  private boolean granted(TunnelProbe probe, Answer.Answered answered) throws InterruptedException {
     Optional<String> obstacle = answered.head().capsuleProtocolError();
     if (obstacle.isPresent()) {
       report(
@@ -122,14 +120,10 @@ final class TunnelCheck {
         State.OK,
         "CONNECT-UDP to %s accepted in %.1f ms".formatted(target, answered.tookNs() / NS_PER_MS),
         "the proxy accepts this client");
-    boolean isForwarded = !isEchoTarget || echo(probe);
-    if (answered.datagrams()) {
-      pathMtu(probe, pathBytes, isEchoTarget && isForwarded);
-    }
-    return isForwarded;
+    return !isEchoTarget || echo(probe);
   }
 
-  private boolean refused(Answer.Answered answered, Optional<Integer> pathBytes) {
+  private boolean refused(Answer.Answered answered) {
     var refusal = new TunnelState.Refused(answered.head().status(), answered.head().proxyStatus());
     RefusalCause meaning = RefusalCause.of(refusal.status(), refusal.proxyStatus());
     if (meaning == RefusalCause.DESTINATION && !isEchoTarget) {
@@ -139,13 +133,6 @@ final class TunnelCheck {
           refusal.reason(),
           "the proxy accepts this client; as expected, it refuses the unassigned test address "
               + target);
-      pathBytes.ifPresent(
-          bytes ->
-              report(
-                  "path_mtu",
-                  bytes >= INNER_QUIC_BYTES ? State.OK : State.WARN,
-                  "packets of %d bytes reach the proxy".formatted(bytes),
-                  "use --echo HOST:PORT to measure the maximum payload of a tunnel"));
       return true;
     }
     Remedy remedy =
@@ -191,15 +178,11 @@ final class TunnelCheck {
     return tookNs.isPresent();
   }
 
-  private void pathMtu(TunnelProbe probe, Optional<Integer> pathBytes, boolean measureWithEcho)
+  private void pathMtu(ProxyLink link, TunnelProbe probe, Optional<Integer> pathBytes)
       throws InterruptedException {
-    int largest = probe.maxPayloadBytes();
-    for (int poll = 0; poll < MTU_POLLS && largest < INNER_QUIC_BYTES; poll++) {
-      TimeUnit.MILLISECONDS.sleep(MTU_POLL_INTERVAL_MS);
-      largest = probe.maxPayloadBytes();
-    }
+    int largest = PathMtu.discover(link, PathMtu.BOUND_SOLANA_BYTES).toCompletableFuture().join();
     String reach = pathBytes.map(", packets of %d bytes reach the proxy"::formatted).orElse("");
-    if (!measureWithEcho) {
+    if (!isEchoTarget) {
       reportMtu(largest, "payloads of %d bytes fit".formatted(largest) + reach);
       return;
     }
@@ -220,6 +203,14 @@ final class TunnelCheck {
           "QUIC cannot connect through the tunnel: its Initial packets need 1200 bytes",
           Remedy.advice(
               "raise the path MTU and the proxy's packet size to allow packets of 1350 bytes"));
+    } else if (payloadBytes < PathMtu.BOUND_SOLANA_BYTES) {
+      report(
+          "path_mtu",
+          State.WARN,
+          fact,
+          "the path MTU is too small for shreds, which need %d bytes on a bound port"
+              .formatted(PathMtu.BOUND_SOLANA_BYTES),
+          Remedy.advice("raise the path MTU to 1350, or let the node fall back to HTTP/2"));
     } else if (payloadBytes < COMMON_QUIC_BYTES) {
       report(
           "path_mtu",

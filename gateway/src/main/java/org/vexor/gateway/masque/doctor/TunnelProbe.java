@@ -147,21 +147,6 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     var _ = open.send(payload);
   }
 
-  /// The tunnel's current maximum payload; 0 without a tunnel.
-  int maxPayloadBytes() throws InterruptedException {
-    UdpFlow open = flow.orElse(null);
-    if (open == null) {
-      return 0;
-    }
-    var result = new CompletableFuture<Integer>();
-    open.stream().eventLoop().execute(() -> result.complete(open.maxPayloadBytes()));
-    try {
-      return result.get(1, TimeUnit.SECONDS);
-    } catch (TimeoutException | ExecutionException _) {
-      return 0; // the connection is closed
-    }
-  }
-
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
     var opened = new UdpFlow(stream, this, new FlowCounters());

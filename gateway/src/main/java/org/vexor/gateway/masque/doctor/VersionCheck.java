@@ -234,7 +234,7 @@ final class VersionCheck {
             options.credentials().fields(true));
     try (TunnelProbe probe = TunnelProbe.request(link, head)) {
       var check = new TunnelCheck(version, failureState, target, echo.isPresent(), findings);
-      return check.run(probe, pathBytes);
+      return check.run(link, probe, pathBytes);
     }
   }
 

@@ -105,7 +105,9 @@ final class ProxyDoctorTest {
       ProxyDiagnosis diagnosis =
           examine(options(proxy.localAddress().getPort(), HttpVersion.HTTP_3));
       assertTrue(diagnosis.isOptimal(), diagnosis::toString);
-      assertTrue(last(diagnosis).fact().equals("packets of 1472 bytes reach the proxy"));
+      assertEquals(
+          "payloads of 1416 bytes fit, packets of 1472 bytes reach the proxy",
+          last(diagnosis).fact());
     }
   }
 

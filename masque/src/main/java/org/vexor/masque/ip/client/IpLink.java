@@ -91,7 +91,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
-    var newFlow = new IpFlow(stream, this, new FlowCounters());
+    var newFlow = new IpFlow(stream, this, new FlowCounters(tunnel.flowCounters()));
     flow = Optional.of(newFlow);
     Optional<String> failureReason =
         head.isSuccess()
@@ -312,6 +312,11 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       port.send(reply);
       boolean _ = reply.release();
     }
+  }
+
+  @Override
+  public void expired() {
+    tunnel.dropped.increment();
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.apiguardian.api.API;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
+import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.internal.Listeners;
 import org.vexor.masque.internal.TunnelId;
@@ -90,6 +91,11 @@ public final class IpTunnel implements AutoCloseable {
     port.start(tunnel::onHostPacket, engineThread);
     tunnel.connect();
     return tunnel;
+  }
+
+  /// The totals of the client.
+  FlowCounters flowCounters() {
+    return client.flowCounters();
   }
 
   private void onHostPacket(ByteBuf packet) {

@@ -218,6 +218,11 @@ final class IpSession implements IpFlowHandler {
   }
 
   @Override
+  public void expired() {
+    ipDesk.counters().drops(IpDrop.QUEUE_FULL).increment();
+  }
+
+  @Override
   public void ended(FlowEnd end) {
     isClosed = true;
     queueToClient.close();

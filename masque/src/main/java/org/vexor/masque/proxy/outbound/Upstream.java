@@ -96,7 +96,7 @@ public final class Upstream {
           public StreamListener response(RequestStream stream, ResponseHead response) {
             CrossLoopSocket bridge =
                 CrossLoopSocket.between(loop, stream.eventLoop(), listener, drops);
-            var tunnel = new Tunnel(stream, bridge.socketListener());
+            var tunnel = new Tunnel(stream, bridge.socketListener(), client.flowCounters());
             if (!response.isSuccess() || response.capsuleProtocolError().isPresent()) {
               tunnel.flow.abort(StreamError.CANCELLED, "refused");
               loop.execute(() -> result.completeExceptionally(new RefusedException(response)));
@@ -144,9 +144,9 @@ public final class Upstream {
     private final UdpFlow flow;
     private final TargetListener targetListener;
 
-    private Tunnel(RequestStream stream, TargetListener targetListener) {
+    private Tunnel(RequestStream stream, TargetListener targetListener, FlowCounters totals) {
       this.targetListener = targetListener;
-      this.flow = new UdpFlow(stream, this, new FlowCounters());
+      this.flow = new UdpFlow(stream, this, new FlowCounters(totals));
     }
 
     @Override

@@ -12,37 +12,49 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.vexor.gateway.host.HostState;
 
-/// Fails while the host's local resolver, such as dnsmasq or unbound, cannot reach its upstream
-/// servers. Unanswered queries alone do not show that: they may be another program's, and a
-/// resolver backs off. So they start probes of all listed servers, which continue until one
-/// succeeds. Not thread-safe.
-final class LocalResolverCheck implements HostState.Setting {
+/// Fails while the host's DNS queries get no response through the tunnel. Unanswered queries alone
+/// do not show that: they may be for another server, and a local resolver backs off. So they start
+/// probes of all listed servers, which continue until one succeeds. Not thread-safe.
+final class ResolverCheck implements HostState.Setting {
   private static final int DNS_PORT = 53;
   private static final int HEADER_BYTES = 12;
   private static final int NAME_ERROR = 3;
   private static final int MAX_RESPONSES = 64;
 
+  private final List<InetAddress> tunnelServers;
   private final BooleanSupplier isConnected;
   private final BooleanSupplier hasOnlyUnansweredQueries;
 
   /// Open while probes are being sent.
   private Optional<DatagramSocket> socket = Optional.empty();
 
-  LocalResolverCheck(BooleanSupplier isConnected, BooleanSupplier hasOnlyUnansweredQueries) {
+  ResolverCheck(
+      List<InetAddress> tunnelServers,
+      BooleanSupplier isConnected,
+      BooleanSupplier hasOnlyUnansweredQueries) {
+    this.tunnelServers = tunnelServers;
     this.isConnected = isConnected;
     this.hasOnlyUnansweredQueries = hasOnlyUnansweredQueries;
   }
 
   @Override
   public boolean restore() throws IOException {
-    if (!NameServers.usesLocalResolver() || !isConnected.getAsBoolean() || hasSucceeded()) {
+    if (NameServers.listed().isEmpty() || !isConnected.getAsBoolean() || hasSucceeded()) {
       close();
     } else if (socket.isPresent()) {
       NameServers.listed().forEach(this::probe);
       throw new IOException(
-          "they get no response through the tunnel; have it forward to the --dns server");
+          "no response through the tunnel from %s; check that the proxy allows that server%s"
+              .formatted(
+                  tunnelServers.stream()
+                      .map(InetAddress::getHostAddress)
+                      .collect(Collectors.joining(", ")),
+                  NameServers.usesLocalResolver()
+                      ? ", and that the local resolver forwards to it"
+                      : ""));
     } else if (hasOnlyUnansweredQueries.getAsBoolean()) {
       socket = Optional.of(new DatagramSocket());
       socket.get().setSoTimeout(1);
@@ -70,14 +82,16 @@ final class LocalResolverCheck implements HostState.Setting {
     }
   }
 
-  /// Reads the responses so far, and returns whether any has a conclusive RCODE.
+  /// Reads the responses so far, and returns whether any came through the tunnel. A local resolver
+  /// responds by itself, so its RCODE must be conclusive.
   private boolean hasSucceeded() throws IOException {
     var response = new DatagramPacket(new byte[HEADER_BYTES], HEADER_BYTES);
     try {
       for (int i = 0; i < MAX_RESPONSES && socket.isPresent(); i++) {
         socket.get().receive(response);
         int code = response.getData()[3] & 0xf;
-        if (response.getPort() == DNS_PORT && (code == 0 || code == NAME_ERROR)) {
+        if (response.getPort() == DNS_PORT
+            && (!response.getAddress().isLoopbackAddress() || code == 0 || code == NAME_ERROR)) {
           return true;
         }
       }

@@ -1,0 +1,80 @@
+package org.vexor.quic;
+
+import java.util.concurrent.TimeUnit;
+
+/// Limits a connection's datagrams to the rate that its path delivers, while the path keeps losing
+/// many packets (RFC 8084). quiche's BBR alone can keep sending twice that rate into a shallow
+/// queue: it ignores loss in its start-up phase, which an application-limited sender does not
+/// leave. Not thread-safe.
+final class CircuitBreaker {
+  /// More loss than this is taken for congestion.
+  private static final double MAX_LOSS = 0.05;
+
+  /// Fewer lost bytes, about eight packets, may be a single burst.
+  private static final long MIN_LOST_BYTES = 10_000;
+
+  /// The limit rises by this share after the first sample without congestion, by twice as much
+  /// after the second, and so on.
+  private static final double GROWTH = 0.05;
+
+  private static final long MIN_SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /// The longest burst under a limit, which covers a late timer.
+  private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(4);
+
+  private static final double NO_LIMIT = Double.POSITIVE_INFINITY;
+
+  private double bytesPerNs = NO_LIMIT;
+  private long nextSendNs;
+  private long sampleStartNs;
+  private long sampleNs;
+  private long lastSentBytes;
+  private long lastLostBytes;
+  private int cleanSamples = 1;
+
+  /// Whether the last sample lowered the limit, so that this one has the losses of the old rate.
+  private boolean isSettling;
+
+  CircuitBreaker(long nowNs) {
+    sampleStartNs = nowNs;
+    nextSendNs = nowNs;
+  }
+
+  boolean isSampleDue(long nowNs) {
+    return nowNs - sampleStartNs >= sampleNs;
+  }
+
+  /// Adjusts the limit from the connection's totals.
+  void sample(long sentBytes, long lostBytes, long rttNs, long nowNs) {
+    long sent = sentBytes - lastSentBytes;
+    long lost = lostBytes - lastLostBytes;
+    double elapsedNs = (double) Math.max(1, nowNs - sampleStartNs);
+    lastSentBytes = sentBytes;
+    lastLostBytes = lostBytes;
+    sampleStartNs = nowNs;
+    sampleNs = Math.max(MIN_SAMPLE_NS, 2 * rttNs);
+    if (isSettling) {
+      isSettling = false;
+    } else if (lost < MIN_LOST_BYTES || lost <= MAX_LOSS * (double) sent) {
+      cleanSamples = Math.min(cleanSamples + 1, Short.MAX_VALUE);
+      bytesPerNs *= 1 + GROWTH * cleanSamples;
+      bytesPerNs = bytesPerNs > 2 * (double) sent / elapsedNs ? NO_LIMIT : bytesPerNs;
+    } else {
+      // One sample alone, such as that of a short outage, sets no limit.
+      if (cleanSamples == 0 || bytesPerNs != NO_LIMIT) {
+        bytesPerNs = (double) Math.max(MIN_LOST_BYTES, Math.max(sent - lost, sent / 2)) / elapsedNs;
+        isSettling = true;
+      }
+      cleanSamples = 0;
+    }
+  }
+
+  /// Returns how long a datagram must wait; if 0, it counts as sent.
+  long acquire(int bytes, long nowNs) {
+    if (nextSendNs - nowNs > 0) {
+      return nextSendNs - nowNs;
+    }
+    nextSendNs = nowNs - Math.min(nowNs - nextSendNs, BURST_NS) + (long) (bytes / bytesPerNs);
+    return 0;
+  }
+}
