@@ -113,9 +113,9 @@ public final class ProxySetup {
   }
 
   private static EndpointOptions quic(ProxyConfig config) throws ConfigException {
-    if (config.linkMbps() < 0 || config.linkMbps() > MAX_LINK_MBPS) {
+    if (config.linkMbps() > MAX_LINK_MBPS) {
       throw new ConfigException(
-          "link_mbps = %d: must be between 0 and %d".formatted(config.linkMbps(), MAX_LINK_MBPS));
+          "link_mbps = %d: must be at most %d".formatted(config.linkMbps(), MAX_LINK_MBPS));
     }
     EndpointOptions quic =
         ProxyOptions.quic(config.limits().streamsPerConnection())

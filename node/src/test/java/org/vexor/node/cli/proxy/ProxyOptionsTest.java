@@ -251,6 +251,7 @@ final class ProxyOptionsTest {
   @Test
   @EffectOf({
     "[proxy] packet_bytes",
+    "[proxy] link_mbps",
     "[proxy.limits] early_datagrams",
     "[proxy.limits] look_ups",
     "[proxy.limits] look_up_seconds",
@@ -263,6 +264,7 @@ final class ProxyOptionsTest {
         """
         self_signed = 'unused'
         packet_bytes = 1300
+        link_mbps = 80
         [proxy.limits]
         early_datagrams = 3
         look_ups = 4
@@ -286,7 +288,9 @@ final class ProxyOptionsTest {
     assertEquals(Duration.ofSeconds(8), limits.livenessTimeout());
     assertEquals(Duration.ofSeconds(129), limits.idleTimeout());
     assertEquals(
-        ProxyOptions.quic(limits.streamsPerConnection()).withPathMtu(1300, true),
+        ProxyOptions.quic(limits.streamsPerConnection())
+            .withPathMtu(1300, true)
+            .withLinkCapacity(10_000_000),
         ProxySetup.validate(config).quic());
   }
 }
