@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.rpc.PubSubClient.Subscription;
 import org.vexor.serve.rpc.SubscriptionParams.SignatureParams;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// The WebSocket clients and their subscriptions. Signature subscriptions are served by
@@ -202,12 +204,15 @@ public final class Subscribers {
     upstream.subscribe(subscription.topic(), listener);
   }
 
-  /// Subscribes to the upstream node's slots, and unsubscribes at once.
+  /// Subscribes to a random account, which no client's subscription stands in for, and unsubscribes
+  /// at once.
   ///
   /// @param onResult receives the failure, or empty once the node has granted the request
   public synchronized void probeUpstream(Consumer<Optional<String>> onResult) {
     UpstreamFeed upstream = feed.orElseThrow();
-    var topic = new Topic("slotSubscribe", "");
+    byte[] account = new byte[Pubkey.LENGTH];
+    ThreadLocalRandom.current().nextBytes(account);
+    var topic = new Topic("accountSubscribe", "[\"" + Pubkey.of(account) + "\"]");
     upstream.subscribe(
         topic,
         new UpstreamFeed.Listener() {

@@ -303,6 +303,7 @@ final class ExecutingChain {
                       List.of(
                           nonceAccount(Pubkey.fromBase58(params.path(0).asText()), confirmed))));
           case "getBlockTime" -> blockTimes.getOrDefault(requestedSlot, 0L);
+          case "getFirstAvailableBlock" -> 0;
           case "getBalance" -> withContext(confirmed, 1);
           case "getSignatureStatuses" -> {
             ArrayNode statuses = JSON.createArrayNode();

@@ -210,6 +210,29 @@ public final class RpcClient implements AutoCloseable {
     return query(method, reader, Optional::isPresent, 0, parameters);
   }
 
+  /// Whether every node says that its history begins at genesis. Any of them may answer a search,
+  /// so a node that refuses to tell counts as pruned.
+  ///
+  /// @throws RpcException if a node is unavailable or rate limiting
+  @API(status = API.Status.INTERNAL)
+  public boolean hasWholeHistory() throws RpcException {
+    String method = "getFirstAvailableBlock";
+    ObjectNode request = request(method, new Object[0]);
+    try {
+      for (RpcEndpoint node : failover.inOrder()) {
+        if (node.query(method, request.toString()).asLong(-1) != 0) {
+          return false;
+        }
+      }
+      return local.isEmpty() || call(method).asLong(-1) == 0;
+    } catch (RpcException e) {
+      if (e.isRefusal()) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   /// Like [#query], but rejects a response whose `context.slot` is below `minContextSlot`. The
   /// parameters should carry that slot too; not every provider honors it.
   <T> T askAtSlot(long minContextSlot, String method, Reader<T> reader, Object... parameters)

@@ -1,6 +1,7 @@
 package org.vexor.solana.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,7 +61,7 @@ final class FailoverTest {
       if (request.contains("getLeaderSchedule")) {
         return schedule;
       }
-      return request.contains("getSlot")
+      return request.contains("getSlot") || request.contains("getFirstAvailableBlock")
           ? Long.toString(slot)
           : "{\"context\":{\"slot\":" + slot + "},\"value\":[null]}";
     }
@@ -92,6 +93,16 @@ final class FailoverTest {
     rpc.client().close();
     first.server.stop(0);
     second.server.stop(0);
+  }
+
+  @Test
+  void theHistoryIsWholeOnlyIfEveryNodeSaysSo() throws RpcException {
+    first.slot = 0;
+    assertFalse(rpc.client().hasWholeHistory());
+    second.slot = 0;
+    assertTrue(rpc.client().hasWholeHistory());
+    first.error = RpcException.METHOD_NOT_FOUND;
+    assertFalse(rpc.client().hasWholeHistory());
   }
 
   @Test

@@ -162,40 +162,26 @@ final class StatusPoller {
         }
       }
       lookupDescription += unfundedFeePayerHint(notFound);
-      long firstSlot =
+      boolean isIncomplete =
           reason == EndReason.EXPIRED
-                  && notFound.stream().anyMatch(each -> each.proof.needsWholeHistory())
-              ? firstAvailableSlot()
-              : 0;
+              && notFound.stream().anyMatch(each -> each.proof.needsWholeHistory())
+              && !rpc.client().hasWholeHistory();
       int expiredCount = 0;
       for (PooledTransaction transaction : notFound) {
-        boolean mayBePruned = firstSlot > 0 && transaction.proof.needsWholeHistory();
+        boolean mayBePruned = isIncomplete && transaction.proof.needsWholeHistory();
         boolean hasEnded =
             pool.expire(
                 transaction,
                 Math.min(finalizedSlot, response.slot()),
                 mayBePruned ? EndReason.NO_HISTORY : reason,
                 mayBePruned
-                    ? "the RPC node found it in no block, but its history begins at slot "
-                        + firstSlot
+                    ? "the RPC node found it in no block, but its history may be pruned"
                     : lookupDescription);
         expiredCount += hasEnded ? 1 : 0;
       }
       if (expiredCount == 0 || searchSize < StatusCache.MAX_SIGNATURES) {
         return;
       }
-    }
-  }
-
-  /// Returns where the RPC node's history begins; 0 if it does not tell.
-  private long firstAvailableSlot() throws RpcException {
-    try {
-      return rpc.client().call("getFirstAvailableBlock").asLong();
-    } catch (RpcException e) {
-      if (e.code() == RpcException.METHOD_NOT_FOUND) {
-        return 0;
-      }
-      throw e;
     }
   }
 

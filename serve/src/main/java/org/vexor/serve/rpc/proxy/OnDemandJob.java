@@ -2,6 +2,7 @@ package org.vexor.serve.rpc.proxy;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.internal.JobHealth;
@@ -13,6 +14,14 @@ import org.vexor.solana.rpc.RpcException;
 /// fails for a client, and is then probed until it works again. Thread-safe.
 final class OnDemandJob {
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
+
+  /// Agave cannot parse a request with a fractional ID, for example.
+  private static final Set<Integer> CLIENT_ERRORS =
+      Set.of(
+          RpcOutcome.PARSE_ERROR,
+          RpcOutcome.INVALID_REQUEST,
+          RpcOutcome.INVALID_PARAMS,
+          RpcOutcome.MIN_CONTEXT_SLOT_NOT_REACHED);
 
   private final JobHealth health;
   private final String fix;
@@ -42,7 +51,7 @@ final class OnDemandJob {
     error.ifPresentOrElse(_ -> health.failed(), health::succeeded);
   }
 
-  /// Makes a client's call and records its result, unless the client's parameters made it fail.
+  /// Makes a client's call and records its result, unless the client's request made it fail.
   <T> T call(Call<T> call) throws IOException {
     try {
       T result = call.run();
@@ -57,9 +66,7 @@ final class OnDemandJob {
   }
 
   private static boolean isClientError(IOException failure) {
-    return failure instanceof RpcException e
-        && (e.code() == RpcOutcome.INVALID_PARAMS
-            || e.code() == RpcException.MIN_CONTEXT_SLOT_NOT_REACHED);
+    return failure instanceof RpcException e && CLIENT_ERRORS.contains(e.code());
   }
 
   /// Makes the call if a probe is due. It blocks.

@@ -204,9 +204,10 @@ final class SendTransactionTest {
     assertEquals(Optional.empty(), proxy.methods.problem());
   }
 
-  @Test
-  void aClientsMistakeIsNoFailureAndAWorkingProxyDoesNotProbe() {
-    proxy.error(SIMULATE, "{'code':-32602,'message':'invalid transaction'}");
+  @ParameterizedTest
+  @CsvSource({"-32602", "-32600", "-32700"})
+  void aClientsMistakeIsNoFailureAndAWorkingProxyDoesNotProbe(int code) {
+    proxy.error(SIMULATE, "{'code':" + code + ",'message':'invalid'}");
     var _ = refusal(send(BASE64, ""));
     proxy.nowNs = 60_000_000_000L;
     proxy.methods.probe();

@@ -211,7 +211,7 @@ final class WebSocketFailoverTest {
 
     closeLater(HttpPort.start(new HttpSite().socket("/ws", first.stub), first.port.address()));
     work = _ -> socket.doWork(nowNs += 10_000_000);
-    await(() -> socket.problem().isEmpty() && first.stub.methods().contains("slotUnsubscribe"));
+    await(() -> socket.problem().isEmpty() && first.stub.methods().contains("accountUnsubscribe"));
   }
 
   private static SubscriptionSource sourceOf(UpstreamSocket socket) {
