@@ -60,10 +60,8 @@
     <jacoco.version>0.8.16</jacoco.version>
     <jazzer.version>0.26.0</jazzer.version>
     <jctools.version>4.0.5</jctools.version>
-    <jmh.version>1.37</jmh.version>
     <jblst.version>0.3.17</jblst.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
     <jcstress.version>0.16</jcstress.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jnats.version>2.25.1</jnats.version>
@@ -305,17 +303,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.rocksdb</groupId>
-        <artifactId>rocksdbjni</artifactId>
-        <version>${rocksdb.version}</version>
-        <classifier>linux64</classifier>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jcstress</groupId>

@@ -47,11 +47,3 @@ record() {
     shift 2
   done
 }
-
-# jmh REGEX [JVM_OPTION...]: runs benchmarks on $core for $iterations and prints their scores as one JSON object, keyed by method and parameters.
-jmh() {
-  taskset -c "$core" "$jdk/bin/java" --add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED "${@:2}" \
-    -cp 'bench/target/classes:bench/target/lib/*' org.openjdk.jmh.Main "$1" -f 1 -wi "$iterations" -w 1s -i "$iterations" -r 1s \
-    -foe true -rf json -rff "$work/jmh.json" >"$work/jmh.log" 2>&1 || fail "JMH failed: $(<"$work/jmh.log")"
-  jq 'map({key: [(.benchmark | split(".")[-1]), .params[]?] | join("_"), value: .primaryMetric.score}) | from_entries' "$work/jmh.json"
-}

@@ -10,7 +10,7 @@
 
   <artifactId>vexor-bench</artifactId>
   <name>Vexor bench</name>
-  <description>JMH benchmarks and side-by-side runs.</description>
+  <description>Benchmarks and concurrency tests.</description>
 
   <dependencies>
     <dependency>
@@ -61,18 +61,8 @@
       <classifier>${netty.classifier}</classifier>
     </dependency>
     <dependency>
-      <!-- The store of Agave's blockstore, as a baseline. -->
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <classifier>linux64</classifier>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jcstress</groupId>
@@ -89,13 +79,8 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- JMH and jcstress generate their harnesses with annotation processors. -->
+              <!-- jcstress generates its harness with an annotation processor. -->
               <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
                 <path>
                   <groupId>org.openjdk.jcstress</groupId>
                   <artifactId>jcstress-core</artifactId>

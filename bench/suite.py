@@ -16,34 +16,28 @@ def find(pattern, output):
     return [float(number) for number in match.groups()]
 
 
-# A reader takes a function that executes the command with additional arguments, and the baseline's launcher or None.
+# A reader takes a function that executes the command with additional arguments.
 # It returns samples: (row, column, value).
 
-def script(execute, baseline):
+def script(execute):
     """Any script that ends with bench/table.py."""
-    return parse(execute(["--baseline", baseline] if baseline else []).raw)
+    return parse(execute([]).raw)
 
 
-def tvu(execute, baseline):
+def tvu(execute):
     """Exit status 1 reports incomplete blocks, which are a result here."""
-    columns = ["Vexor", "baseline"] if baseline else ["Vexor"]
-    lines = re.findall(r"af_xdp: \d+ valid/s.*", execute(["--baseline", baseline] if baseline else [], (0, 1)).log)
-    if len(lines) != len(columns):
-        raise Failed(f"{len(lines)} of {len(columns)} result lines")
-    samples = []
-    for column, line in zip(columns, lines):
-        valid, junk, complete, blocks, cores = find(r"(\d+) valid/s, (\d+) junk/s: (\d+) of (\d+) blocks, ([\d.]+) cores", line)
-        rows = {"offered packets/s": valid + junk, "incomplete blocks, %": 100 * (blocks - complete) / blocks, "cores": cores,
-                "packets dropped by the kernel": find(r"dropped by the kernel (\d+)", line)[0],
-                "packets unaccounted for": find(r"unaccounted (-?\d+)", line)[0]}
-        samples += [(row, column, value) for row, value in rows.items()]
-    return samples
+    log = execute([], (0, 1)).log
+    valid, junk, complete, blocks, cores = find(r"af_xdp: (\d+) valid/s, (\d+) junk/s: (\d+) of (\d+) blocks, ([\d.]+) cores", log)
+    rows = {"offered packets/s": valid + junk, "incomplete blocks, %": 100 * (blocks - complete) / blocks, "cores": cores,
+            "packets dropped by the kernel": find(r"af_xdp: .*dropped by the kernel (\d+)", log)[0],
+            "packets unaccounted for": find(r"af_xdp: .*unaccounted (-?\d+)", log)[0]}
+    return [(row, "Vexor", value) for row, value in rows.items()]
 
 
 # Exit status 3 of bench/mainnet reports a missed target, which is a result here. Wrong output is a failure.
 CORRECT = (0, 3)
-COST = {"CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB"}
-ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks", **COST,
+ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks",
+              "CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB",
               "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms", "Catch-up": r"^catch-up +([\d.]+) times",
               "Gap requests": r"^gap requests +([\d.]+) per", "Requests to a leader in its window": r"^leader load +at most (\d+)",
               "Restart to the first block by turbine, ms": r"^restart .*turbine: (\d+) ms",
@@ -54,15 +48,9 @@ def extract(rows, column, log):
     return [(row, column, *find(pattern, log)) for row, pattern in rows.items()]
 
 
-def acceptance(execute, _):
+def acceptance(execute):
     log = execute([], CORRECT).log
     return extract(ACCEPTANCE, "Vexor", log) + [("Missed targets", "Vexor", log.count(": MISSED)"))]
-
-
-def cost(execute, baseline):
-    ours = extract(COST, "Vexor", execute([], CORRECT).log)
-    # An older build may fail checks of its output that were added since.
-    return ours + (extract(COST, "baseline", execute(["--vexor", baseline], (1, *CORRECT)).log) if baseline else [])
 
 
 class Run(NamedTuple):
@@ -72,11 +60,10 @@ class Run(NamedTuple):
 
 
 class Benchmark(NamedTuple):
-    minutes: int  # without a baseline
+    minutes: int
     needs: str  # "root", a tool, LANGUAGE/PEER, or an option of bench/all that is passed on
     runs: list
     read: object = script
-    baseline: bool = False  # whether it also measures --baseline
 
 
 ROUNDS = "--rounds {3|1}"
@@ -88,14 +75,13 @@ TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
     "mainnet": Benchmark(36, "ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], acceptance),
-    "mainnet-cost": Benchmark(7, "ip unshare", [Run("bench/mainnet --warm-up {60|10} --seconds {122|30} " + CACHE, 3)], cost, True),
     "tvu": Benchmark(8, "root ip", [
         Run(LOAD + " {16|1} --rate 150000", 5, "150,000 shreds/s"),
-        Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu, True),
+        Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu),
     "tvu-junk": Benchmark(4, "root ip", [
         Run(LOAD + " {6|1} --junk 80000 --addresses 5000", 3, "Junk from 5,000 addresses"),
         Run(LOAD + " {6|1} --junk 10000000", 3, "Junk at the sender's maximum")], tvu),
-    "fec-set": Benchmark(2, "", [Run("bench/fec-set " + ROUNDS)], baseline=True),
+    "fec-set": Benchmark(2, "", [Run("bench/fec-set " + ROUNDS)]),
     "retransmit": Benchmark(2, "root ip c/xsk-tx", [Run("bench/retransmit --seconds {3|1} " + ROUNDS)]),
     "streams": Benchmark(14, "curl", [
         Run(STREAMS, label="One subscriber"),
@@ -103,7 +89,7 @@ BENCHMARKS = {
         Run(STREAMS + " --replays 10", label="Replay run")]),
     "many-cpus": Benchmark(6, "curl", [Run("bench/streams --servers --warm-up {25|2} --seconds {8|1} " + ROUNDS)]),
     "many-queues": Benchmark(3, "root ip ethtool", [Run("bench/queues " + ROUNDS)]),
-    "first-to-tell": Benchmark(7, "--proxy", [Run("bench/first-to-tell --warm-up {60|3} --seconds {10|1} " + ROUNDS)], baseline=True),
+    "first-to-tell": Benchmark(7, "--proxy", [Run("bench/first-to-tell --warm-up {60|3} --seconds {10|1} " + ROUNDS)]),
     "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
     "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),
     "send-echo": Benchmark(2, PACKETS, [Run("bench/packets --only send,echo --seconds 1 " + ROUNDS)]),
@@ -118,12 +104,13 @@ BENCHMARKS = {
 }
 
 # Columns that get a ratio.
-REFERENCES = ["baseline", "C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
+REFERENCES = ["C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
 
 # The README's table: {first cell: (benchmark, result)}. {ROW@COLUMN} is the rounded median of a cell of the benchmark's table.
 HEADLINES = {
     "Transactions delivered before Jito's ShredStream proxy": (
-        "first-to-tell", "{Direct feed in order; sender on the node's core: first, %@Vexor} % on a direct feed"),
+        "first-to-tell", "{Direct feed in order; sender on the node's core: first, %@Vexor} % on a direct feed,"
+                         " by {Direct feed in order; sender on the node's core: mean lead, ms@Vexor} ms on average"),
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
     "CPU for the protocol's limit of 150,000 shreds/s": ("tvu", "{150,000 shreds/s: cores@Vexor} cores"),
     "AF_XDP receive capacity per core, without the driver": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),

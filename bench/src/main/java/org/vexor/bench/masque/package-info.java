@@ -1,8 +1,7 @@
 /// Load generators for MASQUE proxies. Each run prints one JSON line.
 ///
 /// [EchoPump] can saturate one core of any CONNECT-UDP proxy, which the Go client cannot while it
-/// shares a core with the echo server. [BoundRate] measures a bound UDP port, and [IpClients] the
-/// setup of IP tunnels.
+/// shares a core with the echo server. [IpClients] measures the setup of IP tunnels.
 @NullMarked
 package org.vexor.bench.masque;
 

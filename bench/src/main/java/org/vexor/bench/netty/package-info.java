@@ -1,5 +1,4 @@
-/// A UDP echo with the same Netty handler on each of Netty's transports and on Vexor's.
-/// `bench/netty-echo` runs [EchoServer] and [EchoLoad] on one core each, for each [Transport].
+/// The choice between Netty's datagram transports and Vexor's, for the QUIC and MASQUE benchmarks.
 @NullMarked
 package org.vexor.bench.netty;
 

@@ -1,6 +1,4 @@
-/// The cost of storing shreds in Vexor's ledger and in RocksDB, which Agave uses. `bench/store`
-/// runs [StoreComparison], which starts and kills [StoreTrial] processes. Both stores commit every
-/// 20 ms, have the same size limit, and must keep committed shreds after SIGKILL.
+/// The cost of a long ledger, for `bench/long-ledger`.
 @NullMarked
 package org.vexor.bench.store;
 

@@ -26,8 +26,6 @@ public final class SyntheticSlots {
   /// The first of the consecutive slots.
   public static final long FIRST_SLOT = 1000;
 
-  private static final int SLOTS = 4;
-  private static final int BATCHES = 4;
   private static final int TICKS = 64;
   private static final int TRANSFERS = 2_000;
 
@@ -43,11 +41,6 @@ public final class SyntheticSlots {
   /// The keypair that signs the shreds.
   public static Keypair leader() {
     return keypair(1);
-  }
-
-  /// Four slots of four batches.
-  static BenchInput generate() {
-    return BenchInput.of(leader().publicKey(), generate(SLOTS, BATCHES));
   }
 
   /// Generates the shreds of some slots, in the order in which a leader sends them.

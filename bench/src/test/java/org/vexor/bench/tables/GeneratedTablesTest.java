@@ -86,7 +86,7 @@ final class GeneratedTablesTest {
 
   private static String record(String name, String commit, String outcome) {
     return """
-    {"benchmark": "%s", "commit": "%s", "machine": "m", "baseline": null, "runs": 3, "steal_percent": 2, "command": "run %s", %s}\
+    {"benchmark": "%s", "commit": "%s", "machine": "m", "runs": 3, "steal_percent": 2, "command": "run %s", %s}\
     """
         .formatted(name, commit, name, outcome);
   }

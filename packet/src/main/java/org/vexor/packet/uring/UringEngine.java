@@ -24,8 +24,7 @@ import org.vexor.packet.socket.SocketPorts;
 ///
 /// The kernel receives into provided buffers, with no copy or allocation in user space. Sending
 /// uses sendmmsg(2) with GSO, which is cheaper than sending through io_uring even when the
-/// datagrams go to 64 different peers: 2.6 µs compared with 2.8 µs per datagram (`FanOutBenchmark`
-/// in the bench module, Linux 6.18).
+/// datagrams go to 64 different peers.
 ///
 /// The engine uses at most 65536 receive frames, because buffer IDs have 16 bits.
 ///
