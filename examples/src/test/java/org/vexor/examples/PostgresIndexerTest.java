@@ -30,7 +30,7 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.FreePorts;
 
-/// Runs the indexer as docs/indexer.md describes it: with PostgreSQL, and two nodes behind HAProxy.
+/// Runs the indexer as the manual describes it: with PostgreSQL, and two nodes behind HAProxy.
 @Timeout(420)
 final class PostgresIndexerTest {
   private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
@@ -150,11 +150,14 @@ final class PostgresIndexerTest {
     return closeLater(node);
   }
 
-  /// Starts HAProxy with the manual's configuration, on other addresses.
+  /// Starts HAProxy with the shipped configuration, on other addresses.
   private void startLoadBalancer() throws IOException {
-    String page = Files.readString(Path.of("../docs/indexer.md"));
+    String shipped = Files.readString(Path.of("../packaging/haproxy.cfg"));
+    String streams =
+        shipped.substring(shipped.indexOf("defaults\n"), shipped.indexOf("\nlisten rpc"));
+    assertTrue(Files.readString(Path.of("../docs/several-nodes.md")).contains(streams));
     String config =
-        page.substring(page.indexOf("defaults\n"), page.lastIndexOf("```"))
+        streams
             .replace(":9000", ":" + port("balancer"))
             .replace("192.0.2.1:9010 port 8080", server("a"))
             .replace("192.0.2.2:9010 port 8080", server("b"));

@@ -51,6 +51,7 @@ public final class NodeContext {
   final Map<SocketKey, Supplier<Endpoint>> sockets = new EnumMap<>(SocketKey.class);
   final List<Service> services = new CopyOnWriteArrayList<>();
   volatile boolean isRunning;
+  private volatile boolean isDraining;
   private final Keypair identity;
   private final Supervisor supervisor;
   final List<Consumer<BooleanSupplier>> warmUps = new CopyOnWriteArrayList<>();
@@ -288,8 +289,19 @@ public final class NodeContext {
     return notReadyReason(ReportingService.class::isInstance);
   }
 
-  /// Why the node is not ready, whatever its services do: it has not started, or a thread is
-  /// stalled.
+  /// Makes every health check fail, while the node keeps working until it is closed.
+  @API(status = API.Status.INTERNAL)
+  public void beginDrain() {
+    isDraining = true;
+  }
+
+  @API(status = API.Status.INTERNAL)
+  public Optional<String> drainReason() {
+    return isDraining ? Optional.of("shutting down") : Optional.empty();
+  }
+
+  /// Why the node is not ready, whatever its services do: it has not started, is shutting down, or
+  /// has a stalled thread.
   @API(status = API.Status.INTERNAL)
   public Optional<String> processProblem() {
     return notReadyReason(_ -> false);
@@ -306,8 +318,8 @@ public final class NodeContext {
     if (!isRunning) {
       return Optional.of("the node is not running");
     }
-    return supervisor
-        .notReadyReason()
+    return drainReason()
+        .or(supervisor::notReadyReason)
         .or(
             () ->
                 services.stream()

@@ -4,6 +4,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
 import io.nats.client.Subscription;
 import java.io.IOException;
@@ -11,6 +12,10 @@ import java.time.Duration;
 
 /// Prints the finalized blocks in a stream.
 public final class NatsConsumer {
+
+  /// With the library's two minutes, the consumer would not leave a silent server in time.
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -42,7 +47,8 @@ public final class NatsConsumer {
   public static void consume(
       String url, String stream, Checkpoint checkpoint, FinalizedBlockReader.Listener listener)
       throws IOException, JetStreamApiException, InterruptedException {
-    Connection nats = Nats.connect(url);
+    Connection nats =
+        Nats.connect(Options.builder().server(url).pingInterval(PING_INTERVAL).build());
     try {
       var fetcher = new BatchFetcher(nats, stream, REQUEST_TIMEOUT, RETRY_DELAY);
       var reader = new FinalizedBlockReader(checkpoint, fetcher, listener);

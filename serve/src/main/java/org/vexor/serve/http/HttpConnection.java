@@ -34,8 +34,11 @@ final class HttpConnection extends SerialHandler {
   private final HttpSite site;
   private final HttpLimits limits;
   private final BufferBudget.Account account;
+  private final RequestActivity activity;
 
-  HttpConnection(HttpSite site, HttpLimits limits, BufferBudget.Account account) {
+  HttpConnection(
+      HttpSite site, HttpLimits limits, BufferBudget.Account account, RequestActivity activity) {
+    this.activity = activity;
     this.site = site;
     this.limits = limits;
     this.account = account;
@@ -75,7 +78,17 @@ final class HttpConnection extends SerialHandler {
               .replace(this, "events", new EventConnection(call, eventSource.get(), account));
     } else if (account.charge(call.body().length)) {
       boolean canChunk = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-      Thread.ofVirtual().name("http").start(() -> respond(context, call, canChunk));
+      activity.begin();
+      Thread.ofVirtual()
+          .name("http")
+          .start(
+              () -> {
+                try {
+                  respond(context, call, canChunk);
+                } finally {
+                  activity.end();
+                }
+              });
     }
   }
 

@@ -26,6 +26,7 @@ public final class HttpPort implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("vexor-http", true), NioIoHandler.newFactory());
   private final List<Channel> listeners = new ArrayList<>();
+  private final RequestActivity activity = new RequestActivity();
   private final HttpSite site;
   private final HttpLimits limits;
   private final BufferBudget budget;
@@ -97,12 +98,18 @@ public final class HttpPort implements AutoCloseable {
             new RequestDeadline(site.refusals()),
             new HttpServerKeepAliveHandler(),
             new RequestAggregator(account, site.refusals()),
-            new HttpConnection(site, limits, account));
+            new HttpConnection(site, limits, account, activity));
   }
 
   /// The first bound address.
   public InetSocketAddress address() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
+  }
+
+  /// How long no request has been in progress, in nanoseconds. WebSockets and event streams do not
+  /// count.
+  public long idleNs() {
+    return activity.idleNs();
   }
 
   /// The event loop, so that a watchdog can check that it still runs tasks.

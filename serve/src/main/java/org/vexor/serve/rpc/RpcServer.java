@@ -140,6 +140,11 @@ public final class RpcServer implements AutoCloseable {
     return port.address();
   }
 
+  /// How long no HTTP request has been in progress, in nanoseconds.
+  public long idleNs() {
+    return port.idleNs();
+  }
+
   /// The server's event loop, so that a watchdog can check that it is responsive.
   public Executor executor() {
     return port.executor();

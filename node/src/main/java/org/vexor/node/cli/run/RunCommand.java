@@ -86,7 +86,7 @@ public final class RunCommand
         .ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_DELAY_WITH_PROXY)));
     try (var _ = leaderList.orElse(null);
         var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
-        var signals = new NodeSignals(EXTRA_SHUTDOWN_TIME);
+        var signals = new NodeSignals(EXTRA_SHUTDOWN_TIME.plus(RpcProxyService.DRAIN_TIMEOUT));
         var _ = eventsOption.open(config, LogOptions.isTerse(spec));
         var startup = new StartupMonitor();
         MasqueClientStarter proxy =
@@ -124,6 +124,8 @@ public final class RunCommand
         Confirmation.prompt(
             nodeOptions.backend.confirmSeconds(), node.context().receiver().engine(), messages);
         signals.await(node);
+        node.context().beginDrain();
+        rpcProxyService.ifPresent(service -> service.drain(node.context().log().named("rpc")));
       }
     }
     return 0;

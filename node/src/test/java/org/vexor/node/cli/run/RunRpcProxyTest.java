@@ -127,16 +127,29 @@ final class RunRpcProxyTest {
         assertPortsHaveTheirOwnVerdicts();
         assertAnswersQueries(client);
         assertSendsTransaction(client, node);
+        assertDrains(client, node);
       }
-      assertEquals(0, node.terminate());
     }
+  }
+
+  /// The transaction is never confirmed, so the node serves until its timeout.
+  private void assertDrains(RpcClient client, VexorProcess node) throws Exception {
+    assertTrue(ProcessHandle.of(node.pid()).orElseThrow().destroy());
+    node.await(() -> !isHealthy(client));
+    assertReadiness(Map.of("/rpc", 503, "/websocket", 503));
+    assertAnswersQueries(client);
+    assertEquals(0, node.awaitExit());
+    assertTrue(node.err().toString().contains("with 1 unconfirmed"), node.err()::toString);
   }
 
   /// The node receives no shreds, which the proxy does not need.
   private void assertPortsHaveTheirOwnVerdicts() throws Exception {
+    assertReadiness(Map.of("", 503, "/rpc", 200, "/websocket", 200, "/streams", 404));
+  }
+
+  private void assertReadiness(Map<String, Integer> statuses) throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
-      for (var expected :
-          Map.of("", 503, "/rpc", 200, "/websocket", 200, "/streams", 404).entrySet()) {
+      for (var expected : statuses.entrySet()) {
         URI url = URI.create("http://127.0.0.1:" + metricsPort + "/readyz" + expected.getKey());
         var response =
             http.send(HttpRequest.newBuilder(url).build(), HttpResponse.BodyHandlers.ofString());

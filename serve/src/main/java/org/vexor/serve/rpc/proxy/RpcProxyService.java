@@ -3,8 +3,10 @@ package org.vexor.serve.rpc.proxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -16,6 +18,7 @@ import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
@@ -26,6 +29,14 @@ import org.vexor.tpu.leader.LeaderFilter;
 /// requests that the node cannot serve itself are forwarded to the upstream RPC node.
 public final class RpcProxyService implements Service {
   private static final long PROBE_PARK_NS = 200_000_000;
+
+  /// With the rest of a shutdown, it fits into the 10 s that Docker allows.
+  public static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(8);
+
+  /// Without a request for this long, a load balancer has stopped sending any.
+  private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long DRAIN_PARK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final InetSocketAddress address;
   private final String version;
@@ -76,7 +87,7 @@ public final class RpcProxyService implements Service {
             () -> gossip.node().contacts());
     var methods =
         new ProxyMethods(
-            new RunningNode(sending, nodes, node.environment()::nanoTime, restrictsLeaders),
+            new RunningNode(node, sending, nodes, restrictsLeaders),
             node.rpcClient().orElseThrow(),
             node.environment()::nanoTime);
     upstreamProblem = methods::problem;
@@ -161,6 +172,25 @@ public final class RpcProxyService implements Service {
   @Override
   public Optional<String> notReadyReason() {
     return rpcProblem().or(this::webSocketProblem);
+  }
+
+  /// Keeps serving until requests have ceased and the accepted transactions are confirmed, for at
+  /// most [#DRAIN_TIMEOUT]. The node must have started, and must still be running.
+  public void drain(NodeLog log) {
+    long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+    RpcServer running = server.orElseThrow();
+    while (running.idleNs() < QUIET_NS || sending.transactions().unconfirmedCount() > 0) {
+      if (System.nanoTime() - deadlineNs >= 0) {
+        log.warn(
+            "stopping after %d s with %d unconfirmed transactions%s"
+                .formatted(
+                    DRAIN_TIMEOUT.toSeconds(),
+                    sending.transactions().unconfirmedCount(),
+                    running.idleNs() < QUIET_NS ? ", while clients still send requests" : ""));
+        return;
+      }
+      LockSupport.parkNanos(DRAIN_PARK_NS);
+    }
   }
 
   @Override

@@ -3,7 +3,7 @@ package org.vexor.serve.rpc.proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.LongSupplier;
+import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.SubmitResult;
@@ -14,17 +14,15 @@ import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
 /// Gives the proxy's methods access to a started node's sender and gossip table. Thread-safe.
-///
-/// @param clockNs the node's monotonic clock
 record RunningNode(
-    SendingService sending, GossipNodes gossip, LongSupplier clockNs, boolean restrictsLeaders)
+    NodeContext node, SendingService sending, GossipNodes gossip, boolean restrictsLeaders)
     implements ProxyMethods.LocalNode {
   /// The lifetime of a blockhash in slots: 150 blocks, plus 10% for skipped slots.
   private static final long BLOCKHASH_LIFETIME_SLOTS = 165;
 
   @Override
   public SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries) {
-    Optional<SlotEstimate> estimate = sending.clock().estimate(clockNs.getAsLong());
+    Optional<SlotEstimate> estimate = sending.clock().estimate(node.environment().nanoTime());
     if (estimate.isEmpty()) {
       return new SubmitResult.Refused("the slot is not known yet");
     }
@@ -48,7 +46,7 @@ record RunningNode(
 
   @Override
   public Optional<String> problem() {
-    return sending.problem();
+    return node.drainReason().or(sending::problem);
   }
 
   @Override
