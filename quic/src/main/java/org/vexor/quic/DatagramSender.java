@@ -37,7 +37,7 @@ final class DatagramSender {
   private final DirectIoHandler directIoHandler;
   private final PathLimit sizeLimit;
 
-  /// Present with BBR; the other algorithms respond to loss themselves.
+  /// Present with BBR, unless the link's capacity is known. The other algorithms need none.
   private final Optional<CircuitBreaker> breaker;
 
   private final Runnable resumeTask = this::resume;
@@ -51,6 +51,8 @@ final class DatagramSender {
   private final AtomicLong closedDrops = new AtomicLong();
   private final AtomicLong sent = new AtomicLong();
   private final AtomicLong received = new AtomicLong();
+
+  private Optional<WindowFiller> filler = Optional.empty();
 
   /// Empty until the handshake is complete.
   private Optional<DirectConnection> connection = Optional.empty();
@@ -89,6 +91,7 @@ final class DatagramSender {
             channel, options.discoverPathMtu() ? options.maxUdpPayloadBytes() : 0, pathChanged);
     this.breaker =
         options.congestionControl() == EndpointOptions.CongestionControl.BBR
+                && options.maxBytesPerSecond() == 0
             ? Optional.of(new CircuitBreaker(System.nanoTime()))
             : Optional.empty();
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, options.datagramQueue()));
@@ -103,6 +106,11 @@ final class DatagramSender {
   void open(DirectConnection directConnection) {
     connection = Optional.of(directConnection);
     drain();
+  }
+
+  /// Enables the [WindowFiller], if the congestion control needs it. Event loop only.
+  void enableWindowFiller() {
+    filler = breaker.map(_ -> new WindowFiller(channel));
   }
 
   /// Returns the maximum datagram size in bytes, or 0 while the peer has not enabled datagrams.
@@ -300,6 +308,9 @@ final class DatagramSender {
     if (result == QuicheCalls.DONE) {
       blocked = true;
       directIoHandler.resumeLater(this);
+      if (filler.isPresent() && filler.get().fill(directConnection.address(), length, sent.get())) {
+        directIoHandler.flush(directConnection);
+      }
       return WriteResult.QUEUE_FULL;
     }
     if (result >= 0) {

@@ -241,6 +241,13 @@ public final class QuicConnection {
     new BlackHoleDetector(channel, streamType, () -> closeDeadPeer(reason)).schedulePoll();
   }
 
+  /// Lets a congested sender of datagrams add filler, on a stream that only an HTTP/3 peer
+  /// discards. Event loop only.
+  @API(status = API.Status.INTERNAL)
+  public void enableWindowFiller() {
+    datagrams.enableWindowFiller();
+  }
+
   /// Runs a task on the connection's event loop.
   ///
   /// @return false if the event loop has terminated

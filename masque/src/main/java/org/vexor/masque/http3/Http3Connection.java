@@ -223,6 +223,7 @@ public final class Http3Connection {
 
   void settingsReceived(PeerSettings peerSettings) {
     datagramsNegotiated = options.datagrams() && peerSettings.datagrams();
+    quic.enableWindowFiller();
     settings.complete(peerSettings);
   }
 

@@ -103,11 +103,16 @@ final class WidePathTest extends ClientLab {
   }
 
   @Test
-  void aBottleneckThrottlesAFeed() throws Exception {
+  void aFeedIsThrottledOnlyWhileThereIsABottleneck() throws Exception {
     udp.impair(Duration.ofMillis(20), 0).limitBandwidth(500_000);
     MasqueClient client = client(0, HTTP_3);
-    double dropped = sendFeed(client, open(client), 3);
+    UdpTunnel tunnel = open(client);
+    double dropped = sendFeed(client, tunnel, 4);
     assertTrue(dropped > 0.5, "dropped " + dropped);
+    udp.limitBandwidth(0);
+    for (int second = 0; sendFeed(client, tunnel, 1) > 0; second++) {
+      assertTrue(second < 20, "the feed has not recovered");
+    }
   }
 
   @Test
