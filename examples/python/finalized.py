@@ -8,6 +8,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "proto/src/main/proto"
 geyser, services = grpc.protos_and_services("geyser.proto")
 address, account = sys.argv[1:]
 checkpoint, temporary = Path("next-slot"), Path("next-slot.tmp")
+TRANSIENT = "UNAVAILABLE", "UNKNOWN", "INTERNAL", "CANCELLED"  # a load balancer that cuts a call can cause any of these
 
 while True:
     request = geyser.SubscribeRequest(commitment=geyser.FINALIZED, slots={"all": {}},
@@ -28,7 +29,7 @@ while True:
                     temporary.write_text(str(update.slot.slot + 1))
                     temporary.replace(checkpoint)
     except grpc.RpcError as error:
-        if error.code() != grpc.StatusCode.UNAVAILABLE:  # such as OUT_OF_RANGE, for a gap
+        if error.code().name not in TRANSIENT:  # such as OUT_OF_RANGE, for a gap
             sys.exit(f"{error.code().name}: {error.details()}")
         print("reconnecting:", error.details(), file=sys.stderr)
     time.sleep(1)
