@@ -169,7 +169,15 @@ final class SendingInvariants {
   void afterStep(SendTransactionService service) {
     long nowNs = faults.nowNs();
     boolean missesPolls = faults.isRpcDown() || faults.has(Provider.Limit.RATE);
-    if (missesPolls && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS) {
+    // A simulated epoch lasts only 51 s, for which a rate limit can delay its schedule.
+    boolean lacksSchedule =
+        faults.has(Provider.Limit.RATE)
+            && service
+                .plan()
+                .problem()
+                .filter(why -> why.startsWith("no leader schedule"))
+                .isPresent();
+    if (lacksSchedule || (missesPolls && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS)) {
       lastBlindNs = nowNs;
     }
     submitted.forEach(
