@@ -175,7 +175,7 @@ final class SendingInvariants {
             && service
                 .plan()
                 .problem()
-                .filter(why -> why.startsWith("no leader schedule"))
+                .filter(why -> why.contains("no leader schedule"))
                 .isPresent();
     if (lacksSchedule || (missesPolls && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS)) {
       lastBlindNs = nowNs;
@@ -270,6 +270,9 @@ final class SendingInvariants {
     if (outcome instanceof TransactionOutcome.Unknown(String reason)
         && reason.contains("no transaction history")) {
       assertTrue(faults.everHas(Provider.Limit.NO_HISTORY) && !request.hasLanded, reason);
+    } else if (outcome instanceof TransactionOutcome.Unknown(String reason)
+        && reason.endsWith("its history may be pruned")) {
+      assertTrue(faults.everHas(Provider.Limit.RATE) && !request.hasLanded, reason);
     } else if (request.hasLanded
         && !(request.usesNonce() && maxLagSlots() > 0 && commitment.isEmpty())) {
       // A node that is far behind reaches a nonce transaction's block only after its 150 blocks.

@@ -211,11 +211,9 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /// Whether every node says that its history begins at genesis. Any of them may answer a search,
-  /// so a node that refuses to tell counts as pruned.
-  ///
-  /// @throws RpcException if a node is unavailable or rate limiting
+  /// so a node that fails to tell counts as pruned.
   @API(status = API.Status.INTERNAL)
-  public boolean hasWholeHistory() throws RpcException {
+  public boolean hasWholeHistory() {
     String method = "getFirstAvailableBlock";
     ObjectNode request = request(method, new Object[0]);
     try {
@@ -225,11 +223,8 @@ public final class RpcClient implements AutoCloseable {
         }
       }
       return local.isEmpty() || call(method).asLong(-1) == 0;
-    } catch (RpcException e) {
-      if (e.isRefusal()) {
-        return false;
-      }
-      throw e;
+    } catch (RpcException _) {
+      return false;
     }
   }
 

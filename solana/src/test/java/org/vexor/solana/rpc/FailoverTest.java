@@ -96,12 +96,15 @@ final class FailoverTest {
   }
 
   @Test
-  void theHistoryIsWholeOnlyIfEveryNodeSaysSo() throws RpcException {
+  void theHistoryIsWholeOnlyIfEveryNodeSaysSo() {
     first.slot = 0;
     assertFalse(rpc.client().hasWholeHistory());
     second.slot = 0;
     assertTrue(rpc.client().hasWholeHistory());
     first.error = RpcException.METHOD_NOT_FOUND;
+    assertFalse(rpc.client().hasWholeHistory());
+    first.error = 0;
+    second.server.stop(0);
     assertFalse(rpc.client().hasWholeHistory());
   }
 

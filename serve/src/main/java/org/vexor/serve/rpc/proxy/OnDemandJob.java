@@ -15,11 +15,11 @@ import org.vexor.solana.rpc.RpcException;
 final class OnDemandJob {
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
-  /// Agave cannot parse a request with a fractional ID, for example.
+  /// Agave cannot parse a request with a fractional ID, for example. "Invalid request" is not
+  /// listed, since a provider may refuse a whole method with it.
   private static final Set<Integer> CLIENT_ERRORS =
       Set.of(
           RpcOutcome.PARSE_ERROR,
-          RpcOutcome.INVALID_REQUEST,
           RpcOutcome.INVALID_PARAMS,
           RpcOutcome.MIN_CONTEXT_SLOT_NOT_REACHED);
 

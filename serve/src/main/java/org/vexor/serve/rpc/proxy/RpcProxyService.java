@@ -30,7 +30,7 @@ import org.vexor.tpu.leader.LeaderFilter;
 public final class RpcProxyService implements Service {
   private static final long PROBE_PARK_NS = 200_000_000;
 
-  /// With the rest of a shutdown, it fits into the 10 s that Docker allows.
+  /// Below the 10 s after which Docker kills a container.
   public static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(8);
 
   /// Without a request for this long, a load balancer has stopped sending any.

@@ -205,7 +205,7 @@ final class SendTransactionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-32602", "-32600", "-32700"})
+  @CsvSource({"-32602", "-32700"})
   void aClientsMistakeIsNoFailureAndAWorkingProxyDoesNotProbe(int code) {
     proxy.error(SIMULATE, "{'code':" + code + ",'message':'invalid'}");
     var _ = refusal(send(BASE64, ""));
