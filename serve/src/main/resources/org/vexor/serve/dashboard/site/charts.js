@@ -55,6 +55,7 @@ function plot(container, series, data) {
   const clock = (seconds, _, ticks) => new Date(seconds * 1000).toTimeString().slice(0, ticks.some(tick => tick % 60) ? 8 : 5);
   const chart = new uPlot({
     ...size(), legend: { show: false }, cursor: { show: false },
+    padding: [null, 2 * rem, null, null], // for half of a time label at the right edge
     scales: {
       x: { range: (_, from, to) => [Math.max(to - SECONDS, Math.min(from, to - 60)), to] },
       y: { range: (_, from, to) => [0, Math.max(10, to * 1.1)] },
