@@ -169,15 +169,14 @@ final class SendingInvariants {
   void afterStep(SendTransactionService service) {
     long nowNs = faults.nowNs();
     boolean missesPolls = faults.isRpcDown() || faults.has(Provider.Limit.RATE);
-    // A simulated epoch lasts only 51 s, for which a rate limit can delay its schedule.
+    // A simulated epoch lasts only 51 s, for which a rate limit can delay its schedule. The
+    // node then knows no leaders, and cannot verify shreds.
     boolean lacksSchedule =
         faults.has(Provider.Limit.RATE)
-            && service
-                .plan()
-                .problem()
-                .filter(why -> why.contains("no leader schedule"))
-                .isPresent();
-    if (lacksSchedule || (missesPolls && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS)) {
+            && service.plan().problems().toString().contains("no leader schedule");
+    lastMissedSlot = lacksSchedule ? faults.slot() : lastMissedSlot;
+    if ((lacksSchedule && service.plan().targets().isEmpty())
+        || (missesPolls && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS)) {
       lastBlindNs = nowNs;
     }
     submitted.forEach(
