@@ -321,6 +321,10 @@ final class ExecutingChain {
         });
   }
 
+  boolean hasServedSchedule(long slot) {
+    return servedSchedules.contains(EPOCHS.epoch(slot));
+  }
+
   private Object leaderSchedule(long firstSlot) {
     servedSchedules.add(EPOCHS.epoch(firstSlot));
     return LongStream.range(0, EPOCHS.slotsPerEpoch())

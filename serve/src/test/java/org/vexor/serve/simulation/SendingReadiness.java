@@ -9,6 +9,7 @@ import org.vexor.serve.simulation.SendingFaults.Fault;
 /// Applies the [ReadinessInvariant] to a node that sends: `getHealth` covers the leaders and the
 /// RPC node, and `/readyz` also the node's blocks.
 final class SendingReadiness {
+  private final ExecutingChain chain;
   private final SendingFaults faults;
   private final Consumer<String> trace;
   private final ReadinessInvariant health;
@@ -17,7 +18,8 @@ final class SendingReadiness {
   private final List<Job> querying;
   private final Job following;
 
-  SendingReadiness(SendingFaults faults, Consumer<String> trace) {
+  SendingReadiness(ExecutingChain chain, SendingFaults faults, Consumer<String> trace) {
+    this.chain = chain;
     this.faults = faults;
     this.trace = trace;
     health = new ReadinessInvariant(faults::nowNs);
@@ -35,7 +37,10 @@ final class SendingReadiness {
   /// Checks `getHealth` and `/readyz`, each given as the reason for its failure.
   void check(Optional<String> unhealthyReason, Optional<String> notReadyReason) {
     if (faults.reachesLeaders() && !faults.isStalled()) {
-      sending.forEach(Job::succeeded);
+      // A rate limit can delay a leader schedule beyond these short epochs.
+      boolean lacksSchedule =
+          faults.has(Provider.Limit.RATE) && !chain.hasServedSchedule(faults.slot());
+      sending.forEach(lacksSchedule ? Job::succeededInPart : Job::succeeded);
     }
     if (!faults.isRpcDown()) {
       boolean lags =

@@ -166,7 +166,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             .log((level, message) -> assertNotEquals(System.Logger.Level.ERROR, level, message))
             .build();
     try (VexorNode node = VexorNode.startEmbedded(config)) {
-      var readiness = new SendingReadiness(faults, trace::add);
+      var readiness = new SendingReadiness(chain, faults, trace::add);
       IntSupplier cycle =
           () -> {
             int work = node.doWork();
