@@ -78,6 +78,12 @@ tests:
       - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorProxyDown", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
   - interval: 1m
     input_series:
+      - { series: vexor_proxy_dropped_client_send_queue_full_total, values: 0x10 0+1200x20 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorTunnelDrops", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 1m
+    input_series:
       - { series: 'vexor_component_state{component="TVU", state="degraded"}', values: _x10 1x20 }
     promql_expr_test:
       - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
