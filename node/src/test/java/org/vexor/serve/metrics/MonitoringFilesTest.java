@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.masque.http.FlowDrop;
 
 /// Checks that the packaged Grafana dashboard and alert rules are valid, and query only metrics
 /// that Vexor exports.
@@ -40,6 +42,11 @@ final class MonitoringFilesTest {
     Set<String> unmatchedMetrics = metricNames(DIRECTORY.resolve(file));
     // MetricsReferenceTest checks that the reference lists the exported metrics.
     unmatchedMetrics.removeAll(metricNames(Path.of("..", "docs", "metrics.md")));
+    // The reference has one row for all of these.
+    for (FlowDrop reason : FlowDrop.values()) {
+      unmatchedMetrics.remove(
+          "vexor_proxy_dropped_client_" + reason.name().toLowerCase(Locale.ROOT) + "_total");
+    }
     assertEquals(Set.of(), unmatchedMetrics);
   }
 
