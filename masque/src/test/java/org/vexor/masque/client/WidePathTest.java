@@ -42,8 +42,8 @@ final class WidePathTest extends ClientLab {
 
   WidePathTest() throws IOException {
     EchoProxy proxy = proxy(echo, 0);
-    listen(proxy, HTTP_3);
     listen(proxy, HTTP_2);
+    listen(proxy, HTTP_3);
     tcp =
         lab.register(
             TcpRelay.start(lab.loops(), FreePorts.reserve(), proxy.port(), Duration.ZERO),

@@ -33,6 +33,7 @@ public final class EchoProxy implements AutoCloseable {
   private final Set<Channel> acceptedChannels = ConcurrentHashMap.newKeySet();
   private final List<Runnable> closeActions = new ArrayList<>();
   private int port;
+  private boolean isEphemeralUdpPort;
 
   /// The server's TLS options. Change them before calling [#http3] or [#tcp].
   public TlsOptions tls = MasqueLab.serverTls();
@@ -55,6 +56,7 @@ public final class EchoProxy implements AutoCloseable {
 
   /// Starts listening for HTTP/3.
   public EchoProxy http3(Http3Options options, int maxStreams) {
+    isEphemeralUdpPort |= port == 0;
     var boundServer = new AtomicReference<@Nullable QuicServer>();
     MasqueLab.await(
         () -> "port " + port + " to become free",
@@ -89,6 +91,9 @@ public final class EchoProxy implements AutoCloseable {
   /// Starts listening on TCP for the given HTTP versions. Call it before [#http3], because the
   /// number of a free UDP port may belong to a TCP connection in TIME_WAIT.
   public EchoProxy tcp(Http2Options options, HttpVersion... versions) {
+    if (isEphemeralUdpPort) {
+      throw new IllegalStateException("port " + port + " may be in use for TCP; call tcp() first");
+    }
     TcpTlsContext context =
         TcpTlsContext.server(
             tls.withApplicationProtocols(
