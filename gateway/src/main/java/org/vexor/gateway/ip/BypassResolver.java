@@ -1,5 +1,7 @@
 package org.vexor.gateway.ip;
 
+import static org.vexor.gateway.masque.RequestHealth.DNS_PORT;
+
 import io.netty.resolver.DefaultHostsFileEntriesResolver;
 import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DnsNameResolver;
@@ -27,7 +29,6 @@ public final class BypassResolver implements ProxyResolver {
   public static final int MARK = 0x7678_0001;
 
   private static final System.Logger LOG = System.getLogger(BypassResolver.class.getName());
-  private static final int DNS_PORT = 53;
   private static final long QUERY_TIMEOUT_MS = 1_000;
   private static final long TIMEOUT_MS = 3_000;
   private static final long CACHE_NS = TimeUnit.SECONDS.toNanos(2);

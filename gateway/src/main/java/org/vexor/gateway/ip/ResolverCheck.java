@@ -1,5 +1,7 @@
 package org.vexor.gateway.ip;
 
+import static org.vexor.gateway.masque.RequestHealth.DNS_PORT;
+
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -19,7 +21,6 @@ import org.vexor.gateway.host.HostState;
 /// do not show that: they may be for another server, and a local resolver backs off. So they start
 /// probes of all listed servers, which continue until one succeeds. Not thread-safe.
 final class ResolverCheck implements HostState.Setting {
-  private static final int DNS_PORT = 53;
   private static final int HEADER_BYTES = 12;
   private static final int NAME_ERROR = 3;
   private static final int MAX_RESPONSES = 64;
