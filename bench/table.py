@@ -34,16 +34,26 @@ def group(samples):
     return rows
 
 
+def labels(rows):
+    """Returns the leading cells of each row. If rows of the form "CASE: QUANTITY" repeat a case, the cases get a column."""
+    parts = [row.rpartition(": ")[::2] for row in rows]
+    repeats = [False] + [bool(case) and case == previous for (previous, _), (case, _) in zip(parts, parts[1:])]
+    if not any(repeats):
+        return [[row] for row in rows]
+    return [["" if is_repeat else case, quantity] if case else [quantity, ""] for (case, quantity), is_repeat in zip(parts, repeats)]
+
+
 def table(samples, references):
     rows = group(samples)
     columns = list(dict.fromkeys(column for cells in rows.values() for column in cells))
     compared = [column for column in columns[1:] if column in references]
-    lines = ["| | " + " | ".join(columns + [f"{columns[0]} / {column}" for column in compared]) + " |",
-             "|---" * (1 + len(columns) + len(compared)) + "|"]
-    for row, cells in rows.items():
+    leading = labels(rows)
+    header = [""] * len(leading[0]) + columns + [f"{columns[0]} / {column}" for column in compared]
+    lines = ["| " + " | ".join(header) + " |", "|---" * len(header) + "|"]
+    for label, cells in zip(leading, rows.values()):
         values = [spread(cells.get(column)) for column in columns]
         ratios = [ratio(cells.get(columns[0], []), cells.get(column, [])) for column in compared]
-        lines.append("| " + " | ".join([row] + values + ratios) + " |")
+        lines.append("| " + " | ".join(label + values + ratios) + " |")
     return "\n".join(lines)
 
 
