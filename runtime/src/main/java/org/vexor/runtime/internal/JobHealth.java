@@ -88,6 +88,12 @@ public final class JobHealth {
     }
   }
 
+  /// Records a doubtful result of an idle job. It is no failure, but idleness no longer suffices.
+  public synchronized void requireProbe() {
+    idle();
+    isFailing = true;
+  }
+
   /// Whether the job has failed, and a probe would count now.
   public synchronized boolean needsProbe() {
     return isFailing && isMostlySuccessful();

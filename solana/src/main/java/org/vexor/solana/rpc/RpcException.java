@@ -28,7 +28,11 @@ public final class RpcException extends IOException {
   /// The code for a node whose genesis hash is not the expected one. Set by the client.
   public static final int WRONG_CLUSTER = Integer.MIN_VALUE;
 
+  private static final int PARSE_ERROR = -32700;
+  private static final int INVALID_REQUEST = -32600;
+  private static final int INVALID_PARAMS = -32602;
   private static final int INTERNAL_ERROR = -32603;
+  private static final int CONTENT_TOO_LARGE = 413;
 
   private final int code;
   private final String said; // The name is part of the serialized form.
@@ -116,7 +120,7 @@ public final class RpcException extends IOException {
   /// error, the history is still unsearched.
   @API(status = API.Status.INTERNAL)
   public boolean lacksHistory() {
-    return code == -32011 || code == -32602;
+    return code == -32011 || code == INVALID_PARAMS;
   }
 
   /// Whether the node or its gateway refused the request itself, so that another request might
@@ -128,6 +132,16 @@ public final class RpcException extends IOException {
       case INTERNAL_ERROR, MIN_CONTEXT_SLOT_NOT_REACHED, Failover.NODE_UNHEALTHY, WRONG_CLUSTER ->
           false;
       default -> true;
+    };
+  }
+
+  /// Whether a working node also gives this error, for a request that is malformed, too large or
+  /// ahead of its slot.
+  @API(status = API.Status.INTERNAL)
+  public boolean mayBeCallersMistake() {
+    return switch (code) {
+      case PARSE_ERROR, INVALID_REQUEST, INVALID_PARAMS, MIN_CONTEXT_SLOT_NOT_REACHED -> true;
+      default -> httpStatus == CONTENT_TOO_LARGE;
     };
   }
 

@@ -2,26 +2,16 @@ package org.vexor.serve.rpc.proxy;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
-import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.solana.rpc.RpcException;
 
 /// The health of a job whose probes would cost the user RPC calls. It counts as working until it
 /// fails for a client, and is then probed until it works again. Thread-safe.
 final class OnDemandJob {
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
-
-  /// Agave cannot parse a request with a fractional ID, for example. "Invalid request" is not
-  /// listed, since a provider may refuse a whole method with it.
-  private static final Set<Integer> CLIENT_ERRORS =
-      Set.of(
-          RpcOutcome.PARSE_ERROR,
-          RpcOutcome.INVALID_PARAMS,
-          RpcOutcome.MIN_CONTEXT_SLOT_NOT_REACHED);
 
   private final JobHealth health;
   private final String fix;
@@ -51,22 +41,21 @@ final class OnDemandJob {
     error.ifPresentOrElse(_ -> health.failed(), health::succeeded);
   }
 
-  /// Makes a client's call and records its result, unless the client's request made it fail.
+  /// Makes a client's call and records its result. A provider can refuse a whole method with the
+  /// error for a client's mistake, so a probe decides then.
   <T> T call(Call<T> call) throws IOException {
     try {
       T result = call.run();
       onResult(Optional.empty());
       return result;
     } catch (IOException e) {
-      if (!isClientError(e)) {
+      if (e instanceof RpcException error && error.mayBeCallersMistake()) {
+        health.requireProbe();
+      } else {
         onResult(Optional.of(String.valueOf(e.getMessage())));
       }
       throw e;
     }
-  }
-
-  private static boolean isClientError(IOException failure) {
-    return failure instanceof RpcException e && CLIENT_ERRORS.contains(e.code());
   }
 
   /// Makes the call if a probe is due. It blocks.

@@ -205,10 +205,35 @@ final class SendTransactionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-32602", "-32700"})
-  void aClientsMistakeIsNoFailureAndAWorkingProxyDoesNotProbe(int code) {
-    proxy.error(SIMULATE, "{'code':" + code + ",'message':'invalid'}");
-    var _ = refusal(send(BASE64, ""));
+  @CsvSource({"-32602", "-32600", "-32700", "-32016", "413"})
+  void aProbeTellsAClientsMistakeFromARefusedMethod(int code) {
+    String method = "getLatestBlockhash";
+    Runnable refuse =
+        () -> {
+          if (code > 0) {
+            proxy.httpStatus(method, code);
+          } else {
+            proxy.error(method, "{'code':" + code + ",'message':'invalid'}");
+          }
+        };
+    for (boolean isMistake : new boolean[] {true, false}) {
+      for (int i = 0; i < 5; i++) {
+        proxy.nowNs += 4_000_000_000L;
+        refuse.run();
+        assertTrue(proxy.calls.call(method, "[]").has("error"));
+        if (isMistake) {
+          proxy.result(method, "{}");
+        }
+        proxy.methods.probe();
+      }
+      assertEquals(isMistake, proxy.methods.problem().isEmpty());
+    }
+  }
+
+  @Test
+  void aWorkingProxyDoesNotProbe() {
+    proxy.result(SIMULATE, "{'value':{'err':null}}");
+    assertTrue(send(BASE64, "").has("result"));
     proxy.nowNs = 60_000_000_000L;
     proxy.methods.probe();
     assertEquals(Optional.empty(), proxy.methods.problem());
