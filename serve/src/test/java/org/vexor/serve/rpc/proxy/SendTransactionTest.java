@@ -216,9 +216,11 @@ final class SendTransactionTest {
             proxy.error(method, "{'code':" + code + ",'message':'invalid'}");
           }
         };
+    long nowNs = 0;
     for (boolean isMistake : new boolean[] {true, false}) {
       for (int i = 0; i < 5; i++) {
-        proxy.nowNs += 4_000_000_000L;
+        nowNs += 4_000_000_000L;
+        proxy.nowNs = nowNs;
         refuse.run();
         assertTrue(proxy.calls.call(method, "[]").has("error"));
         if (isMistake) {
