@@ -19,13 +19,7 @@ final class CircuitBreaker {
 
   private static final long MIN_SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// The longest burst under a limit, which covers a late timer.
-  private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(4);
-
-  private static final double NO_LIMIT = Double.POSITIVE_INFINITY;
-
-  private double bytesPerNs = NO_LIMIT;
-  private long nextSendNs;
+  private final Pacer pacer;
   private long sampleStartNs;
   private long sampleNs;
   private long lastSentBytes;
@@ -35,9 +29,10 @@ final class CircuitBreaker {
   /// Whether the last sample lowered the limit, so that this one has the losses of the old rate.
   private boolean isSettling;
 
-  CircuitBreaker(long nowNs) {
+  /// @param pacer paces the datagrams; its rate is the limit
+  CircuitBreaker(Pacer pacer, long nowNs) {
+    this.pacer = pacer;
     sampleStartNs = nowNs;
-    nextSendNs = nowNs;
   }
 
   boolean isSampleDue(long nowNs) {
@@ -57,24 +52,16 @@ final class CircuitBreaker {
       isSettling = false;
     } else if (lost < MIN_LOST_BYTES || lost <= MAX_LOSS * (double) sent) {
       cleanSamples = Math.min(cleanSamples + 1, Short.MAX_VALUE);
-      bytesPerNs *= 1 + GROWTH * cleanSamples;
-      bytesPerNs = bytesPerNs > 2 * (double) sent / elapsedNs ? NO_LIMIT : bytesPerNs;
+      double raised = pacer.bytesPerNs() * (1 + GROWTH * cleanSamples);
+      pacer.setBytesPerNs(raised > 2 * (double) sent / elapsedNs ? Pacer.NO_LIMIT : raised);
     } else {
       // One sample alone, such as that of a short outage, sets no limit.
-      if (cleanSamples == 0 || bytesPerNs != NO_LIMIT) {
-        bytesPerNs = (double) Math.max(MIN_LOST_BYTES, Math.max(sent - lost, sent / 2)) / elapsedNs;
+      if (cleanSamples == 0 || pacer.bytesPerNs() != Pacer.NO_LIMIT) {
+        long delivered = Math.max(MIN_LOST_BYTES, Math.max(sent - lost, sent / 2));
+        pacer.setBytesPerNs((double) delivered / elapsedNs);
         isSettling = true;
       }
       cleanSamples = 0;
     }
-  }
-
-  /// Returns how long a datagram must wait; if 0, it counts as sent.
-  long acquire(int bytes, long nowNs) {
-    if (nextSendNs - nowNs > 0) {
-      return nextSendNs - nowNs;
-    }
-    nextSendNs = nowNs - Math.min(nowNs - nextSendNs, BURST_NS) + (long) (bytes / bytesPerNs);
-    return 0;
   }
 }

@@ -59,9 +59,6 @@ final class Codecs {
       builder.datagram(
           options.datagramQueue(), Math.min(options.datagramQueue(), SEND_QUEUE_DATAGRAMS));
     }
-    if (options.maxBytesPerSecond() > 0) {
-      builder.maxPacingRate(options.maxBytesPerSecond());
-    }
     return builder;
   }
 

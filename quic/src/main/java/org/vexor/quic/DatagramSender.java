@@ -2,8 +2,6 @@ package org.vexor.quic;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.quic.QuicChannel;
-import io.netty.handler.codec.quic.QuicConnectionPathStats;
-import io.netty.handler.codec.quic.QuicConnectionStats;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -36,10 +34,7 @@ final class DatagramSender {
   private final QuicChannel channel;
   private final DirectIoHandler directIoHandler;
   private final PathLimit sizeLimit;
-
-  /// Present with BBR, unless the link's capacity is known. The other algorithms need none.
-  private final Optional<CircuitBreaker> breaker;
-
+  private final Optional<SendRate> rate;
   private final Runnable resumeTask = this::resume;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final Runnable drainTask = this::runScheduledDrain;
@@ -89,11 +84,7 @@ final class DatagramSender {
     this.sizeLimit =
         new PathLimit(
             channel, options.discoverPathMtu() ? options.maxUdpPayloadBytes() : 0, pathChanged);
-    this.breaker =
-        options.congestionControl() == EndpointOptions.CongestionControl.BBR
-                && options.maxBytesPerSecond() == 0
-            ? Optional.of(new CircuitBreaker(System.nanoTime()))
-            : Optional.empty();
+    this.rate = SendRate.of(channel, options);
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, options.datagramQueue()));
   }
 
@@ -110,7 +101,12 @@ final class DatagramSender {
 
   /// Enables the [WindowFiller], if the congestion control needs it. Event loop only.
   void enableWindowFiller() {
-    filler = breaker.map(_ -> new WindowFiller(channel));
+    filler = rate.filter(limit -> !limit.isStated()).map(_ -> new WindowFiller(channel));
+  }
+
+  /// See [SendRate#chargeStream]. Event loop only.
+  long chargeStream(int bytes) {
+    return rate.isPresent() ? rate.get().chargeStream(bytes) : 0;
   }
 
   /// Returns the maximum datagram size in bytes, or 0 while the peer has not enabled datagrams.
@@ -295,7 +291,7 @@ final class DatagramSender {
   }
 
   private WriteResult write(long payloadAddress, int length) {
-    if (breaker.isPresent() && !tryAcquire(breaker.get(), length)) {
+    if (rate.isPresent() && !tryAcquire(rate.get(), length)) {
       return WriteResult.QUEUE_FULL;
     }
     DirectConnection directConnection = connection.orElseThrow();
@@ -329,17 +325,8 @@ final class DatagramSender {
   }
 
   /// Returns whether the rate allows a datagram now. If not, blocks until it does.
-  private boolean tryAcquire(CircuitBreaker rate, int length) {
-    long nowNs = System.nanoTime();
-    if (rate.isSampleDue(nowNs)) {
-      QuicConnectionPathStats path = channel.collectPathStats(0).getNow();
-      QuicConnectionStats totals =
-          channel.collectStats().getNow(); // BBR leaves a path's losses at 0
-      if (path != null && totals != null) {
-        rate.sample(totals.sentBytes(), totals.lostBytes(), path.rtt(), nowNs);
-      }
-    }
-    long waitNs = rate.acquire(length, nowNs);
+  private boolean tryAcquire(SendRate limit, int length) {
+    long waitNs = limit.acquireDatagram(length);
     if (waitNs > 0) {
       blocked = true;
       var _ =

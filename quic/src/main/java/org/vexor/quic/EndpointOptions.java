@@ -32,7 +32,7 @@ import org.apiguardian.api.API;
 /// @param qlogDirectory the directory for qlog files, one per connection, or empty for no qlog
 /// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes. With BBR
 ///   it is also the minimum
-/// @param maxBytesPerSecond limits BBR's congestion window to what this rate needs; 0 for no limit
+/// @param maxBytesPerSecond with BBR, the rate limit of a connection's datagrams; 0 for none
 @API(status = API.Status.STABLE)
 public record EndpointOptions(
     Duration idleTimeout,
@@ -209,6 +209,7 @@ public record EndpointOptions(
 
   /// Returns a copy for a link whose capacity is known. Each connection may send at that rate
   /// whatever its packet loss, up to a round-trip time of 300 ms, and so does not yield to others.
+  /// Datagrams are paced at that rate; the caller must limit the rate of streams.
   public EndpointOptions withLinkCapacity(long bytesPerSecond) {
     long packets = bytesPerSecond * MAX_RTT_MS / 1_000 / MIN_MTU_BYTES;
     return with(

@@ -248,6 +248,13 @@ public final class QuicConnection {
     datagrams.enableWindowFiller();
   }
 
+  /// Counts stream data against [EndpointOptions#withLinkCapacity], and returns the nanoseconds for
+  /// which its sender must pause. Event loop only.
+  @API(status = API.Status.INTERNAL)
+  public long chargeLinkCapacity(int bytes) {
+    return datagrams.chargeStream(bytes);
+  }
+
   /// Runs a task on the connection's event loop.
   ///
   /// @return false if the event loop has terminated

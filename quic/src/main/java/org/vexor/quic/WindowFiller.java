@@ -5,12 +5,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// Fills the rest of a congestion window in which no datagram fits, with stream data that an HTTP/3
-/// peer discards. After congestion, quiche's BBR raises its limit only while the window is full to
-/// the last byte, so a sender of datagrams alone would stay slow. Event loop only.
+/// Pads the congestion window when too little of it is left for a datagram, with stream data that
+/// an HTTP/3 peer discards. After congestion, quiche's BBR raises its limit only while the window
+/// is full to the last byte, so a sender of datagrams alone would stay slow. Event loop only.
 final class WindowFiller {
-  /// One filler packet per so many datagrams lets the window grow by at least a tenth per round
-  /// trip.
+  /// The datagrams between two packets of padding. It lets the window grow by at least a tenth per
+  /// round trip.
   private static final int INTERVAL_DATAGRAMS = 16;
 
   private static final int NO_STREAM = -1;

@@ -17,7 +17,8 @@ final class CircuitBreakerTest {
   private static final int RTT_MS = 80;
   private static final long MS = 1_000_000;
 
-  private final CircuitBreaker breaker = new CircuitBreaker(0);
+  private final Pacer pacer = new Pacer(Pacer.NO_LIMIT, 0);
+  private final CircuitBreaker breaker = new CircuitBreaker(pacer, 0);
   private final Queue<Double> losses = new ArrayDeque<>(Collections.nCopies(RTT_MS, 0.0));
   private long nowNs;
   private long sent;
@@ -33,7 +34,7 @@ final class CircuitBreakerTest {
         breaker.sample(sent * BYTES, (long) (lost * BYTES), RTT_MS * MS, nowNs);
       }
       int count = 0;
-      while (count < OFFERED && breaker.acquire(BYTES, nowNs) == 0) {
+      while (count < OFFERED && pacer.acquire(BYTES, nowNs) == 0) {
         count++;
       }
       sent += count;

@@ -126,6 +126,11 @@ final class Http3Stream implements ServerStream {
   }
 
   @Override
+  public long chargeLinkCapacity(int bytes) {
+    return connection.quic().chargeLinkCapacity(bytes);
+  }
+
+  @Override
   public void setReading(boolean reading) {
     channel.config().setAutoRead(reading);
   }

@@ -43,6 +43,7 @@ import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.ConnectRequest;
+import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
@@ -63,15 +64,16 @@ final class ProxyLab implements AutoCloseable {
   }
 
   MasqueProxy start(InetSocketAddress listen, ProxySettings settings, HostResolver resolver) {
-    var options =
-        new ProxyOptions(
-            "lab",
-            listen,
-            MasqueLab.serverTls(),
-            1,
-            true,
-            true,
-            ProxyOptions.quic(settings.limits().streamsPerConnection()));
+    return start(
+        listen, settings, resolver, ProxyOptions.quic(settings.limits().streamsPerConnection()));
+  }
+
+  MasqueProxy start(
+      InetSocketAddress listen,
+      ProxySettings settings,
+      HostResolver resolver,
+      EndpointOptions quic) {
+    var options = new ProxyOptions("lab", listen, MasqueLab.serverTls(), 1, true, true, quic);
     return lab.register(
         MasqueProxy.start(options, settings, resolver, accessLog::add), MasqueProxy::close);
   }

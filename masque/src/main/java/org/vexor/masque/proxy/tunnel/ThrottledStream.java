@@ -10,8 +10,8 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.proxy.limit.Allowance;
 
-/// Applies a client's byte rate limit to a TCP tunnel by back-pressure, in both directions.
-/// Confined to the stream's event loop.
+/// Applies a client's byte rate limit to a TCP tunnel by back-pressure, in both directions, and the
+/// link's stated capacity to its writes. Confined to the stream's event loop.
 final class ThrottledStream implements ServerStream {
   private final ServerStream stream;
   private final Allowance allowance;
@@ -39,10 +39,15 @@ final class ThrottledStream implements ServerStream {
   /// Counts bytes received from the client against the rate limit, and pauses reading if the limit
   /// is exceeded.
   void received(int length) {
-    readThrottle.charge(length);
+    readThrottle.pause(charge(length));
     if (readThrottle.isPaused) {
       stream.setReading(false);
     }
+  }
+
+  /// Counts bytes against the rate limit, and returns the necessary pause in nanoseconds.
+  private long charge(int length) {
+    return allowance.isLimited() ? allowance.charge(length, System.nanoTime()) : 0;
   }
 
   boolean isWritePaused() {
@@ -51,7 +56,8 @@ final class ThrottledStream implements ServerStream {
 
   @Override
   public void write(ByteBuf bytes) {
-    writeThrottle.charge(bytes.readableBytes());
+    int length = bytes.readableBytes();
+    writeThrottle.pause(Math.max(charge(length), stream.chargeLinkCapacity(length)));
     stream.write(bytes);
   }
 
@@ -121,15 +127,13 @@ final class ThrottledStream implements ServerStream {
       this.onResume = onResume;
     }
 
-    /// Counts `length` bytes against the rate limit, and starts or extends a pause if necessary.
-    private void charge(int length) {
-      if (!allowance.isLimited()) {
+    /// Starts or extends a pause, unless `delayNs` is 0.
+    private void pause(long delayNs) {
+      if (delayNs <= 0) {
         return;
       }
-      long nowNs = System.nanoTime();
-      long delayNs = allowance.charge(length, nowNs);
-      resumeAtNs = nowNs + delayNs;
-      if (delayNs > 0 && !isPaused) {
+      resumeAtNs = System.nanoTime() + delayNs;
+      if (!isPaused) {
         isPaused = true;
         scheduleResume(delayNs);
       }
