@@ -8,8 +8,8 @@ import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.solana.rpc.RpcException;
 
-/// The health of a job whose probes would cost the user RPC calls. It counts as working until it
-/// fails for a client, and is then probed until it works again. Thread-safe.
+/// The health of a job whose probes would cost the user RPC calls. It counts as working until a
+/// client gets an error, and is then probed until it works again. Thread-safe.
 final class OnDemandJob {
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
