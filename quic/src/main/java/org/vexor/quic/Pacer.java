@@ -1,20 +1,20 @@
 package org.vexor.quic;
 
-import java.util.concurrent.TimeUnit;
+import org.vexor.base.TokenBucket;
 
-/// Spaces sends at a rate. Not thread-safe.
+/// Spaces sends at a rate, which may be unlimited. Not thread-safe.
 final class Pacer {
   static final double NO_LIMIT = Double.POSITIVE_INFINITY;
 
   /// The longest burst, which covers a late timer.
-  private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(4);
+  private static final double BURST_NS = 4e6;
 
+  private final TokenBucket budget;
   private double bytesPerNs;
-  private long nextSendNs;
 
   Pacer(double bytesPerNs, long nowNs) {
-    this.bytesPerNs = bytesPerNs;
-    nextSendNs = nowNs;
+    budget = new TokenBucket(0, 0, nowNs);
+    setBytesPerNs(bytesPerNs);
   }
 
   double bytesPerNs() {
@@ -23,20 +23,26 @@ final class Pacer {
 
   void setBytesPerNs(double rate) {
     bytesPerNs = rate;
+    if (rate != NO_LIMIT) {
+      budget.setRate(rate * 1e9, rate * BURST_NS);
+    }
   }
 
   /// Returns how long the bytes must wait; if 0, they count as sent.
   long acquire(int bytes, long nowNs) {
-    if (nextSendNs - nowNs > 0) {
-      return nextSendNs - nowNs;
+    long waitNs = charge(0, nowNs);
+    if (waitNs == 0) {
+      long _ = charge(bytes, nowNs);
     }
-    long _ = charge(bytes, nowNs);
-    return 0;
+    return waitNs;
   }
 
   /// Counts bytes that were sent, and returns how long the next ones must wait.
-  long charge(int bytes, long nowNs) {
-    nextSendNs = nowNs - Math.min(nowNs - nextSendNs, BURST_NS) + (long) (bytes / bytesPerNs);
-    return Math.max(0, nextSendNs - nowNs);
+  long charge(long bytes, long nowNs) {
+    if (bytesPerNs == NO_LIMIT) {
+      return 0;
+    }
+    budget.take((double) bytes, nowNs);
+    return (long) Math.max(0, -budget.available(nowNs) / bytesPerNs);
   }
 }

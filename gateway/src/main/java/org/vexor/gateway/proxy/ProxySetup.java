@@ -29,9 +29,6 @@ import org.vexor.runtime.status.ConfigException;
 
 /// Converts a [ProxyConfig] into the options and settings of the proxy library.
 public final class ProxySetup {
-  /// On a slower link, one read of a TCP tunnel overflows the queue, and retransmissions flood it.
-  private static final int MIN_LINK_MBPS = 50;
-
   private static final int MAX_LINK_MBPS = 10_000;
 
   private ProxySetup() {}
@@ -116,11 +113,9 @@ public final class ProxySetup {
   }
 
   private static EndpointOptions quic(ProxyConfig config) throws ConfigException {
-    if (config.linkMbps() > MAX_LINK_MBPS
-        || (config.linkMbps() != 0 && config.linkMbps() < MIN_LINK_MBPS)) {
+    if (config.linkMbps() > MAX_LINK_MBPS) {
       throw new ConfigException(
-          "link_mbps = %d: must be %d to %d, or 0 if the capacity is unknown"
-              .formatted(config.linkMbps(), MIN_LINK_MBPS, MAX_LINK_MBPS));
+          "link_mbps = %d: must be at most %d".formatted(config.linkMbps(), MAX_LINK_MBPS));
     }
     EndpointOptions quic =
         ProxyOptions.quic(config.limits().streamsPerConnection())

@@ -72,7 +72,7 @@ public record ConfigKey(String name, String sample, String description) {
               new ConfigKey(
                   "link_mbps",
                   "0",
-                  "Known capacity of the path to each client, 50 to 10000 Mbit/s; HTTP/3 then ignores loss up to this rate"),
+                  "Known capacity of the path to each client, in Mbit/s; HTTP/3 then ignores loss up to this rate"),
               new ConfigKey(
                   "drain_seconds", "0", "Grace period for open tunnels at shutdown, in seconds")),
           "proxy.limits",

@@ -220,7 +220,6 @@ final class ConfigCommandTest {
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nname="a b"         | proxy name 'a b'
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nlink_mbps=10001 | link_mbps = 10001
-          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nlink_mbps=49 | link_mbps = 49
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | ip_pool
           [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nhttp=9010 | proxy.listen and proxy.http both use TCP port 9010
           [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nmetrics="0.0.0.0:9010" | proxy.listen and proxy.metrics both use
