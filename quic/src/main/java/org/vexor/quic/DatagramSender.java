@@ -104,9 +104,8 @@ final class DatagramSender {
     filler = rate.filter(limit -> !limit.isStated()).map(_ -> new WindowFiller(channel));
   }
 
-  /// See [SendRate#chargeStream]. Event loop only.
-  long chargeStream(int bytes) {
-    return rate.isPresent() ? rate.get().chargeStream(bytes) : 0;
+  Optional<SendRate> rate() {
+    return rate;
   }
 
   /// Returns the maximum datagram size in bytes, or 0 while the peer has not enabled datagrams.

@@ -209,7 +209,7 @@ public record EndpointOptions(
 
   /// Returns a copy for a link whose capacity is known. Each connection may send at that rate
   /// whatever its packet loss, up to a round-trip time of 300 ms, and so does not yield to others.
-  /// Datagrams are paced at that rate; the caller must limit the rate of streams.
+  /// Datagrams and the streams of Vexor's HTTP/3 are paced at that rate, but other streams are not.
   public EndpointOptions withLinkCapacity(long bytesPerSecond) {
     long packets = bytesPerSecond * MAX_RTT_MS / 1_000 / MIN_MTU_BYTES;
     return with(

@@ -37,12 +37,12 @@ final class Pacer {
     return waitNs;
   }
 
-  /// Counts bytes that were sent, and returns how long the next ones must wait.
-  long charge(long bytes, long nowNs) {
+  /// Counts bytes, and returns how long it takes until the rate has allowed them.
+  long charge(int bytes, long nowNs) {
     if (bytesPerNs == NO_LIMIT) {
       return 0;
     }
-    budget.take((double) bytes, nowNs);
+    budget.take(bytes, nowNs);
     return (long) Math.max(0, -budget.available(nowNs) / bytesPerNs);
   }
 }

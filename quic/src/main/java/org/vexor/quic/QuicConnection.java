@@ -248,11 +248,17 @@ public final class QuicConnection {
     datagrams.enableWindowFiller();
   }
 
-  /// Counts stream data against [EndpointOptions#withLinkCapacity], and returns the nanoseconds for
-  /// which its sender must pause. Event loop only.
+  /// Whether [EndpointOptions#withLinkCapacity] applies.
   @API(status = API.Status.INTERNAL)
-  public long chargeLinkCapacity(int bytes) {
-    return datagrams.chargeStream(bytes);
+  public boolean hasLinkCapacity() {
+    return datagrams.rate().filter(SendRate::isStated).isPresent();
+  }
+
+  /// Reserves capacity of such a link for stream data, and returns the nanoseconds until the data
+  /// may be written. Event loop only.
+  @API(status = API.Status.INTERNAL)
+  public long reserveLinkCapacity(int bytes) {
+    return datagrams.rate().orElseThrow().reserveStream(bytes);
   }
 
   /// Runs a task on the connection's event loop.

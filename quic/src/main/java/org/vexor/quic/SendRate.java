@@ -20,18 +20,12 @@ final class SendRate {
 
   private final Optional<CircuitBreaker> breaker;
 
-  /// One second of the capacity, so that the losses of an earlier feed do not stall a new stream.
-  private final long maxLossBytes;
-
-  private long lostBytes;
-
   private SendRate(QuicChannel channel, long capacityBytesPerSecond) {
     long nowNs = System.nanoTime();
     boolean isStated = capacityBytesPerSecond > 0;
     double bytesPerNs =
         isStated ? PAYLOAD_SHARE * (double) capacityBytesPerSecond / 1e9 : Pacer.NO_LIMIT;
     this.channel = channel;
-    maxLossBytes = capacityBytesPerSecond;
     datagrams = new Pacer(bytesPerNs, nowNs);
     streams = new Pacer(bytesPerNs, nowNs);
     breaker = isStated ? Optional.empty() : Optional.of(new CircuitBreaker(datagrams, nowNs));
@@ -65,12 +59,8 @@ final class SendRate {
     return waitNs;
   }
 
-  /// Counts stream data, and returns how long its sender must pause. Lost bytes count too, because
-  /// quiche retransmits them at once.
-  long chargeStream(int bytes) {
-    QuicConnectionStats totals = isStated() ? channel.collectStats().getNow() : null;
-    long newlyLostBytes = totals == null ? 0 : totals.lostBytes() - lostBytes;
-    lostBytes += newlyLostBytes;
-    return streams.charge(bytes + Math.min(newlyLostBytes, maxLossBytes), System.nanoTime());
+  /// Counts stream data, and returns how long it must wait.
+  long reserveStream(int bytes) {
+    return streams.charge(bytes, System.nanoTime());
   }
 }

@@ -27,14 +27,6 @@ public interface RequestStream {
   /// Returns whether the sending direction is open and the write buffer is below its limit.
   boolean isWritable();
 
-  /// Counts written bytes against the stated capacity of the connection's link, if it has one.
-  ///
-  /// @return the nanoseconds for which the writer must pause
-  @API(status = API.Status.INTERNAL)
-  default long chargeLinkCapacity(int bytes) {
-    return 0;
-  }
-
   /// Sets the write buffer limit in bytes, above which [#isWritable] returns false. A larger buffer
   /// absorbs bursts of payloads that would otherwise be dropped. The default implementation does
   /// nothing.

@@ -37,6 +37,10 @@ final class Http3Stream implements ServerStream {
   /// The encoded datagram header for UDP payloads: the quarter stream ID and context ID 0.
   private final byte[] udpPrefix;
 
+  /// Present if the link's capacity is stated.
+  private final Optional<PacedOutput> pacedOutput;
+
+  private boolean isFinPending;
   private Optional<StreamListener> listener = Optional.empty();
   private boolean isOutputOpen = true;
   private boolean isInputOpen = true;
@@ -53,6 +57,10 @@ final class Http3Stream implements ServerStream {
     this.quarterId = DatagramHeader.quarterId(channel.streamId());
     this.quarterIdBytes = Varint.length(quarterId);
     this.udpPrefix = DatagramHeader.bytes(quarterId, DatagramHeader.UDP_PAYLOAD);
+    this.pacedOutput =
+        connection.quic().hasLinkCapacity()
+            ? Optional.of(new PacedOutput(connection.quic(), channel, this::onPacedOutputDrained))
+            : Optional.empty();
   }
 
   long id() {
@@ -105,7 +113,9 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public void write(ByteBuf bytes) {
-    if (isOutputOpen) {
+    if (isOutputOpen && pacedOutput.isPresent()) {
+      pacedOutput.get().write(bytes);
+    } else if (isOutputOpen) {
       // Netty's codec ignores the reader index and sends from index 0, so slice off any bytes that
       // were already read.
       ByteBuf readableSlice = bytes.readerIndex() == 0 ? bytes : bytes.slice();
@@ -122,12 +132,17 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public boolean isWritable() {
-    return isOutputOpen && channel.isWritable();
+    return isOutputOpen
+        && channel.isWritable()
+        && pacedOutput.map(PacedOutput::isWritable).orElse(true);
   }
 
-  @Override
-  public long chargeLinkCapacity(int bytes) {
-    return connection.quic().chargeLinkCapacity(bytes);
+  private void onPacedOutputDrained() {
+    if (isFinPending) {
+      sendFinIfDrained();
+    } else if (isWritable()) {
+      listener.ifPresent(StreamListener::writable);
+    }
   }
 
   @Override
@@ -139,29 +154,36 @@ final class Http3Stream implements ServerStream {
   public void finish() {
     if (isOutputOpen) {
       isOutputOpen = false;
-      // The FIN is sent in a way that avoids three problems. It is sent in a separate task, because
-      // Netty 4.2.18 sometimes loses a FIN that is written while Netty reads the peer's FIN. It is
-      // sent with a write, because a shutdown call would overtake queued data. It accompanies an
-      // empty DATA frame, because the peer misses about one in a few hundred FINs that carry no
-      // data.
-      channel
-          .eventLoop()
-          .execute(
-              () -> {
-                ChannelHandlerContext firstContext = channel.pipeline().firstContext();
-                if (firstContext != null) {
-                  ByteBuf last = channel.alloc().directBuffer(EMPTY_DATA_FRAME_BYTES).writeShort(0);
-                  var _ = firstContext.writeAndFlush(new DefaultQuicStreamFrame(last, true));
-                }
-                reapIfClosed();
-              });
+      sendFinIfDrained();
     }
+  }
+
+  /// The FIN is sent in a way that avoids three problems. It is sent in a separate task, because
+  /// Netty 4.2.18 sometimes loses a FIN that is written while Netty reads the peer's FIN. It is
+  /// sent with a write, because a shutdown call would overtake queued data. It accompanies an empty
+  /// DATA frame, because the peer misses about one in a few hundred FINs that carry no data.
+  private void sendFinIfDrained() {
+    isFinPending = pacedOutput.isPresent() && !pacedOutput.get().isEmpty();
+    if (!isFinPending) {
+      channel.eventLoop().execute(this::writeFin);
+    }
+  }
+
+  private void writeFin() {
+    ChannelHandlerContext firstContext = channel.pipeline().firstContext();
+    if (firstContext != null) {
+      ByteBuf last = channel.alloc().directBuffer(EMPTY_DATA_FRAME_BYTES).writeShort(0);
+      var _ = firstContext.writeAndFlush(new DefaultQuicStreamFrame(last, true));
+    }
+    reapIfClosed();
   }
 
   @Override
   public void abort(StreamError error) {
     if (channel.isOpen() && (isOutputOpen || isInputOpen)) {
       isOutputOpen = false;
+      isFinPending = false;
+      pacedOutput.ifPresent(PacedOutput::discard);
       onInputClosed();
       var _ = channel.shutdown(error.http3(), channel.newPromise());
       channel.eventLoop().execute(this::reapIfClosed);
@@ -188,7 +210,7 @@ final class Http3Stream implements ServerStream {
 
   /// Hands the channel to the [StreamReaper] for closing, once both directions are closed.
   private void reapIfClosed() {
-    if (!isOutputOpen && !isInputOpen && !isHandedToReaper) {
+    if (!isOutputOpen && !isFinPending && !isInputOpen && !isHandedToReaper) {
       isHandedToReaper = true;
       connection.reaper().add(channel);
     }

@@ -274,11 +274,6 @@ public final class PageStream implements ServerStream {
   }
 
   @Override
-  public long chargeLinkCapacity(int bytes) {
-    return client.chargeLinkCapacity(bytes);
-  }
-
-  @Override
   public void setReading(boolean reading) {
     client.setReading(reading);
   }

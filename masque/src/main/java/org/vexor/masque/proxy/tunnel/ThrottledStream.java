@@ -10,8 +10,8 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.proxy.limit.Allowance;
 
-/// Applies a client's byte rate limit to a TCP tunnel by back-pressure, in both directions, and the
-/// link's stated capacity to its writes. Confined to the stream's event loop.
+/// Applies a client's byte rate limit to a TCP tunnel by back-pressure, in both directions.
+/// Confined to the stream's event loop.
 final class ThrottledStream implements ServerStream {
   private final ServerStream stream;
   private final Allowance allowance;
@@ -39,15 +39,10 @@ final class ThrottledStream implements ServerStream {
   /// Counts bytes received from the client against the rate limit, and pauses reading if the limit
   /// is exceeded.
   void received(int length) {
-    readThrottle.pause(charge(length));
+    readThrottle.charge(length);
     if (readThrottle.isPaused) {
       stream.setReading(false);
     }
-  }
-
-  /// Counts bytes against the rate limit, and returns the necessary pause in nanoseconds.
-  private long charge(int length) {
-    return allowance.isLimited() ? allowance.charge(length, System.nanoTime()) : 0;
   }
 
   boolean isWritePaused() {
@@ -56,8 +51,7 @@ final class ThrottledStream implements ServerStream {
 
   @Override
   public void write(ByteBuf bytes) {
-    int length = bytes.readableBytes();
-    writeThrottle.pause(Math.max(charge(length), stream.chargeLinkCapacity(length)));
+    writeThrottle.charge(bytes.readableBytes());
     stream.write(bytes);
   }
 
@@ -127,13 +121,15 @@ final class ThrottledStream implements ServerStream {
       this.onResume = onResume;
     }
 
-    /// Starts or extends a pause, unless `delayNs` is 0.
-    private void pause(long delayNs) {
-      if (delayNs <= 0) {
+    /// Counts `length` bytes against the rate limit, and starts or extends a pause if necessary.
+    private void charge(int length) {
+      if (!allowance.isLimited()) {
         return;
       }
-      resumeAtNs = System.nanoTime() + delayNs;
-      if (!isPaused) {
+      long nowNs = System.nanoTime();
+      long delayNs = allowance.charge(length, nowNs);
+      resumeAtNs = nowNs + delayNs;
+      if (delayNs > 0 && !isPaused) {
         isPaused = true;
         scheduleResume(delayNs);
       }
