@@ -10,6 +10,7 @@ import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.vexor.masque.capsule.Varint;
 import org.vexor.masque.datagram.DatagramHeader;
 import org.vexor.masque.datagram.DatagramReceiver;
@@ -24,6 +25,9 @@ import org.vexor.masque.http.StreamListener;
 final class Http3Stream implements ServerStream {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_FRAME_BYTES = 2;
+
+  /// A peer discards the data that arrives together with a reset.
+  private static final long RESET_DELAY_MS = 20;
 
   private final Http3Connection connection;
   private final QuicStreamChannel channel;
@@ -40,7 +44,9 @@ final class Http3Stream implements ServerStream {
   /// Present if the link's capacity is stated.
   private final Optional<PacedOutput> pacedOutput;
 
-  private boolean isFinPending;
+  /// Sends the FIN or the reset that must follow the paced output.
+  private Optional<Runnable> pendingEnd = Optional.empty();
+
   private Optional<StreamListener> listener = Optional.empty();
   private boolean isOutputOpen = true;
   private boolean isInputOpen = true;
@@ -138,11 +144,17 @@ final class Http3Stream implements ServerStream {
   }
 
   private void onPacedOutputDrained() {
-    if (isFinPending) {
-      sendFinIfDrained();
+    Optional<Runnable> end = pendingEnd;
+    pendingEnd = Optional.empty();
+    if (end.isPresent()) {
+      end.get().run();
     } else if (isWritable()) {
       listener.ifPresent(StreamListener::writable);
     }
+  }
+
+  private boolean hasPacedOutput() {
+    return pacedOutput.isPresent() && !pacedOutput.get().isEmpty();
   }
 
   @Override
@@ -154,7 +166,11 @@ final class Http3Stream implements ServerStream {
   public void finish() {
     if (isOutputOpen) {
       isOutputOpen = false;
-      sendFinIfDrained();
+      if (hasPacedOutput()) {
+        pendingEnd = Optional.of(this::sendFin);
+      } else {
+        sendFin();
+      }
     }
   }
 
@@ -162,11 +178,8 @@ final class Http3Stream implements ServerStream {
   /// Netty 4.2.18 sometimes loses a FIN that is written while Netty reads the peer's FIN. It is
   /// sent with a write, because a shutdown call would overtake queued data. It accompanies an empty
   /// DATA frame, because the peer misses about one in a few hundred FINs that carry no data.
-  private void sendFinIfDrained() {
-    isFinPending = pacedOutput.isPresent() && !pacedOutput.get().isEmpty();
-    if (!isFinPending) {
-      channel.eventLoop().execute(this::writeFin);
-    }
+  private void sendFin() {
+    channel.eventLoop().execute(this::writeFin);
   }
 
   private void writeFin() {
@@ -182,12 +195,25 @@ final class Http3Stream implements ServerStream {
   public void abort(StreamError error) {
     if (channel.isOpen() && (isOutputOpen || isInputOpen)) {
       isOutputOpen = false;
-      isFinPending = false;
-      pacedOutput.ifPresent(PacedOutput::discard);
       onInputClosed();
-      var _ = channel.shutdown(error.http3(), channel.newPromise());
-      channel.eventLoop().execute(this::reapIfClosed);
+      if (error == StreamError.CONNECT && hasPacedOutput()) {
+        // The target may have explained why it reset the connection.
+        pendingEnd = Optional.of(() -> resetLater(error));
+      } else {
+        reset(error);
+      }
     }
+  }
+
+  private void resetLater(StreamError error) {
+    var _ = channel.eventLoop().schedule(() -> reset(error), RESET_DELAY_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void reset(StreamError error) {
+    pendingEnd = Optional.empty();
+    pacedOutput.ifPresent(PacedOutput::discard);
+    var _ = channel.shutdown(error.http3(), channel.newPromise());
+    channel.eventLoop().execute(this::reapIfClosed);
   }
 
   @Override
@@ -210,7 +236,7 @@ final class Http3Stream implements ServerStream {
 
   /// Hands the channel to the [StreamReaper] for closing, once both directions are closed.
   private void reapIfClosed() {
-    if (!isOutputOpen && !isFinPending && !isInputOpen && !isHandedToReaper) {
+    if (!isOutputOpen && pendingEnd.isEmpty() && !isInputOpen && !isHandedToReaper) {
       isHandedToReaper = true;
       connection.reaper().add(channel);
     }

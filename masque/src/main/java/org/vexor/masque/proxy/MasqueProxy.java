@@ -71,6 +71,9 @@ public final class MasqueProxy implements AutoCloseable {
   /// The shutdown timeout of the event loops, and the polling interval of [#drain].
   private static final long SHUTDOWN_WAIT_MS = 100;
 
+  /// The time in which the last bytes of closed tunnels reach their clients.
+  private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
+
   /// How often to try to find an ephemeral port that is free for both UDP and TCP.
   private static final int MAX_BIND_ATTEMPTS = 8;
 
@@ -343,8 +346,12 @@ public final class MasqueProxy implements AutoCloseable {
     http3Connections.forEach(Http3Connection::refuseFurtherRequests);
     tcpListener.ifPresent(StreamFront::refuseFurtherRequests);
     long deadlineNs = System.nanoTime() + timeout.toNanos();
+    boolean hadTunnels = gatekeeper.ledger().tunnels() > 0;
     while (gatekeeper.ledger().tunnels() > 0 && System.nanoTime() < deadlineNs) {
       TimeUnit.MILLISECONDS.sleep(Math.min(SHUTDOWN_WAIT_MS, timeout.toMillis()));
+    }
+    if (hadTunnels) {
+      TimeUnit.NANOSECONDS.sleep(Math.min(LINGER_NS, deadlineNs - System.nanoTime()));
     }
     return gatekeeper.ledger().tunnels() == 0;
   }

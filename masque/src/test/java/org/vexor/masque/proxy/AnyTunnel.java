@@ -101,6 +101,11 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
         stream.thenAccept(openStream -> openStream.eventLoop().execute(() -> write(openStream)));
   }
 
+  /// Closes the sending direction, once the proxy has accepted the request.
+  void halfClose() {
+    var _ = stream.thenAccept(openStream -> openStream.eventLoop().execute(openStream::finish));
+  }
+
   private void write(RequestStream openStream) {
     if (ended) {
       return;
