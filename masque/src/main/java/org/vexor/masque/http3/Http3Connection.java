@@ -18,6 +18,7 @@ import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
@@ -70,6 +71,7 @@ public final class Http3Connection {
   private final CompletableFuture<Long> goAway = new CompletableFuture<>();
   private final LongObjectMap<Http3Stream> streams = new LongObjectHashMap<>();
   private final StreamReaper reaper;
+  private final AtomicLong pacedBytes = new AtomicLong();
   private volatile boolean datagramsNegotiated;
 
   /// On a server, the next request stream ID after the highest one seen so far; these IDs increase
@@ -331,6 +333,16 @@ public final class Http3Connection {
     streams.remove(stream.id());
     openStreams = streams.size();
     registry.finish(stream.quarterId());
+  }
+
+  void addPacedBytes(long bytes) {
+    pacedBytes.addAndGet(bytes);
+  }
+
+  /// Whether stream data waits for the link's stated capacity. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public boolean hasPacedOutput() {
+    return pacedBytes.get() > 0;
   }
 
   StreamReaper reaper() {

@@ -26,7 +26,7 @@ final class Http3Stream implements ServerStream {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_FRAME_BYTES = 2;
 
-  /// A peer discards the data that arrives together with a reset.
+  /// The pause between paced data and a reset. A peer discards data that arrives with the reset.
   private static final long RESET_DELAY_MS = 20;
 
   private final Http3Connection connection;
@@ -65,7 +65,7 @@ final class Http3Stream implements ServerStream {
     this.udpPrefix = DatagramHeader.bytes(quarterId, DatagramHeader.UDP_PAYLOAD);
     this.pacedOutput =
         connection.quic().hasLinkCapacity()
-            ? Optional.of(new PacedOutput(connection.quic(), channel, this::onPacedOutputDrained))
+            ? Optional.of(new PacedOutput(connection, channel, this::onPacedOutputDrained))
             : Optional.empty();
   }
 
@@ -198,15 +198,18 @@ final class Http3Stream implements ServerStream {
       onInputClosed();
       if (error == StreamError.CONNECT && hasPacedOutput()) {
         // The target may have explained why it reset the connection.
-        pendingEnd = Optional.of(() -> resetLater(error));
+        pendingEnd = Optional.of(this::resetLater);
       } else {
         reset(error);
       }
     }
   }
 
-  private void resetLater(StreamError error) {
-    var _ = channel.eventLoop().schedule(() -> reset(error), RESET_DELAY_MS, TimeUnit.MILLISECONDS);
+  private void resetLater() {
+    var _ =
+        channel
+            .eventLoop()
+            .schedule(() -> reset(StreamError.CONNECT), RESET_DELAY_MS, TimeUnit.MILLISECONDS);
   }
 
   private void reset(StreamError error) {
@@ -231,6 +234,22 @@ final class Http3Stream implements ServerStream {
       connection.registry().finish(quarterId);
       // Run in a separate task, so that the channel is not closed in the middle of a read.
       channel.eventLoop().execute(this::reapIfClosed);
+      channel.eventLoop().execute(this::scheduleStopCheck);
+    }
+  }
+
+  /// If the peer sends STOP_SENDING after its FIN, quiche can free the stream before Netty notices.
+  private void scheduleStopCheck() {
+    if (isOutputOpen && channel.isOpen()) {
+      var _ = channel.eventLoop().schedule(this::checkStopped, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  private void checkStopped() {
+    if (isOutputOpen && channel.isOpen() && connection.quic().closeIfFreed(channel)) {
+      listener.ifPresent(StreamListener::stopped);
+    } else {
+      scheduleStopCheck();
     }
   }
 

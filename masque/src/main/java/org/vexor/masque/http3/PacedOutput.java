@@ -6,7 +6,6 @@ import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import org.vexor.quic.QuicConnection;
 
 /// Writes a stream's body in small parts, at the stated capacity of its connection's link. The
 /// congestion window of such a connection would let a whole buffer overflow the path's queue. Each
@@ -17,14 +16,14 @@ final class PacedOutput {
 
   private static final int MAX_WRITABLE_BYTES = 32 << 10;
 
-  private final QuicConnection connection;
+  private final Http3Connection connection;
   private final Channel channel;
   private final Runnable onDrained;
   private final Queue<ByteBuf> queue = new ArrayDeque<>(0);
   private long queuedBytes;
 
   /// @param onDrained called when the last part has been written after a wait
-  PacedOutput(QuicConnection connection, Channel channel, Runnable onDrained) {
+  PacedOutput(Http3Connection connection, Channel channel, Runnable onDrained) {
     this.connection = connection;
     this.channel = channel;
     this.onDrained = onDrained;
@@ -41,7 +40,7 @@ final class PacedOutput {
   /// Takes ownership of the buffer.
   void write(ByteBuf bytes) {
     queue.add(bytes);
-    queuedBytes += bytes.readableBytes();
+    count(bytes.readableBytes());
     if (queue.size() == 1) {
       writeUntilPause();
     }
@@ -51,12 +50,17 @@ final class PacedOutput {
   void discard() {
     queue.forEach(ByteBuf::release);
     queue.clear();
-    queuedBytes = 0;
+    count(-queuedBytes);
+  }
+
+  private void count(long bytes) {
+    queuedBytes += bytes;
+    connection.addPacedBytes(bytes);
   }
 
   private void writeUntilPause() {
     while (!queue.isEmpty()) {
-      long waitNs = connection.reserveLinkCapacity(nextPartBytes());
+      long waitNs = connection.quic().reserveLinkCapacity(nextPartBytes());
       if (waitNs > 0) {
         var _ = channel.eventLoop().schedule(this::resume, waitNs, TimeUnit.NANOSECONDS);
         return;
@@ -84,7 +88,7 @@ final class PacedOutput {
 
   private void writePart() {
     ByteBuf part = queue.element().readRetainedSlice(nextPartBytes());
-    queuedBytes -= part.readableBytes();
+    count(-part.readableBytes());
     var _ = channel.write(new DefaultHttp3DataFrame(part), channel.voidPromise());
     // The write can call listeners, which may add to the queue or discard it.
     if (!queue.isEmpty() && !queue.element().isReadable()) {

@@ -339,6 +339,7 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   /// Rejects new tunnels (503, and GOAWAY on HTTP/3 and HTTP/2) and waits for open ones to close.
+  /// If there were any, it then allows up to two seconds for their last bytes.
   ///
   /// @return whether all closed before the timeout
   public boolean drain(Duration timeout) throws InterruptedException {
@@ -346,14 +347,19 @@ public final class MasqueProxy implements AutoCloseable {
     http3Connections.forEach(Http3Connection::refuseFurtherRequests);
     tcpListener.ifPresent(StreamFront::refuseFurtherRequests);
     long deadlineNs = System.nanoTime() + timeout.toNanos();
-    boolean hadTunnels = gatekeeper.ledger().tunnels() > 0;
-    while (gatekeeper.ledger().tunnels() > 0 && System.nanoTime() < deadlineNs) {
+    boolean wasBusy = isBusy();
+    while (isBusy() && System.nanoTime() < deadlineNs) {
       TimeUnit.MILLISECONDS.sleep(Math.min(SHUTDOWN_WAIT_MS, timeout.toMillis()));
     }
-    if (hadTunnels) {
+    if (wasBusy) {
       TimeUnit.NANOSECONDS.sleep(Math.min(LINGER_NS, deadlineNs - System.nanoTime()));
     }
-    return gatekeeper.ledger().tunnels() == 0;
+    return !isBusy();
+  }
+
+  private boolean isBusy() {
+    return gatekeeper.ledger().tunnels() > 0
+        || http3Connections.stream().anyMatch(Http3Connection::hasPacedOutput);
   }
 
   /// Closes all connections, tunnels and ports, and waits for completion.

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.bind.PeerHeader;
 import org.vexor.masque.http.FieldLines;
@@ -101,9 +102,9 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
         stream.thenAccept(openStream -> openStream.eventLoop().execute(() -> write(openStream)));
   }
 
-  /// Closes the sending direction, once the proxy has accepted the request.
-  void halfClose() {
-    var _ = stream.thenAccept(openStream -> openStream.eventLoop().execute(openStream::finish));
+  /// Acts on the stream, once the proxy has accepted the request.
+  void onStream(Consumer<RequestStream> action) {
+    var _ = stream.thenAccept(open -> open.eventLoop().execute(() -> action.accept(open)));
   }
 
   private void write(RequestStream openStream) {

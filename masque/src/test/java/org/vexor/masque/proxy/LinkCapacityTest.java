@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 
@@ -100,7 +101,7 @@ final class LinkCapacityTest {
               () -> proxy.drain(Duration.ofSeconds(30)) ? tunnel.receivedBytes.get() : -1);
       try (Socket socket = server.accept()) {
         var _ = MasqueLab.await(tunnel.responseHead);
-        tunnel.halfClose();
+        tunnel.onStream(RequestStream::finish);
         Thread drain = Thread.ofPlatform().start(receivedAtExit);
         MasqueLab.await("the drain", () -> drain.getState() == Thread.State.TIMED_WAITING);
         socket.getOutputStream().write(new byte[RESPONSE_BYTES]);
