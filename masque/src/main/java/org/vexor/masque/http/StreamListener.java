@@ -22,7 +22,8 @@ public interface StreamListener {
   void aborted(long code);
 
   /// Called when the peer has stopped reading (QUIC STOP_SENDING), although it may still send data.
-  /// This is detected only when a later write fails. The default implementation calls [#aborted].
+  /// This may be detected only when a later write fails. The default implementation calls
+  /// [#aborted].
   default void stopped() {
     aborted(StreamError.CANCELLED.http3());
   }

@@ -339,7 +339,7 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   /// Rejects new tunnels (503, and GOAWAY on HTTP/3 and HTTP/2) and waits for open ones to close.
-  /// If there were any, it then allows up to two seconds for their last bytes.
+  /// If there were any, it then waits for their paced data, and up to two seconds for its delivery.
   ///
   /// @return whether all closed before the timeout
   public boolean drain(Duration timeout) throws InterruptedException {

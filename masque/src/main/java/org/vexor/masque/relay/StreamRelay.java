@@ -135,6 +135,7 @@ public final class StreamRelay {
     public void finished() {
       finished = true;
       other().runOnEventLoop(other().stream::finish);
+      stopOtherIfGone();
     }
 
     @Override
@@ -148,6 +149,14 @@ public final class StreamRelay {
     public void stopped() {
       stopped = true;
       writable();
+      stopOtherIfGone();
+    }
+
+    /// Once this stream's peer neither sends nor reads, the other stream's data has no receiver.
+    private void stopOtherIfGone() {
+      if (stopped && finished) {
+        other().runOnEventLoop(() -> other().stream.stopReceiving(StreamError.CANCELLED));
+      }
     }
 
     @Override
