@@ -3,6 +3,7 @@ package org.vexor.masque.relay;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
@@ -155,7 +156,19 @@ public final class StreamRelay {
     /// Once this stream's peer neither sends nor reads, the other stream's data has no receiver.
     private void stopOtherIfGone() {
       if (stopped && finished) {
-        other().runOnEventLoop(() -> other().stream.stopReceiving(StreamError.CANCELLED));
+        other().runOnEventLoop(other()::stopReceivingLater);
+      }
+    }
+
+    private void stopReceivingLater() {
+      Runnable stop =
+          () -> {
+            if (!finished) {
+              stream.stopReceiving(StreamError.CANCELLED);
+            }
+          };
+      if (!finished) {
+        var _ = stream.eventLoop().schedule(stop, TcpRelay.LINGER_SECONDS, TimeUnit.SECONDS);
       }
     }
 
@@ -164,6 +177,8 @@ public final class StreamRelay {
       if (!finished) {
         other().runOnEventLoop(() -> other().stream.abort(StreamError.CONNECT));
       }
+      stopped = true;
+      stopOtherIfGone();
       if (isClientSide) {
         outcome.over(
             abortReason.isEmpty() ? "finished" : abortReason, false, bytesRead, bytesWritten);

@@ -11,6 +11,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
@@ -21,6 +22,9 @@ import org.vexor.masque.http.StreamListener;
 /// batch is read from the connection only after the previous batch has been written to the stream.
 @API(status = API.Status.INTERNAL)
 public final class TcpRelay implements StreamListener {
+  /// How long the last bytes of a side that has gone away may take, before its peer is told.
+  static final long LINGER_SECONDS = 5;
+
   private final RequestStream stream;
   private final Channel connection;
   private final StreamError connectionError;
@@ -237,7 +241,11 @@ public final class TcpRelay implements StreamListener {
   /// A failed write closes only the output, and after the end of the input no read reports it.
   private void closeIfShutDown() {
     if (!isClosed && isConnectionInputClosed && isConnectionOutputClosed) {
-      var _ = connection.close();
+      Runnable close =
+          () -> {
+            var _ = connection.close();
+          };
+      var _ = stream.eventLoop().schedule(close, LINGER_SECONDS, TimeUnit.SECONDS);
     }
   }
 

@@ -10,8 +10,8 @@ import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
@@ -41,10 +41,10 @@ final class HalfClosedTunnelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aClientCancelsAfterItsHalfClose(boolean isChained) throws Exception {
+  @CsvSource({"HTTP_3, false", "HTTP_3, true", "HTTP_2, true"})
+  void aClientCancelsAfterItsHalfClose(HttpVersion version, boolean isChained) throws Exception {
     MasqueProxy first = isChained ? lab.startChained(settings, proxy) : proxy;
-    lab.client(HttpVersion.HTTP_3, first).send(tunnel.requestHead(FieldLines.EMPTY), tunnel);
+    lab.client(version, first).send(tunnel.requestHead(FieldLines.EMPTY), tunnel);
     try (Socket target = server.accept()) {
       target.setSoTimeout(30_000);
       tunnel.onStream(RequestStream::finish);
