@@ -3,7 +3,6 @@ package org.vexor.masque.relay;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
@@ -136,7 +135,6 @@ public final class StreamRelay {
     public void finished() {
       finished = true;
       other().runOnEventLoop(other().stream::finish);
-      stopOtherIfGone();
     }
 
     @Override
@@ -150,26 +148,6 @@ public final class StreamRelay {
     public void stopped() {
       stopped = true;
       writable();
-      stopOtherIfGone();
-    }
-
-    /// Once this stream's peer neither sends nor reads, the other stream's data has no receiver.
-    private void stopOtherIfGone() {
-      if (stopped && finished) {
-        other().runOnEventLoop(other()::stopReceivingLater);
-      }
-    }
-
-    private void stopReceivingLater() {
-      Runnable stop =
-          () -> {
-            if (!finished) {
-              stream.stopReceiving(StreamError.CANCELLED);
-            }
-          };
-      if (!finished) {
-        var _ = stream.eventLoop().schedule(stop, TcpRelay.LINGER_SECONDS, TimeUnit.SECONDS);
-      }
     }
 
     @Override
@@ -177,8 +155,6 @@ public final class StreamRelay {
       if (!finished) {
         other().runOnEventLoop(() -> other().stream.abort(StreamError.CONNECT));
       }
-      stopped = true;
-      stopOtherIfGone();
       if (isClientSide) {
         outcome.over(
             abortReason.isEmpty() ? "finished" : abortReason, false, bytesRead, bytesWritten);

@@ -8,10 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
@@ -22,16 +20,12 @@ import org.vexor.masque.http.StreamListener;
 /// batch is read from the connection only after the previous batch has been written to the stream.
 @API(status = API.Status.INTERNAL)
 public final class TcpRelay implements StreamListener {
-  /// How long the last bytes of a side that has gone away may take, before its peer is told.
-  static final long LINGER_SECONDS = 5;
-
   private final RequestStream stream;
   private final Channel connection;
   private final StreamError connectionError;
   private final Outcome outcome;
   private boolean isStreamInputClosed;
   private boolean isConnectionInputClosed;
-  private boolean isConnectionOutputClosed;
 
   /// Whether the stream's peer has stopped reading.
   private boolean stopped;
@@ -229,23 +223,6 @@ public final class TcpRelay implements StreamListener {
       if (isStreamInputClosed) {
         closeGracefully("finished");
       }
-      closeIfShutDown();
-    }
-  }
-
-  private void onConnectionOutputClosed() {
-    isConnectionOutputClosed = true;
-    closeIfShutDown();
-  }
-
-  /// A failed write closes only the output, and after the end of the input no read reports it.
-  private void closeIfShutDown() {
-    if (!isClosed && isConnectionInputClosed && isConnectionOutputClosed) {
-      Runnable close =
-          () -> {
-            var _ = connection.close();
-          };
-      var _ = stream.eventLoop().schedule(close, LINGER_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -301,8 +278,6 @@ public final class TcpRelay implements StreamListener {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
         runOnStreamLoop(TcpRelay.this::onConnectionInputClosed);
-      } else if (event instanceof ChannelOutputShutdownEvent) {
-        runOnStreamLoop(TcpRelay.this::onConnectionOutputClosed);
       }
     }
 
