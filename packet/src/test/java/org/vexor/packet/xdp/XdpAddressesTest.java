@@ -53,6 +53,7 @@ final class XdpAddressesTest {
               host.ip("link", "set", "br0", "up");
               host.ip("addr", "del", "10.77.0.1/24", "dev", "v0");
               host.ip("addr", "add", "10.77.0.1/24", "dev", "br0");
+              host.awaitRunning("br0");
             })) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);

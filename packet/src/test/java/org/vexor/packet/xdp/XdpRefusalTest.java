@@ -113,6 +113,7 @@ final class XdpRefusalTest {
                 .split(" ", -1));
     hosts.left().ip("link", "set", "w0", "up");
     hosts.left().ip("link", "set", "w1", "up");
+    hosts.left().awaitRunning("w0");
     try (XdpEngine engine =
         open(new XdpOptions("w0", DeviceMode.AUTO, List.of(0), 64, 64, 64, 0, 0))) {
       assertExplainsGenericMode(engine);

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.vexor.testkit.Await;
 
 /// Two network namespaces connected by a veth pair, managed with `ip`.
 ///
@@ -96,6 +97,8 @@ public final class VirtualHosts implements AutoCloseable {
       host.ip("link", "set", "lo", "up");
       host.ip("link", "set", "v0", "up");
     }
+    left.awaitRunning("v0");
+    right.awaitRunning("v0");
   }
 
   /// Returns the first host.
@@ -155,6 +158,14 @@ public final class VirtualHosts implements AutoCloseable {
     /// Returns the interface index of `v0`.
     public int interfaceIndex() {
       return Integer.parseInt(run("cat", "/sys/class/net/v0/ifindex").strip());
+    }
+
+    /// Waits until an interface is operational. The kernel may apply a carrier change up to a
+    /// second after the command that caused it.
+    public void awaitRunning(String name) {
+      Await.until(
+          name + " to be operational in " + namespace,
+          () -> ip("link", "show", "dev", name).contains(" state UP "));
     }
 
     /// Runs `ip ARGUMENTS` in this namespace and returns its output. The command must succeed.

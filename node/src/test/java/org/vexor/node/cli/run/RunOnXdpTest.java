@@ -213,6 +213,7 @@ final class RunOnXdpTest {
       host.ip("address", "add", "10.78.0.1/24", "dev", "w0");
       host.ip("link", "set", "w0", "up");
       host.ip("link", "set", "w1", "up");
+      host.awaitRunning("w0");
       try (var node =
           VexorProcess.startWithWrapper(
               List.of("ip", "netns", "exec", host.namespace()),
