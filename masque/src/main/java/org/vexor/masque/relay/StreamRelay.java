@@ -135,6 +135,7 @@ public final class StreamRelay {
     public void finished() {
       finished = true;
       other().runOnEventLoop(other().stream::finish);
+      stopOtherIfGone();
     }
 
     @Override
@@ -148,6 +149,26 @@ public final class StreamRelay {
     public void stopped() {
       stopped = true;
       writable();
+      stopOtherIfGone();
+    }
+
+    /// Once this stream's peer neither sends nor reads, the other stream's data has no receiver.
+    private void stopOtherIfGone() {
+      if (stopped && finished) {
+        other().runOnEventLoop(other()::stopReceivingLater);
+      }
+    }
+
+    private void stopReceivingLater() {
+      Runnable stop =
+          () -> {
+            if (!finished) {
+              stream.stopReceiving(StreamError.CANCELLED);
+            }
+          };
+      if (!finished) {
+        Linger.schedule(stream, bytesWritten, stop);
+      }
     }
 
     @Override
@@ -155,6 +176,8 @@ public final class StreamRelay {
       if (!finished) {
         other().runOnEventLoop(() -> other().stream.abort(StreamError.CONNECT));
       }
+      stopped = true;
+      stopOtherIfGone();
       if (isClientSide) {
         outcome.over(
             abortReason.isEmpty() ? "finished" : abortReason, false, bytesRead, bytesWritten);

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.RejectedExecutionException;
 import org.apiguardian.api.API;
@@ -26,6 +27,7 @@ public final class TcpRelay implements StreamListener {
   private final Outcome outcome;
   private boolean isStreamInputClosed;
   private boolean isConnectionInputClosed;
+  private boolean isConnectionOutputClosed;
 
   /// Whether the stream's peer has stopped reading.
   private boolean stopped;
@@ -223,6 +225,19 @@ public final class TcpRelay implements StreamListener {
       if (isStreamInputClosed) {
         closeGracefully("finished");
       }
+      closeIfShutDown();
+    }
+  }
+
+  private void onConnectionOutputClosed() {
+    isConnectionOutputClosed = true;
+    closeIfShutDown();
+  }
+
+  /// A failed write closes only the output, and after the end of the input no read reports it.
+  private void closeIfShutDown() {
+    if (!isClosed && isConnectionInputClosed && isConnectionOutputClosed) {
+      var _ = connection.close();
     }
   }
 
@@ -232,11 +247,18 @@ public final class TcpRelay implements StreamListener {
     }
     if (isConnectionInputClosed) {
       // Do not abort: the data from the connection is complete, and must still be delivered.
-      stream.stopReceiving(connectionError);
+      Linger.schedule(stream, bytesToStream, () -> stopReceiving(reason));
     } else {
       stream.abort(connectionError);
+      end(reason, true);
     }
-    end(reason, true);
+  }
+
+  private void stopReceiving(String reason) {
+    if (!isClosed) {
+      stream.stopReceiving(connectionError);
+      end(reason, true);
+    }
   }
 
   /// Hands the connection's events over to the stream's event loop. Runs on the connection's event
@@ -278,6 +300,8 @@ public final class TcpRelay implements StreamListener {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
         runOnStreamLoop(TcpRelay.this::onConnectionInputClosed);
+      } else if (event instanceof ChannelOutputShutdownEvent) {
+        runOnStreamLoop(TcpRelay.this::onConnectionOutputClosed);
       }
     }
 

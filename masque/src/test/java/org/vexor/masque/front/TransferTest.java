@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
@@ -271,6 +272,29 @@ final class TransferTest {
         }
         assertEquals("an orderly end after 1000", readAndDescribeEnd(client));
       }
+    }
+  }
+
+  /// The reader writes to an end that has closed, and starts reading after the shortest linger.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateReaderThatWritesGetsTheLastBytes(boolean isUpload) throws Exception {
+    try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));
+        ServerSocket target = listen();
+        Socket client = connect(front(lab), target);
+        Socket accepted = target.accept()) {
+      accepted.setSoTimeout(TIMEOUT_MS);
+      Socket reader = isUpload ? accepted : client;
+      try (Socket sender = isUpload ? client : accepted) {
+        sender.getOutputStream().write(RecordedTunnel.bytes(500_000));
+      }
+      // A write that arrives before the relay has read everything resets the sender's socket.
+      Thread.sleep(1000);
+      for (int i = 0; i < 30; i++) {
+        reader.getOutputStream().write(i);
+        Thread.sleep(100);
+      }
+      assertEquals(500_000, readToEnd(reader.getInputStream()));
     }
   }
 }

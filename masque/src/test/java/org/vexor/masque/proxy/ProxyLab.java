@@ -20,6 +20,8 @@ import java.util.function.Function;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.bind.proxy.BindAddress;
 import org.vexor.masque.bind.proxy.BindService;
+import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
@@ -33,6 +35,7 @@ import org.vexor.masque.http3.Http3Options;
 import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
+import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.ProxySettings;
@@ -76,6 +79,38 @@ final class ProxyLab implements AutoCloseable {
     var options = new ProxyOptions("lab", listen, MasqueLab.serverTls(), 1, true, true, quic);
     return lab.register(
         MasqueProxy.start(options, settings, resolver, accessLog::add), MasqueProxy::close);
+  }
+
+  /// Starts a proxy that reaches its targets through `upstream`, over HTTP/3.
+  MasqueProxy startChained(ProxySettings settings, MasqueProxy upstream) {
+    var template = UriTemplate.ofProxy("https://127.0.0.1:" + upstream.localAddress().getPort());
+    MasqueClient client =
+        lab.register(
+            MasqueClient.start(
+                ClientOptions.of(template, MasqueLab.clientTls()).withVersions(HttpVersion.HTTP_3),
+                Optional.of(lab.transport),
+                Optional.empty()),
+            MasqueClient::close);
+    MasqueLab.await("the upstream proxy", () -> client.status().version().isPresent());
+    var options =
+        new ProxyOptions(
+            "first",
+            MasqueLab.anyPort(),
+            MasqueLab.serverTls(),
+            1,
+            true,
+            true,
+            ProxyOptions.quic(100));
+    return lab.register(
+        MasqueProxy.start(
+            options,
+            settings,
+            _ -> new CompletableFuture<>(),
+            accessLog::add,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new Upstream(client))),
+        MasqueProxy::close);
   }
 
   /// Starts a proxy that also offers bound UDP and, if `ip` is present, CONNECT-IP. It resolves no
