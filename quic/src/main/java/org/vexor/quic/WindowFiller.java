@@ -9,8 +9,7 @@ import org.vexor.quic.quiche.QuicheCalls;
 /// an HTTP/3 peer discards. After congestion, quiche's BBR raises its limit only while the window
 /// is full to the last byte, so a sender of datagrams alone would stay slow. Event loop only.
 final class WindowFiller {
-  /// The datagrams between two packets of padding. It lets the window grow by at least a tenth per
-  /// round trip.
+  /// The datagrams between two packets of padding. More padding halves goodput at a bottleneck.
   private static final int INTERVAL_DATAGRAMS = 16;
 
   private static final int NO_STREAM = -1;
