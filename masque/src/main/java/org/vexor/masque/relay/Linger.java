@@ -11,13 +11,18 @@ import org.vexor.masque.http.RequestStream;
 /// few bytes and is told soon. A program that reads does not need the report: it sees the FIN.
 final class Linger {
   private static final long SLOWEST_READER_BYTES_PER_SECOND = 16_000;
-  private static final long MAX_SECONDS = 60;
+
+  /// Covers the megabytes that socket buffers and stream windows can hold.
+  private static final long MAX_SECONDS = 600;
 
   private Linger() {}
 
   /// Runs `report` on the event loop of `stream`, to which `bytesWritten` were written.
   static void schedule(RequestStream stream, long bytesWritten, Runnable report) {
-    long seconds = Math.min(MAX_SECONDS, 2 + bytesWritten / SLOWEST_READER_BYTES_PER_SECOND);
-    var _ = stream.eventLoop().schedule(report, seconds, TimeUnit.SECONDS);
+    var _ = stream.eventLoop().schedule(report, seconds(bytesWritten), TimeUnit.SECONDS);
+  }
+
+  static long seconds(long bytesWritten) {
+    return Math.min(MAX_SECONDS, 2 + bytesWritten / SLOWEST_READER_BYTES_PER_SECOND);
   }
 }
