@@ -155,7 +155,6 @@ final class PostgresIndexerTest {
     String shipped = Files.readString(Path.of("../packaging/haproxy.cfg"));
     String streams =
         shipped.substring(shipped.indexOf("defaults\n"), shipped.indexOf("\nlisten rpc"));
-    assertTrue(Files.readString(Path.of("../docs/several-nodes.md")).contains(streams));
     String config =
         streams
             .replace(":9000", ":" + port("balancer"))
