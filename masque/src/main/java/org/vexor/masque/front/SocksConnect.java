@@ -109,6 +109,7 @@ final class SocksConnect implements ResponseHandler {
 
   /// Creates the relay between a granted tunnel and a local application's connection.
   static TcpRelay newRelay(RequestStream stream, Channel channel, FrontListener listener) {
+    channel.pipeline().addFirst(new WriteFailureHandler());
     return new TcpRelay(
         stream,
         channel,
