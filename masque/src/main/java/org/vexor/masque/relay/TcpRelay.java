@@ -231,6 +231,10 @@ public final class TcpRelay implements StreamListener {
 
   private void onConnectionOutputClosed() {
     isConnectionOutputClosed = true;
+    if (!isClosed) {
+      // No writability event follows, and a peer that is blocked in a write may not read.
+      stream.setReading(true);
+    }
     closeIfShutDown();
   }
 

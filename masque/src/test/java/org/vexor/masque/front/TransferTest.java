@@ -1,6 +1,7 @@
 package org.vexor.masque.front;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,6 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -295,6 +299,31 @@ final class TransferTest {
         Thread.sleep(100);
       }
       assertEquals(500_000, readToEnd(reader.getInputStream()));
+    }
+  }
+
+  /// A target that is blocked in a write would not read the rest of the upload.
+  @Test
+  void aBlockedWriterContinuesWhenItsReaderCloses() throws Exception {
+    try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_2, 0, 0, 0));
+        ServerSocket target = listen();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        Socket client = connect(front(lab), target);
+        Socket accepted = target.accept()) {
+      accepted.setSoTimeout(TIMEOUT_MS);
+      Future<Integer> upload = threads.submit(() -> readToEnd(accepted.getInputStream()));
+      client.getOutputStream().write(new byte[1_000_000]);
+      client.shutdownOutput();
+      assertEquals(1_000_000, upload.get());
+      Future<Boolean> download =
+          threads.submit(
+              () -> {
+                accepted.getOutputStream().write(new byte[32_000_000]);
+                return true;
+              });
+      Thread.sleep(1000);
+      client.getInputStream().close();
+      assertTrue(download.get());
     }
   }
 }
