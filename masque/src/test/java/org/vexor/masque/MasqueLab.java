@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.quic.Application;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.DatagramTransport;
@@ -51,6 +52,11 @@ public final class MasqueLab implements AutoCloseable {
   /// Returns the loopback address with port 0, for binding to an ephemeral port.
   public static InetSocketAddress anyPort() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  }
+
+  /// Returns the options of a proxy on an ephemeral port, with every HTTP version.
+  public static ProxyOptions proxyOptions(String name, TlsOptions tls) {
+    return new ProxyOptions(name, anyPort(), tls, 1, true, true, ProxyOptions.quic(100));
   }
 
   public static TlsOptions serverTls() {

@@ -13,7 +13,6 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.ip.proxy.IpPool;
 import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.MasqueProxy;
-import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
@@ -62,14 +61,7 @@ final class IpLab implements AutoCloseable {
     proxy =
         lab.register(
             MasqueProxy.start(
-                new ProxyOptions(
-                    "lab",
-                    MasqueLab.anyPort(),
-                    MasqueLab.serverTls(),
-                    1,
-                    true,
-                    true,
-                    ProxyOptions.quic(100)),
+                MasqueLab.proxyOptions("lab", MasqueLab.serverTls()),
                 ProxySettings.of(
                     List.of(UriTemplate.ofProxy("https://localhost")),
                     Set.of(TunnelProtocol.UDP, TunnelProtocol.TCP),

@@ -92,15 +92,7 @@ final class ProxyLab implements AutoCloseable {
                 Optional.empty()),
             MasqueClient::close);
     MasqueLab.await("the upstream proxy", () -> client.status().version().isPresent());
-    var options =
-        new ProxyOptions(
-            "first",
-            MasqueLab.anyPort(),
-            MasqueLab.serverTls(),
-            1,
-            true,
-            true,
-            ProxyOptions.quic(100));
+    var options = MasqueLab.proxyOptions("first", MasqueLab.serverTls());
     return lab.register(
         MasqueProxy.start(
             options,
@@ -119,8 +111,7 @@ final class ProxyLab implements AutoCloseable {
   /// @param bindAddress the address of the bound UDP ports, as `ADDRESS` or `LOCAL=PUBLIC`
   MasqueProxy startWithBoundUdp(
       ProxySettings settings, TlsOptions tls, Optional<IpService> ip, String bindAddress) {
-    var options =
-        new ProxyOptions("lab", MasqueLab.anyPort(), tls, 1, true, true, ProxyOptions.quic(100));
+    var options = MasqueLab.proxyOptions("lab", tls);
     return lab.register(
         MasqueProxy.start(
             options,

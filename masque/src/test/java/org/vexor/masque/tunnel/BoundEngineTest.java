@@ -30,7 +30,6 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.proxy.MasqueProxy;
-import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
@@ -73,15 +72,7 @@ final class BoundEngineTest {
             new AddressPolicy(List.of(allowed), List.of(), AddressPolicy.ownAddresses()),
             ProxyLimits.DEFAULT,
             false);
-    var options =
-        new ProxyOptions(
-            "lab",
-            MasqueLab.anyPort(),
-            MasqueLab.serverTls(),
-            1,
-            true,
-            true,
-            ProxyOptions.quic(100));
+    var options = MasqueLab.proxyOptions("lab", MasqueLab.serverTls());
     return lab.register(
         MasqueProxy.start(
             options,
