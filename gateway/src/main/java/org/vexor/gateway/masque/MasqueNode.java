@@ -9,12 +9,15 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.gateway.masque.ProxyVerdict.Kind;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.client.ClientStatus.Phase;
+import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.PathMtu;
 import org.vexor.masque.tunnel.BoundEngine;
@@ -47,6 +50,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private final ProxyClient client;
   private final ProxyHealthCheck healthCheck;
   private final DropHealth drops;
+  private volatile Optional<MasqueClient> tvuClient = Optional.empty();
 
   private MasqueNode(
       MasqueConfig config,
@@ -208,20 +212,42 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
         : Optional.empty();
   }
 
+  /// The TVU gets a connection of its own. On a lossy path, BBR limits a connection to the rate of
+  /// its first traffic, such as gossip, and can take 15 s to raise that limit for the shreds.
+  @Override
+  @API(status = API.Status.INTERNAL)
+  public Optional<PacketEngine> publicPorts(String role, EngineOptions options) {
+    if (!role.equals("tvu") || !config.hasBoundPorts()) {
+      return publicPorts(options);
+    }
+    MasqueClient secondary = client.client().secondary();
+    tvuClient = Optional.of(secondary);
+    return Optional.of(new BoundEngine(secondary, options, TunnelOptions.DEFAULT, BIND_TIMEOUT));
+  }
+
   @Override
   public List<ComponentStatus> status() {
     ProxyVerdict now = healthCheck.verdict();
-    Optional<Problem> dropping = drops.problem().filter(_ -> now.isUsable());
+    Optional<Problem> problem = tvuProblem().or(drops::problem).filter(_ -> now.isUsable());
     return List.of(
         new ComponentStatus(
             "MASQUE",
-            dropping.isPresent() ? ComponentStatus.State.DEGRADED : state(now.kind()),
-            now + dropping.map(problem -> "; " + problem.reason()).orElse(""),
+            problem.isPresent() ? ComponentStatus.State.DEGRADED : state(now.kind()),
+            now + problem.map(each -> "; " + each.reason()).orElse(""),
             healthCheck.roundTripNs().isPresent()
                 ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
                 : "",
-            dropping.map(Problem::action).orElse(action(now.kind())),
+            problem.map(Problem::action).orElse(action(now.kind())),
             metrics(now)));
+  }
+
+  /// Reports a fault of the TVU's connection that the health check does not show.
+  private Optional<Problem> tvuProblem() {
+    return tvuClient
+        .map(MasqueClient::status)
+        .filter(tvu -> tvu.phase() == Phase.DEGRADED || tvu.phase() == Phase.UNREACHABLE)
+        .filter(tvu -> tvu.phase() != client.client().status().phase())
+        .map(tvu -> new Problem("TVU connection " + tvu, action(Kind.DEGRADED)));
   }
 
   private static ComponentStatus.State state(Kind kind) {

@@ -2,7 +2,9 @@ package org.vexor.gateway.proxy;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.vexor.gateway.config.TomlTable;
+import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
@@ -18,12 +20,21 @@ public final class LoopbackTestProxy {
   /// @param port 0 for an ephemeral port
   /// @param extraConfig additional configuration lines
   public static MasqueProxy start(Path directory, int port, String extraConfig) throws Exception {
+    return start(directory, port, extraConfig, Optional.empty());
+  }
+
+  /// Starts a proxy that can also serve bound UDP.
+  public static MasqueProxy start(
+      Path directory, int port, String extraConfig, Optional<BindService> boundUdp)
+      throws Exception {
     Path file = ProxyFiles.write(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", extraConfig);
     ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),
         new SystemResolver(Duration.ofSeconds(5), 8),
-        AccessLog.NONE);
+        AccessLog.NONE,
+        Optional.empty(),
+        boundUdp);
   }
 }

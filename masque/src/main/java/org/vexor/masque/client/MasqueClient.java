@@ -42,6 +42,7 @@ public final class MasqueClient implements AutoCloseable {
   private final EventLoop controlLoop;
   private final StatusPublisher statusPublisher;
   private final ProxyConnections connections;
+  private volatile Optional<MasqueClient> secondary = Optional.empty();
 
   private MasqueClient(
       ClientOptions options,
@@ -90,6 +91,17 @@ public final class MasqueClient implements AutoCloseable {
         new ProxyConnections(controlLoop, options, dialers, statusPublisher, minPayloadBytes);
   }
 
+  private MasqueClient(MasqueClient primary) {
+    quicEndpoints = Optional.empty();
+    tcpDialer = Optional.empty();
+    controlLoop = primary.controlLoop;
+    ClientOptions options = primary.options();
+    statusPublisher =
+        new StatusPublisher(options.template().authority(), options.versions().getFirst());
+    connections = new ProxyConnections(primary.connections, statusPublisher);
+    controlLoop.execute(connections::start);
+  }
+
   /// Creates a client and starts connecting.
   ///
   /// @param udp the transport for HTTP/3; the caller owns its event loops
@@ -122,6 +134,16 @@ public final class MasqueClient implements AutoCloseable {
     var client = new MasqueClient(options, udp, tcp, resolver, minPayloadBytes);
     client.controlLoop.execute(client.connections::start);
     return client;
+  }
+
+  /// Returns a client with separate connections, and thus separate congestion control; the first
+  /// call starts it. It shares this client's credentials and counters, and is closed with it.
+  @API(status = API.Status.INTERNAL)
+  public synchronized MasqueClient secondary() {
+    if (secondary.isEmpty()) {
+      secondary = Optional.of(new MasqueClient(this));
+    }
+    return secondary.orElseThrow();
   }
 
   /// Opens a UDP tunnel to `target`. The tunnel is reopened whenever it is lost, until it is
@@ -187,6 +209,7 @@ public final class MasqueClient implements AutoCloseable {
       tcpDialer.ifPresent(each -> each.updateTls(tls));
     }
     connections.updateCredentials(tls, credentials);
+    secondary.ifPresent(client -> client.updateCredentials(tls, credentials));
   }
 
   /// The payload counters of all UDP and IP tunnels, including closed ones.
@@ -231,6 +254,7 @@ public final class MasqueClient implements AutoCloseable {
       throw new IllegalStateException(
           "cannot close a MASQUE client from its callback; close it on another thread");
     }
+    secondary.ifPresent(MasqueClient::close);
     try {
       controlLoop.execute(connections::close);
       Shutdown.await("the MASQUE client", controlLoop.submit(() -> {})::await);

@@ -34,6 +34,7 @@ final class ProxyConnections {
 
   private final EventLoop controlLoop;
   private final StatusPublisher status;
+  private final List<Dialer> dialers;
   private final int minPayloadBytes;
   private final Failback failback;
   private final LinkOpener linkOpener;
@@ -41,7 +42,7 @@ final class ProxyConnections {
   private final RequestDispatcher requests;
   private final List<LinkState> activeLinks = new ArrayList<>();
   private final Set<LinkState> retiredLinks = new LinkedHashSet<>();
-  private final FlowCounters flowCounters = FlowCounters.shared();
+  private final FlowCounters flowCounters;
   private volatile ClientOptions options;
   private boolean closed;
 
@@ -55,6 +56,29 @@ final class ProxyConnections {
       List<Dialer> dialers,
       StatusPublisher status,
       int minPayloadBytes) {
+    this(controlLoop, options, dialers, status, minPayloadBytes, FlowCounters.shared());
+  }
+
+  /// Creates an instance that dials like `primary`, and adds to its counters.
+  ProxyConnections(ProxyConnections primary, StatusPublisher status) {
+    this(
+        primary.controlLoop,
+        primary.options,
+        primary.dialers,
+        status,
+        primary.minPayloadBytes,
+        primary.flowCounters);
+  }
+
+  private ProxyConnections(
+      EventLoop controlLoop,
+      ClientOptions options,
+      List<Dialer> dialers,
+      StatusPublisher status,
+      int minPayloadBytes,
+      FlowCounters flowCounters) {
+    this.dialers = dialers;
+    this.flowCounters = flowCounters;
     this.minPayloadBytes = minPayloadBytes;
     this.controlLoop = controlLoop;
     this.options = options;

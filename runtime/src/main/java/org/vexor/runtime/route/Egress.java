@@ -37,7 +37,7 @@ public record Egress(Optional<ProxyPath> proxy, RouteListener routeListener) {
   /// @return an engine that the caller must close before the proxy
   /// @throws org.vexor.packet.PortException if no engine can be opened
   public PacketEngine engine(String role, EngineOptions options) {
-    Optional<PacketEngine> bound = proxy.flatMap(path -> path.publicPorts(options));
+    Optional<PacketEngine> bound = proxy.flatMap(path -> path.publicPorts(role, options));
     if (bound.isPresent()) {
       routeListener.turned(role, proxy.get().name(), "which provides its public address");
       return bound.get();

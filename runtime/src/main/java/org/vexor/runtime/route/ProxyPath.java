@@ -34,6 +34,12 @@ public interface ProxyPath {
     return Optional.empty();
   }
 
+  /// Like [#publicPorts(EngineOptions)], for the port of a role such as `tvu`.
+  @API(status = API.Status.INTERNAL)
+  default Optional<PacketEngine> publicPorts(String role, EngineOptions options) {
+    return publicPorts(options);
+  }
+
   /// The route for a [org.vexor.quic.path.PathSelector] over a client that is bound on [#engine];
   /// empty while the proxy is unavailable.
   default Optional<Route> route(QuicClient bound) {
