@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
@@ -60,6 +61,10 @@ public final class Http2Connection {
   /// some may also arrive from a peer that gets none.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
+  /// How long a full socket may accept nothing on a slow link. Linux reports it as writable only
+  /// when a third of its buffer is free.
+  private static final long MAX_STALL_NS = TimeUnit.SECONDS.toNanos(10);
+
   private final Channel channel;
   private final CompletableFuture<PeerSettings> peerSettings = new CompletableFuture<>();
   private final CompletableFuture<Integer> receivedGoAway = new CompletableFuture<>();
@@ -67,6 +72,11 @@ public final class Http2Connection {
   private final AtomicInteger openStreams = new AtomicInteger();
   private volatile long lastReceivedNs = System.nanoTime();
   private volatile long lastResponsiveNs = lastReceivedNs;
+
+  /// The first message that waited for the socket at the last PING, and since when it has.
+  private @Nullable Object queueHead;
+
+  private long queueHeadSinceNs;
 
   private Http2Connection(Channel channel) {
     this.channel = channel;
@@ -215,12 +225,34 @@ public final class Http2Connection {
         .eventLoop()
         .execute(
             () -> {
-              var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(System.nanoTime()));
+              long nowNs = System.nanoTime();
+              if (isUploadAdvancing(nowNs)) {
+                onActivity(nowNs);
+              }
+              var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(nowNs));
             });
   }
 
-  /// Like [#lastReceivedNs], but after a silence, data counts only once a PING has been
-  /// acknowledged. Thread-safe.
+  /// Whether data waits for the socket, and so delays a PING, while the socket still accepts some.
+  @SuppressWarnings("ReferenceEquality") // compares identity
+  private boolean isUploadAdvancing(long nowNs) {
+    ChannelOutboundBuffer queue = channel.unsafe().outboundBuffer();
+    Object head = queue == null ? null : queue.current();
+    if (head != queueHead) {
+      queueHead = head;
+      queueHeadSinceNs = nowNs;
+    }
+    return head != null && nowNs - queueHeadSinceNs < MAX_STALL_NS;
+  }
+
+  private void onActivity(long nowNs) {
+    if (nowNs - lastResponsiveNs < SILENCE_NS) {
+      lastResponsiveNs = nowNs;
+    }
+  }
+
+  /// Returns the `System.nanoTime` at which data was last read or an upload advanced. After a
+  /// silence, both count only once a PING has been acknowledged. Thread-safe.
   public long lastResponsiveNs() {
     return lastResponsiveNs;
   }
@@ -231,6 +263,9 @@ public final class Http2Connection {
   }
 
   /// Returns the number of bytes that are queued for writing to the socket. Thread-safe.
+  ///
+  /// @deprecated the queue also grows on a dead connection; use [#lastResponsiveNs]
+  @Deprecated(since = "0.5.0")
   public long waitingBytes() {
     ChannelOutboundBuffer outboundBuffer = channel.unsafe().outboundBuffer();
     return outboundBuffer == null ? 0 : outboundBuffer.totalPendingWriteBytes();
@@ -287,9 +322,7 @@ public final class Http2Connection {
     public void channelReadComplete(ChannelHandlerContext context) {
       long nowNs = System.nanoTime();
       lastReceivedNs = nowNs;
-      if (nowNs - lastResponsiveNs < SILENCE_NS) {
-        lastResponsiveNs = nowNs;
-      }
+      onActivity(nowNs);
       context.fireChannelReadComplete();
     }
 

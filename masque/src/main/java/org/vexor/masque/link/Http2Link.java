@@ -9,12 +9,6 @@ import org.vexor.masque.http2.Http2Connection;
 final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
 
-  /// The size of the connection's send queue at the last probe.
-  private volatile long lastQueuedBytes;
-
-  /// The time of the last probe that found the size of the send queue changed.
-  private volatile long lastProgressNs = System.nanoTime();
-
   Http2Link(Http2Connection connection) {
     super(connection.goAway(), connection::close);
     this.connection = connection;
@@ -39,14 +33,7 @@ final class Http2Link extends MultiplexedLink {
   @Override
   public long probe(long nowNs) {
     connection.ping();
-    // On a slow link, a PING can be queued behind an upload for a long time. A change in the size
-    // of the send queue therefore also counts as a sign of liveness.
-    long queuedBytes = connection.waitingBytes();
-    if (queuedBytes != lastQueuedBytes) {
-      lastQueuedBytes = queuedBytes;
-      lastProgressNs = nowNs;
-    }
-    return Math.max(0, nowNs - Math.max(connection.lastResponsiveNs(), lastProgressNs));
+    return Math.max(0, nowNs - connection.lastResponsiveNs());
   }
 
   @Override

@@ -158,6 +158,24 @@ final class WidePathTest extends ClientLab {
   }
 
   @Test
+  void aSendQueueThatOnlyGrowsIsNoSignOfLife() throws Exception {
+    MasqueClient client = client(0, HTTP_2);
+    UdpTunnel tunnel = open(client);
+    tcp.setPaused(true);
+    for (int i = 0; i < 200; i++) {
+      boolean _ = tunnel.send(Unpooled.wrappedBuffer(new byte[60_000]));
+      Thread.sleep(2);
+    }
+    awaitPhase(client, Phase.UNREACHABLE);
+    Queue<Phase> phases = new ConcurrentLinkedQueue<>();
+    client.onStatus(status -> phases.add(status.phase()));
+    Thread.sleep(ClientTimeouts.DEFAULT.probeInterval().multipliedBy(3));
+    assertFalse(phases.contains(Phase.READY), phases::toString);
+    tcp.setPaused(false);
+    awaitPhase(client, Phase.READY);
+  }
+
+  @Test
   void aPathThatCannotCarryAShredIsAvoidedOrNamed() {
     udp.limitSize(1_280 - 28);
     MasqueClient flexible = client(PathMtu.BOUND_SOLANA_BYTES, HTTP_3, HTTP_2);
