@@ -5,9 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.vexor.node.process.StopSignal;
+import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
 
 /// Lets the main thread wait for SIGINT or SIGTERM, so that it can shut a node down cleanly. The
@@ -20,6 +22,9 @@ public final class NodeSignals implements AutoCloseable {
 
   /// The signal handlers; empty until they are installed.
   private Optional<StopSignal> stopSignal = Optional.empty();
+
+  /// The thread in [#start], if a signal should interrupt it. Guarded by `this`.
+  private Optional<Thread> startingThread = Optional.empty();
 
   /// Creates the signal handling for one node.
   ///
@@ -35,10 +40,35 @@ public final class NodeSignals implements AutoCloseable {
     return new Service() {
       @Override
       public void prepare(NodeContext node) {
-        stopSignal =
-            Optional.of(StopSignal.install(() -> stopRequested.complete(null), extraShutdownTime));
+        stopSignal = Optional.of(StopSignal.install(NodeSignals.this::onSignal, extraShutdownTime));
       }
     };
+  }
+
+  private synchronized void onSignal() {
+    stopRequested.complete(null);
+    startingThread.ifPresent(Thread::interrupt);
+  }
+
+  /// Starts a node. Returns empty if a signal ends its wait for the bound ports of a proxy.
+  Optional<VexorNode> start(NodeConfig config, boolean hasBoundPorts)
+      throws ConfigException, InterruptedException {
+    synchronized (this) {
+      startingThread = Optional.of(Thread.currentThread()).filter(_ -> hasBoundPorts);
+    }
+    try {
+      return Optional.of(VexorNode.start(config));
+    } catch (ConfigException | InterruptedException e) {
+      if (hasBoundPorts && stopRequested.isDone()) {
+        return Optional.empty();
+      }
+      throw e;
+    } finally {
+      synchronized (this) {
+        startingThread = Optional.empty();
+        boolean _ = stopRequested.isDone() && Thread.interrupted();
+      }
+    }
   }
 
   /// Blocks until a signal arrives or the node terminates.

@@ -120,7 +120,11 @@ public final class RunCommand
       }
       addresses.await(startup::setWaitReason);
       proxy.awaitUsable(startup::setWaitReason, ProcessLog.of(messages));
-      try (VexorNode node = VexorNode.start(nodeConfig)) {
+      Optional<VexorNode> started = signals.start(nodeConfig, proxy.usage().hasBoundPorts());
+      if (started.isEmpty()) {
+        return 0;
+      }
+      try (VexorNode node = started.get()) {
         Confirmation.prompt(
             nodeOptions.backend.confirmSeconds(), node.context().receiver().engine(), messages);
         signals.await(node);

@@ -22,6 +22,7 @@ import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.proxy.RunningProxy;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.ProxyFiles;
@@ -137,6 +138,22 @@ final class RunWithMasqueTest {
       assertTrue(
           line.startsWith("warning: waiting for the MASQUE proxy 127.0.0.1:9: unreachable"), line);
       assertTrue(node.err().stream().noneMatch(each -> each.contains("TVU started")));
+    }
+  }
+
+  @Test
+  void stopsWhileItWaitsForABoundPort() throws Exception {
+    Path file = Files.writeString(directory.resolve("vexor.toml"), "[masque]\nhttp = ['3']\n");
+    String settings = "bound_udp = ['127.0.0.3']\n[proxy.limits]\nconnections_per_address = 1";
+    try (var proxy = RunningProxy.selfSigned(directory, settings);
+        VexorProcess node =
+            startNode(
+                "--config=" + file,
+                "--proxy=https://" + proxy.address(),
+                "--masque-ca=" + proxy.ca(),
+                "--masque-bind")) {
+      String _ = node.awaitErr(line -> line.startsWith("tvu is routed via tunnel"));
+      assertEquals(0, node.terminate(), () -> node.err().toString());
     }
   }
 
