@@ -67,6 +67,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// during this call.
   public void open() {
     stream.acceptDatagrams(this);
+    sendBacklog();
   }
 
   /// Sets the default context ID for sending and receiving, which is initially 0 (RFC 9298 §4).
@@ -94,6 +95,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
         && !stream.holdsDatagram(contextIdBytes + length)) {
       return drop(payload, FlowDrop.SEND_TOO_LARGE, Sent.TOO_LARGE);
     }
+    sendBacklog();
     if (backlog.isEmpty() && isWritable()) {
       return write(payload, contextId);
     }
@@ -102,6 +104,14 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     }
     awaitsWritable = true;
     return drop(payload, FlowDrop.SEND_QUEUE_FULL, Sent.QUEUE_FULL);
+  }
+
+  /// Not left to [#writable] alone, which a stream cannot call before the flow is its listener.
+  private void sendBacklog() {
+    if (!backlog.isEmpty() && isWritable()) {
+      backlog.drain(this::isWritable, this::write);
+      flush();
+    }
   }
 
   private boolean isWritable() {
@@ -281,10 +291,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void writable() {
-    if (!backlog.isEmpty()) {
-      backlog.drain(this::isWritable, this::write);
-      flush();
-    }
+    sendBacklog();
     if (awaitsWritable && !isClosed) {
       awaitsWritable = false;
       handler.writable();

@@ -158,6 +158,24 @@ final class WidePathTest extends ClientLab {
   }
 
   @Test
+  void anHttp2TunnelThatOpensWithAFullQueueKeepsSending() {
+    tcp.setPaused(true);
+    MasqueClient client = client(0, HTTP_2);
+    UdpTunnel tunnel = client.open(TARGET, recorder);
+    int count = client.options().initialQueue();
+    for (int i = 0; i < count; i++) {
+      assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[1_200])));
+    }
+    tcp.setPaused(false);
+    MasqueLab.await(
+        () -> tunnel.counters().toString(),
+        () -> {
+          boolean _ = tunnel.send(Unpooled.wrappedBuffer(new byte[1]));
+          return tunnel.counters().sent() > count;
+        });
+  }
+
+  @Test
   void aSendQueueThatOnlyGrowsIsNoSignOfLife() throws Exception {
     MasqueClient client = client(0, HTTP_2);
     UdpTunnel tunnel = open(client);

@@ -50,7 +50,8 @@ public final class NodeSignals implements AutoCloseable {
     startingThread.ifPresent(Thread::interrupt);
   }
 
-  /// Starts a node. Returns empty if a signal ends its wait for the bound ports of a proxy.
+  /// Starts a node. If it has bound ports, for which it can wait indefinitely, a signal interrupts
+  /// the start, and the result is empty.
   Optional<VexorNode> start(NodeConfig config, boolean hasBoundPorts)
       throws ConfigException, InterruptedException {
     synchronized (this) {
