@@ -7,6 +7,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
 import io.nats.client.Subscription;
+import io.nats.client.api.ConsumerConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -15,6 +16,10 @@ public final class NatsConsumer {
 
   /// With the library's two minutes, the consumer would not leave a silent server in time.
   private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
+
+  /// After three missed heartbeats, the library creates a new consumer. That can take several
+  /// attempts, because the cluster may place it on the silent server again.
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -52,7 +57,12 @@ public final class NatsConsumer {
     try {
       var fetcher = new BatchFetcher(nats, stream, REQUEST_TIMEOUT, RETRY_DELAY);
       var reader = new FinalizedBlockReader(checkpoint, fetcher, listener);
-      var ordered = PushSubscribeOptions.builder().stream(stream).ordered(true).build();
+      var heartbeats = ConsumerConfiguration.builder().flowControl(HEARTBEAT_INTERVAL).build();
+      var ordered =
+          PushSubscribeOptions.builder().stream(stream)
+              .ordered(true)
+              .configuration(heartbeats)
+              .build();
       Subscription statuses = nats.jetStream().subscribe(stream + ".slots", ordered);
       while (true) {
         Message status = statuses.nextMessage(TIMEOUT);
