@@ -45,10 +45,13 @@ import org.vexor.quic.tls.TlsOptions;
 /// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
 @API(status = API.Status.STABLE)
 public final class ProxyClient implements AutoCloseable {
-  /// The packet engine's buffer sizes: payloads of up to 2,048 bytes, which fits any QUIC packet on
-  /// Ethernet; 4,096 receive buffers; and a send queue of 1,024 datagrams. These absorb a burst of
-  /// a few milliseconds.
-  private static final EngineOptions ENGINE_OPTIONS = new EngineOptions(2_048, 4_096, 1_024);
+  /// The largest datagram of a channel of [#transport]. Any QUIC packet on Ethernet fits.
+  @API(status = API.Status.INTERNAL)
+  public static final int MAX_DATAGRAM_BYTES = 2_048;
+
+  /// The receive buffers and the send queue absorb a burst of a few milliseconds.
+  private static final EngineOptions ENGINE_OPTIONS =
+      new EngineOptions(MAX_DATAGRAM_BYTES, 4_096, 1_024);
 
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
 

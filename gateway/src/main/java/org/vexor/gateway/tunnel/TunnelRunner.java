@@ -109,7 +109,8 @@ public final class TunnelRunner implements AutoCloseable {
         events.requests().onTraffic();
       }
       if (mode.reportsDatagramSize()) {
-        events.sampleDatagramSize(proxy.client().maxPayloadBytes());
+        events.sampleDatagramSize(
+            Math.min(proxy.client().maxPayloadBytes(), ProxyClient.MAX_DATAGRAM_BYTES));
       }
       if (poll % POLLS_PER_SECOND == 0) {
         proxy.tick();

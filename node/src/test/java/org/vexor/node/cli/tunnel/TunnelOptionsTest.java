@@ -108,14 +108,14 @@ final class TunnelOptionsTest {
   }
 
   /// Sends datagrams from a new socket until one is echoed.
-  private static void awaitEcho(RunningCommand tunnel) throws IOException {
+  private static void awaitEcho(RunningCommand tunnel, int bytes) throws IOException {
     try (var channel = DatagramChannel.open()) {
       channel.connect(listenAddress(tunnel)).configureBlocking(false);
       tunnel.await(
           () -> {
             try {
-              channel.write(ByteBuffer.allocate(8));
-              return channel.read(ByteBuffer.allocate(8)) > 0;
+              channel.write(ByteBuffer.allocate(bytes));
+              return channel.read(ByteBuffer.allocate(bytes)) == bytes;
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
@@ -153,7 +153,7 @@ final class TunnelOptionsTest {
 
   private static void assertCarriesTraffic(String mode, RunningCommand tunnel) throws IOException {
     if (mode.equals("udp")) {
-      awaitEcho(tunnel);
+      awaitEcho(tunnel, 8);
     } else {
       try (var server = tcpServer();
           var socket = new Socket()) {
@@ -193,6 +193,14 @@ final class TunnelOptionsTest {
     }
   }
 
+  @Test
+  void carriesADatagramOfThePrintedSize() throws Exception {
+    try (RunningCommand tunnel = start("udp", passwordOptions)) {
+      String bytes = tunnel.awaitOut("largest_datagram.*\"bytes\":\"(\\d+)").group(1);
+      awaitEcho(tunnel, Integer.parseInt(bytes));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"udp", "socks"})
   @EffectOf({
@@ -209,8 +217,8 @@ final class TunnelOptionsTest {
   @EffectOf("tunnel udp --tunnels")
   void aSecondSenderEvictsTheOnlyTunnel() throws Exception {
     try (RunningCommand tunnel = start("udp", certificateOptions, "--tunnels=1")) {
-      awaitEcho(tunnel);
-      awaitEcho(tunnel);
+      awaitEcho(tunnel, 8);
+      awaitEcho(tunnel, 8);
 
       JsonNode summary =
           new ObjectMapper().readTree(tunnel.stop().out().lines().toList().getLast());
