@@ -37,6 +37,10 @@ def tvu(execute):
 # Exit status 3 of bench/mainnet reports a missed target, which is a result here. Wrong output is a failure.
 CORRECT = (0, 3)
 ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks",
+              **{f"Latency{label}, {percentile} ms": rf"^{line} .*{re.escape(percentile)} ([\d.]+) ms"
+                 for label, line in (("", "latency"), (" without the machine's stalls", "without stalls"))
+                 for percentile in ("p50", "p99", "p99.9")},
+              "JVM pauses, % of the time": r"^JVM pauses +([\d.]+) %",
               "CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB",
               "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms", "Catch-up": r"^catch-up +([\d.]+) times",
               "Gap requests": r"^gap requests +([\d.]+) per", "Requests to a leader in its window": r"^leader load +at most (\d+)",
@@ -74,7 +78,7 @@ PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/u
 TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
-    "mainnet": Benchmark(36, "ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], acceptance),
+    "mainnet": Benchmark(36, "root ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], acceptance),
     "tvu": Benchmark(8, "root ip", [
         Run(LOAD + " {16|1} --rate 150000", 5, "150,000 shreds/s"),
         Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu),
@@ -108,6 +112,8 @@ REFERENCES = ["C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
 
 # The README's table: {first cell: (benchmark, result)}. {ROW@COLUMN} is the rounded median of a cell of the benchmark's table.
 HEADLINES = {
+    "From shred to subscriber on a simulated mainnet": (
+        "mainnet", "{Latency, p50 ms@Vexor} ms; p99 {Latency, p99 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms"),
     "Transactions delivered before Jito's ShredStream proxy": (
         "first-to-tell", "{Direct feed in order; sender on the node's core: first, %@Vexor} % on a direct feed,"
                          " by {Direct feed in order; sender on the node's core: mean lead, ms@Vexor} ms on average"),

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "Exit status: 0 pass, 1 wrong output, 2 usage or setup error, 3 target missed."
     })
 final class BenchOptions {
-  @Option(names = "--acceptance", description = "Same as --faults epoch,rpc,outage,kill.")
+  @Option(names = "--acceptance", description = "Same as --faults epoch,rpc,outage,kill,disk.")
   boolean acceptance;
 
   @Option(
@@ -49,6 +49,7 @@ final class BenchOptions {
         "rpc: RPC down for a fifth of the run",
         "outage: all UDP dropped, from half time",
         "kill: SIGKILL and restart of the node",
+        "disk: the node's file system frozen for up to 20 s; needs root",
         "gap: 12 slots that no peer sends or serves",
         "purge: an outage whose first third the peers have purged"
       })
@@ -134,8 +135,8 @@ final class BenchOptions {
     if (clusterAddress != null) {
       require(events != null, "--cluster-only needs --events FILE");
       require(
-          !faults.contains(Timeline.Fault.KILL),
-          "--cluster-only cannot kill the node; use --faults epoch,rpc,outage");
+          !faults.contains(Timeline.Fault.KILL) && !faults.contains(Timeline.Fault.DISK),
+          "--cluster-only cannot kill the node or stall its disk; use --faults epoch,rpc,outage");
     }
     var timeline =
         new Timeline(

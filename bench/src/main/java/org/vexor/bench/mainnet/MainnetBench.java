@@ -81,7 +81,7 @@ public final class MainnetBench {
         var rpc = new SimulatedRpc(options.rpc(), validators, timeline, gossip.contacts());
         NodeUnderTest node =
             options.clusterAddress == null
-                ? new NodeUnderTest(options, chain, timeline, verdict)
+                ? new NodeUnderTest(options, chain, timeline, network, verdict)
                 : null) {
       Verdict.line("watched account", TransactionMix.WATCHED.toString());
       Verdict.line(

@@ -11,6 +11,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import org.vexor.packet.Endpoint;
 
 /// The UDP sockets of all peers, with delayed delivery. During the outage every datagram is
@@ -33,6 +34,7 @@ final class Network implements AutoCloseable {
       new PriorityQueue<>(Comparator.comparingLong(Delivery::dueMs));
   private final ByteBuffer received =
       ByteBuffer.allocateDirect(2048).order(ByteOrder.LITTLE_ENDIAN);
+  private Consumer<ByteBuffer> beforeSending = _ -> {};
   private long dropped;
   private long maxLagMs;
 
@@ -60,6 +62,11 @@ final class Network implements AutoCloseable {
     }
   }
 
+  /// Sets a listener that sees each datagram just before it is sent.
+  void beforeSending(Consumer<ByteBuffer> listener) {
+    beforeSending = listener;
+  }
+
   void poll() throws IOException {
     boolean up = !timeline.outage.contains(timeline.nowMs());
     selector.selectNow();
@@ -81,8 +88,9 @@ final class Network implements AutoCloseable {
       if (producing) {
         maxLagMs = Math.max(maxLagMs, nowMs - next.dueMs());
       }
-      if (up && next.socket().send(next.datagram(), next.to()) == 0) {
-        dropped++;
+      if (up) {
+        beforeSending.accept(next.datagram());
+        dropped += next.socket().send(next.datagram(), next.to()) == 0 ? 1 : 0;
       }
     }
   }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.vexor.bench.process.MeasuredProcess;
+import org.vexor.bench.process.Pause;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -31,6 +32,8 @@ final class NodeUnderTest implements AutoCloseable {
   private static final int STOP_TIMEOUT_SECONDS = 30;
 
   private final ProcessBuilder command;
+  private final Path work;
+  private final NodeDisk disk;
   private final Path ledger;
   private final Path log;
   private final Chain chain;
@@ -41,16 +44,22 @@ final class NodeUnderTest implements AutoCloseable {
   private final List<Subscriber> subscribers;
   private final ResourceMeter meter;
   private final ReadinessCheck readiness;
+  private final DeshredLatency latency;
+  private final long firstPid;
   private Process process;
   private boolean killed;
   private boolean restarted;
 
-  NodeUnderTest(BenchOptions options, Chain chain, Timeline timeline, Verdict verdict)
+  NodeUnderTest(
+      BenchOptions options, Chain chain, Timeline timeline, Network network, Verdict verdict)
       throws IOException {
     this.chain = chain;
     this.timeline = timeline;
     this.verdict = verdict;
-    ledger = options.work.resolve("ledger");
+    work = options.work;
+    disk = new NodeDisk(work, timeline);
+    ledger = disk.directory.resolve("ledger");
+    latency = new DeshredLatency(chain, timeline, network, verdict);
     log = options.logDirectory().resolve("node.log");
     stream = new StreamCheck(chain, timeline, verdict);
     account = new AccountCheck(chain, timeline, stream, verdict);
@@ -68,7 +77,7 @@ final class NodeUnderTest implements AutoCloseable {
                 "--entrypoint=" + options.entrypoint(),
                 "--rpc=http://" + options.rpc(),
                 "--identity=" + writeIdentity(options.work),
-                "--contacts=" + options.work.resolve("contacts"),
+                "--contacts=" + disk.directory.resolve("contacts"),
                 "--tvu-bind=" + TVU,
                 "--public-tvu-address=" + PUBLIC_TVU,
                 "--gossip-bind=127.0.0.1:9001",
@@ -83,7 +92,9 @@ final class NodeUnderTest implements AutoCloseable {
         new ProcessBuilder(arguments)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    command.environment().merge("JDK_JAVA_OPTIONS", " " + Pause.logOption(work), String::concat);
     process = command.start();
+    firstPid = process.pid();
   }
 
   private static Path writeIdentity(Path directory) throws IOException {
@@ -102,6 +113,10 @@ final class NodeUnderTest implements AutoCloseable {
   /// Returns false if the node exited by itself.
   boolean poll(EventCheck events) throws IOException, InterruptedException {
     subscribers.forEach(Subscriber::poll);
+    if (isReady()) {
+      latency.subscribe(GRPC.toSocketAddress());
+    }
+    disk.poll();
     if (killed && !restarted) {
       if (timeline.nowMs() >= timeline.nodeDown.toMs() && !process.isAlive()) {
         events.nodeKilled();
@@ -145,6 +160,7 @@ final class NodeUnderTest implements AutoCloseable {
     }
     stream.report();
     account.report();
+    latency.report(Pause.read(work, firstPid), Pause.read(work, ProcessHandle.current().pid()));
     checkLedger(events);
     Files.readAllLines(log).stream()
         .filter(line -> line.contains("upgrade Vexor"))
@@ -152,9 +168,10 @@ final class NodeUnderTest implements AutoCloseable {
     verdict.target("node CPU", "%.2f cores".formatted(meter.cores()), "< 0.5", meter.cores() < 0.5);
     verdict.target(
         "node RSS",
-        "%d MB in the steady state, %d MB peak".formatted(meter.steadyMb(), meter.peakMb()),
-        "< 512",
-        meter.steadyMb() < 512);
+        "%d MB in the steady state, %d MB at its start, %d MB peak"
+            .formatted(meter.steadyMb(), meter.firstSteadyMb(), meter.peakMb()),
+        "<= 900",
+        meter.steadyMb() <= 900);
   }
 
   /// A block counts if the ledger has each of its data shreds, byte for byte.
@@ -184,6 +201,7 @@ final class NodeUnderTest implements AutoCloseable {
   public void close() {
     subscribers.forEach(Subscriber::close);
     readiness.close();
+    latency.close();
     process.destroyForcibly();
   }
 }

@@ -44,6 +44,10 @@ final class ResourceMeter {
     return steady.stream().mapToLong(Sample::residentMb).max().orElse(peakMb);
   }
 
+  long firstSteadyMb() {
+    return steady.isEmpty() ? peakMb : steady.getFirst().residentMb();
+  }
+
   long peakMb() {
     return peakMb;
   }

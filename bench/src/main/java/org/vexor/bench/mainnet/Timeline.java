@@ -16,6 +16,7 @@ final class Timeline {
   private static final int JOIN_SLOTS = 16;
 
   private static final int WITHHELD_SLOTS = 12;
+  private static final int DISK_STALL_MS = 20_000;
 
   /// The certificates of this many blocks before the lost ones may be lost with them.
   private static final int UNPROVABLE_BLOCKS = 2;
@@ -28,6 +29,7 @@ final class Timeline {
     RPC,
     OUTAGE,
     KILL,
+    DISK,
     GAP,
     PURGE
   }
@@ -55,6 +57,7 @@ final class Timeline {
   final Interval rpcDown;
   final Interval outage;
   final Interval nodeDown;
+  final Interval diskStall;
   final Interval withheld;
 
   /// The first third of the outage. When it ends, peers purge these slots and all earlier ones.
@@ -76,11 +79,16 @@ final class Timeline {
             outageMs);
     purged = interval(faults.contains(Fault.PURGE), outage.fromMs(), outageMs / 3);
     nodeDown = interval(faults.contains(Fault.KILL), durationMs * 7 / 10, durationMs / 100);
+    diskStall =
+        interval(
+            faults.contains(Fault.DISK),
+            durationMs * 8 / 10,
+            Math.min(DISK_STALL_MS, durationMs / 6));
     withheld =
         interval(
             faults.contains(Fault.GAP), durationMs * 88 / 100, WITHHELD_SLOTS * (long) SLOT_MS);
     long firstFaultMs =
-        Stream.of(outage, nodeDown, withheld)
+        Stream.of(outage, nodeDown, diskStall, withheld)
             .mapToLong(Interval::fromMs)
             .reduce(durationMs, Math::min);
     // Ends early, so that its last block can be repaired before the fault.
@@ -101,7 +109,11 @@ final class Timeline {
 
   /// Negative before the first slot.
   long nowMs() {
-    return monotonicMs() - startMs;
+    return msAt(System.nanoTime());
+  }
+
+  long msAt(long nanoTime) {
+    return nanoTime / 1_000_000 - startMs;
   }
 
   long slotAt(long ms) {
@@ -152,7 +164,7 @@ final class Timeline {
   @Override
   public String toString() {
     long boundaryMs = Math.floorMod(-firstSlot, Validators.SLOTS_PER_EPOCH) * (long) SLOT_MS;
-    return "first slot %d; epoch boundary %s; RPC down %s; outage %s; purged blocks %s; node down %s; withheld blocks %s; steady state %s"
+    return "first slot %d; epoch boundary %s; RPC down %s; outage %s; purged blocks %s; node down %s; disk stall %s; withheld blocks %s; steady state %s"
         .formatted(
             firstSlot,
             boundaryMs < durationMs ? boundaryMs / 1000 + " s" : "none",
@@ -160,6 +172,7 @@ final class Timeline {
             outage,
             purged,
             nodeDown,
+            diskStall,
             withheld,
             steady);
   }

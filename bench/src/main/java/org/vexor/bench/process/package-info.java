@@ -1,4 +1,5 @@
-/// The CPU time and memory of a process, as the kernel reports them; see [MeasuredProcess].
+/// The CPU time and memory of a process ([MeasuredProcess]), and the periods in which it did not
+/// run ([Pause]).
 @NullMarked
 package org.vexor.bench.process;
 

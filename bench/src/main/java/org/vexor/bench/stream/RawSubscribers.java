@@ -30,12 +30,14 @@ final class RawSubscribers implements AutoCloseable {
   private static final int WINDOW_BYTES = 1 << 30;
   private static final long KEEPALIVE_NS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final long SEEK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /// About 15 s of mainnet.
+  private static final int SEEK_INTERVAL_BYTES = 30_000_000;
 
   /// A subscriber's received bytes since its last window update; a stalled one never sends any.
   private static final class Window {
     final boolean isStalled;
     int consumed;
+    long sinceSeek;
 
     Window(boolean isStalled) {
       this.isStalled = isStalled;
@@ -53,7 +55,7 @@ final class RawSubscribers implements AutoCloseable {
     this(server, gzip, stalled, Optional.empty());
   }
 
-  /// Creates uncompressed subscribers that replay as fast as the node allows. Twice a second, each
+  /// Creates uncompressed subscribers that replay as fast as the node allows. At intervals, each
   /// jumps to a slot from `slots`, so that none catches up.
   RawSubscribers(InetSocketAddress server, int count, LongSupplier slots) throws IOException {
     this(server, count, 0, Optional.of(slots));
@@ -122,7 +124,7 @@ final class RawSubscribers implements AutoCloseable {
   private void drain() {
     ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
     long nextPingNs = System.nanoTime();
-    long nextSeekNs = nextPingNs + SEEK_INTERVAL_NS;
+
     try {
       while (!Thread.currentThread().isInterrupted()) {
         selector.select(100);
@@ -131,7 +133,13 @@ final class RawSubscribers implements AutoCloseable {
           if (read < 0) {
             key.cancel();
           }
-          ((Window) key.attachment()).consumed += Math.max(0, read);
+          var window = (Window) key.attachment();
+          window.consumed += Math.max(0, read);
+          window.sinceSeek += Math.max(0, read);
+          if (replaySlots.isPresent() && window.sinceSeek >= SEEK_INTERVAL_BYTES) {
+            window.sinceSeek = 0;
+            request((SocketChannel) key.channel());
+          }
           bytes.addAndGet(Math.max(0, read));
         }
         selector.selectedKeys().clear();
@@ -139,12 +147,7 @@ final class RawSubscribers implements AutoCloseable {
           nextPingNs += KEEPALIVE_NS;
           keepAlive();
         }
-        if (replaySlots.isPresent() && System.nanoTime() - nextSeekNs >= 0) {
-          nextSeekNs += SEEK_INTERVAL_NS;
-          for (SelectionKey key : selector.keys()) {
-            request((SocketChannel) key.channel());
-          }
-        }
+
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       }
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package org.vexor.bench.stream;
 
+import com.google.common.collect.Range;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,7 +9,6 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -16,8 +16,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.vexor.bench.process.MachineStalls;
 import org.vexor.bench.process.MeasuredProcess;
+import org.vexor.bench.process.Pause;
 import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.packet.Endpoint;
 import org.vexor.proto.GeyserGrpc;
@@ -41,6 +44,7 @@ import org.vexor.turbine.shred.ShredView;
 public final class StreamLatency {
   private static final int MAX_DATA_SHREDS = 1_024;
   private static final int FORWARD_PORT = 9104;
+  private static final int GRPC_PREFIX_BYTES = 5;
   private static final int TIMEOUT_SECONDS = 30;
 
   private final MixedBlocks blocks = MixedBlocks.withShortBatches();
@@ -52,8 +56,11 @@ public final class StreamLatency {
   private final int replays;
   private final AtomicLongArray sentNs;
   private final long[] latencyNs;
+  private final long[] availableNs;
+  private final MachineStalls machine = new MachineStalls();
   private final CountDownLatch subscribed = new CountDownLatch(1);
   private final CountDownLatch outstanding;
+  private final AtomicLong bytesOfSecondPeriod = new AtomicLong();
   private final AtomicLong filteredMissing = new AtomicLong();
 
   private StreamLatency(int rate, int warmUpSeconds, int seconds, int replays) {
@@ -68,6 +75,7 @@ public final class StreamLatency {
     blocks.shuffleSets();
     sentNs = new AtomicLongArray(place(endSlot, 0));
     latencyNs = new long[(int) (endSlot - firstMeasuredSlot) * MixedBlocks.TRANSACTIONS];
+    availableNs = new long[latencyNs.length];
     outstanding = new CountDownLatch(latencyNs.length);
   }
 
@@ -89,6 +97,7 @@ public final class StreamLatency {
       bench.run(grpc, client, tvu, raw, given[2]);
     } finally {
       others.forEach(GrpcClient::close);
+      bench.machine.close();
     }
   }
 
@@ -171,10 +180,11 @@ public final class StreamLatency {
       long[] beside = sortedLatencies(measuredTransactions, latencyNs.length);
       System.out.printf(
           Locale.ROOT,
-          "{\"replays\":%d,\"replayed_mb\":%d,\"p99_alone_us\":%.0f,\"p50_us\":%.0f,"
+          "{\"replays\":%d,\"replayed_mb\":%d,\"speed\":%.1f,\"p99_alone_us\":%.0f,\"p50_us\":%.0f,"
               + "\"p99_us\":%.0f,\"p99_ratio\":%.2f}%n",
           replays,
           replayedBytes >> 20,
+          (double) replayedBytes / bytesOfSecondPeriod.get(),
           at(sorted, 0.99),
           at(beside, 0.5),
           at(beside, 0.99),
@@ -196,7 +206,15 @@ public final class StreamLatency {
   }
 
   private long[] sortedLatencies(int from, int end) {
-    return Arrays.stream(latencyNs, from, end).filter(ns -> ns > 0).sorted().toArray();
+    List<Range<Long>> deliveries =
+        IntStream.range(from, end)
+            .filter(i -> latencyNs[i] > 0)
+            .mapToObj(i -> Range.closed(availableNs[i], availableNs[i] + latencyNs[i]))
+            .toList();
+    return Pause.omit(deliveries, machine.stalls().orElse(List.of())).stream()
+        .mapToLong(delivery -> delivery.upperEndpoint() - delivery.lowerEndpoint())
+        .sorted()
+        .toArray();
   }
 
   private static long peakResidentMb(int pid) throws IOException {
@@ -220,6 +238,10 @@ public final class StreamLatency {
             request.build(),
             update -> {
               if (update.hasTransaction()) {
+                bytesOfSecondPeriod.addAndGet(
+                    left.getCount() <= latencyNs.length - measuredTransactions
+                        ? GRPC_PREFIX_BYTES + update.getSerializedSize()
+                        : 0);
                 left.countDown();
               }
             });
@@ -259,8 +281,9 @@ public final class StreamLatency {
       long recoverableNs = sentNs.get(place(one.getSlot(), lastShred));
       // A transaction that arrives before its set is recoverable has no latency, and is not
       // counted.
-      latencyNs[latencyNs.length - (int) outstanding.getCount()] =
-          recoverableNs == 0 ? 0 : System.nanoTime() - recoverableNs;
+      int index = latencyNs.length - (int) outstanding.getCount();
+      availableNs[index] = recoverableNs;
+      latencyNs[index] = recoverableNs == 0 ? 0 : System.nanoTime() - recoverableNs;
       outstanding.countDown();
     }
   }
