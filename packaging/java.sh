@@ -64,12 +64,12 @@ unpack_native() (
 )
 
 # Class loading dominates start-up time. Runs a few commands on loopback and stores the classes that they load in a class data
-# sharing (CDS) archive. The archive is optional.
+# sharing (CDS) archive. The archive is optional. ZGC has no compressed pointers, and so gets its own, ARCHIVE.zgc.
 #
 # archive_classes JAVA JAR ARCHIVE
 archive_classes() (
   drop_jvm_tuning
-  rm -f "$3"
+  rm -f "$3" "$3.zgc"
   work=$(mktemp -d) || exit 0
   proxy='' node='' sender=''
   trap 'kill $proxy $node $sender 2>/dev/null || true; rm -rf "$work"' EXIT
@@ -108,8 +108,11 @@ archive_classes() (
   wait
   # Merge the lists, without their class IDs and the entries that cannot be archived.
   cat "$work"/*.list | sed -e '/ source: /d' -e '/^@cp /d' -e 's/ id: [0-9]*$//' | awk '!seen[$0]++' >"$work/classes"
-  "$java" -Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$work/vexor.jsa" \
-    -Xlog:disable -Xlog:all=error:stderr -cp "$jar" && mv "$work/vexor.jsa" "$3"
+  dump() { # FILE OPTION
+    "$java" -Xshare:dump "$2" -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$work/vexor.jsa" \
+      -Xlog:disable -Xlog:all=error:stderr -cp "$jar" && mv "$work/vexor.jsa" "$1"
+  }
+  dump "$3" -XX:+UseCompressedOops && dump "$3.zgc" -XX:+UseZGC
 )
 
 # Waits for sed -n "$1" to match in file $2 and prints the result. Prints nothing after 60 s or once process $3 has exited.

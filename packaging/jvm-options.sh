@@ -1,4 +1,5 @@
 # Sourced by both launchers: sets $options for the command in $1, and $shared for the CDS archive $archive.
+# $java is the JVM, and $jar the program.
 # The user's own JVM options take precedence.
 
 user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
@@ -45,6 +46,7 @@ user_sets_small_heap() {
 user_overrides() {
   case $1 in
     -XX:+UseSerialGC) user_selects_collector ;;
+    -XX:+PerfDisableSharedMem) user_sets PerfDisableSharedMem +UsePerfData ;;
     -XX:MaxNewSize=*) user_sets NewSize= NewRatio= -Xmn ;;
     -Xms*) user_sets -Xms InitialHeapSize= MinHeapSize= InitialRAMPercentage= -Xmn :NewSize= || user_sets_small_heap ;;
     -XX:ErgoHeapSizeLimit=* | -XX:MaxRAMPercentage=* | -XX:MinRAMPercentage=*)
@@ -57,14 +59,51 @@ user_overrides() {
   esac
 }
 
+# Tests whether ZGC has two CPUs and a heap of 1.5 GiB with the options in $1, and whether the user's options allow it.
+# The JVM is asked, because it knows a container's limits.
+zgc_fits() {
+  if ! user_sets +UseZGC && { user_selects_collector || user_sets -UseZGC :G1 MaxGCPauseMillis= NewSize= NewRatio= -Xmn HeapFreeRatio= +UseCompressedOops; }; then
+    return 1
+  fi
+  # ZGC's heap is a file in memory, and reserves 16 times its size in address space.
+  [ "$(ulimit -f) $(ulimit -v)" = 'unlimited unlimited' ] || return 1
+  sizes=$1
+  for word in $user_options; do
+    case $word in
+      -Xmx* | -XX:MaxHeapSize=* | -XX:MaxRAM* | -XX:ErgoHeapSizeLimit=* | -XX:ActiveProcessorCount=*) sizes="$sizes $word" ;;
+    esac
+  done
+  (
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    exec "$java" -XX:+UseZGC -Xms8m $sizes -XX:-UsePerfData "-XX:SharedArchiveFile=$archive.zgc" -cp "$jar" -Xlog:gc+init::none -version
+  ) 2>/dev/null </dev/null | {
+    cpus=0 heap=0
+    while read -r first second third fourth _; do
+      case "$first $second" in
+        CPUs:*) cpus=$fourth ;;
+        'Max Capacity:') heap=${third%M} ;;
+      esac
+    done
+    [ "$cpus" -ge 2 ] && [ "$heap" -ge 1536 ]
+  }
+}
+
 # The heap grows with live data, not with the host's RAM. JAVA_TOOL_OPTIONS=-Xmx4g raises its limit.
 # The young generation is capped, so a larger heap would only hold more garbage: the three ratios keep G1 from expanding it.
 # With one CPU or less than 2 GiB of RAM the JVM uses the serial collector, which resizes only in a full collection. Its young generation is a third of -Xms.
 growth='-XX:InitialRAMPercentage=0 -Xms128m -XX:MaxNewSize=48m -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50'
-options="$growth -XX:MaxRAMPercentage=45 -XX:ErgoHeapSizeLimit=2g"
+limit='-XX:MaxRAMPercentage=45 -XX:ErgoHeapSizeLimit=2g'
+options="$growth $limit"
 case ${1:-} in
-  # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.
-  run) options="$options -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000" ;;
+  run)
+    if zgc_fits "$limit"; then
+      options="-XX:+UseZGC -Xms128m $limit"
+      user_sets SoftMaxHeapSize= -Xms MinHeapSize= || options="$options -XX:SoftMaxHeapSize=400m -Dvexor.heap.adapt=true"
+      archive=$archive.zgc
+    fi
+    # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.
+    options="$options -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000"
+    ;;
   # Their live data grows with the number of nodes or the size of a capture.
   localnet | shreds | ledger) options=$growth ;;
   # Short-lived commands exit before the C2 compiler pays off.
@@ -81,7 +120,8 @@ case ${1:-} in
     ;;
 esac
 
-defaults=$options
+# The JVM updates its counters in a mapped file during pauses, so a stalled /tmp would stop every thread.
+defaults="$options -XX:+PerfDisableSharedMem"
 options=
 for option in $defaults; do
   user_overrides "$option" || options="$options $option"

@@ -65,6 +65,7 @@ public final class Main {
     setIfAbsent("io.netty.leakDetection.level", "disabled");
     Thread.setDefaultUncaughtExceptionHandler(Main::exitOnUncaughtException);
     HeapTrimmer.startIfEnabled();
+    SoftHeapLimit.startIfEnabled();
     preferLibraryPath();
     SystemTrust.install();
     Connector.install(new OutboundRouter(System.getenv()));

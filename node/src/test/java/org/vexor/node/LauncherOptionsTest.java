@@ -21,7 +21,7 @@ final class LauncherOptionsTest {
       """
       set -u
       . "$SCRIPT"
-      exec "$JAVA" ${shared:+"$shared"} $options -XX:+PrintCommandLineFlags -version
+      exec "$java" ${shared:+"$shared"} $options -XX:+PrintCommandLineFlags -version
       """;
 
   /// The columns are the command, the variable and its value, and a flag that must be in effect.
@@ -39,7 +39,13 @@ final class LauncherOptionsTest {
     "keygen, JDK_JAVA_OPTIONS, @arguments, -XX:+UseParallelGC",
     "proxy, _JAVA_OPTIONS, -XX:+UseParallelGC, -XX:+UseParallelGC",
     "proxy, JAVA_TOOL_OPTIONS, -XX:MaxHeapSize=32m, -XX:MaxHeapSize=33554432",
-    "run, JAVA_TOOL_OPTIONS, -Xmx4g, -XX:MaxNewSize=50331648",
+    "run, JAVA_TOOL_OPTIONS, -Xmx4g -XX:+UseG1GC, -XX:MaxNewSize=50331648",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=2 -XX:MaxRAM=4g, -XX:+UseZGC",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=64 -XX:MaxRAM=512g, -XX:MaxHeapSize=2147483648",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=2 -XX:MaxRAM=3g, -XX:+UseG1GC",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=1 -XX:MaxRAM=8g, -XX:+UseSerialGC",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=2 -Xmx4g -XX:MaxGCPauseMillis=5, -XX:+UseG1GC",
+    "run, JAVA_TOOL_OPTIONS, -XX:+UseZGC -Xmx256m, -XX:+UseZGC",
     "run, JAVA_TOOL_OPTIONS, -Xmx1g -Xmn256m, -XX:MaxNewSize=268435456",
     "run, JAVA_TOOL_OPTIONS, -XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:MaxHeapSize=4294967296",
     "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=1 -XX:MaxRAM=512m, -XX:InitialHeapSize=134217728",
@@ -64,7 +70,8 @@ final class LauncherOptionsTest {
     List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS").forEach(environment::remove);
     environment.put(variable, value);
     environment.put("SCRIPT", Path.of("../packaging/jvm-options.sh").toAbsolutePath().toString());
-    environment.put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    environment.put("jar", "vexor.jar");
+    environment.put("java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
     environment.put("archive", Files.createFile(directory.resolve("vexor.jsa")).toString());
     Process jvm = builder.start();
     String out = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
