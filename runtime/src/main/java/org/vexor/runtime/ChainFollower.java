@@ -153,19 +153,23 @@ final class ChainFollower {
     if (slot < entry.firstSlot()) {
       entry = new ChainEntry.Gap(slot, entry.firstSlot() - 1, ChainEntry.Reason.NOT_STORED);
     }
+    long lastSlot = entry.lastSlot();
     switch (entry) {
       case ChainEntry.Gap gap -> deliver(gap);
       case ChainEntry.Block(BlockRef block, long _) -> {
         switch (reader.read(block)) {
           case ChainReader.Result.Found found -> deliver(found);
-          case ChainReader.Result.Absent _ -> gap(block.slot(), ChainEntry.Reason.NOT_STORED);
+          case ChainReader.Result.Absent _ -> {
+            lastSlot = reader.gapEnd(lastSlot);
+            deliver(new ChainEntry.Gap(block.slot(), lastSlot, ChainEntry.Reason.NOT_STORED));
+          }
           case ChainReader.Result.Repairing _ -> {
             return false;
           }
         }
       }
     }
-    nextSlot.set(entry.lastSlot() + 1);
+    nextSlot.set(lastSlot + 1);
     return true;
   }
 
@@ -173,7 +177,7 @@ final class ChainFollower {
     var block = new Batches();
     StoredEntries.emit(stored.slot(), stored.shreds(), block);
     if (block.isUnreadable) {
-      gap(stored.slot(), ChainEntry.Reason.UNREADABLE);
+      deliver(new ChainEntry.Gap(stored.slot(), stored.slot(), ChainEntry.Reason.UNREADABLE));
       return;
     }
     for (byte[] batch : block.batches) {
@@ -210,10 +214,6 @@ final class ChainFollower {
           "interrupted while delivering slot " + slot + "; restart from the last checkpoint");
     }
     return true;
-  }
-
-  private void gap(long slot, ChainEntry.Reason reason) {
-    deliver(new ChainEntry.Gap(slot, slot, reason));
   }
 
   /// Collects the entry batches of a stored block, except those that an UpdateParent marker

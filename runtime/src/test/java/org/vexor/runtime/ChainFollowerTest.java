@@ -190,6 +190,15 @@ final class ChainFollowerTest {
   }
 
   @Test
+  void adjacentBlocksThatAreNotRepairedAreOneGap() throws IOException {
+    store(block(10, 9, 2));
+    record(block(10, 9, 1).entry());
+    record(block(12, 10, 1).entry());
+    storeAndRecord(block(13, 12, 1));
+    assertEquals("G10-12 T13 E13", drain(follower(10)));
+  }
+
+  @Test
   void aReadErrorIsRetriedUntilATimeout() throws IOException {
     storeAndRecord(block(10, 9, 1));
     var follower = follower(10);

@@ -239,7 +239,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   ///
   /// @param desk empty if the node does not repair
   public Worker repairWorker(Optional<RepairDesk> desk) {
-    var agent = new LedgerRepair(content(), recorder, desk, clockNs);
+    var agent = new LedgerRepair(content(), recorder, recorder::keepsUp, desk, clockNs);
     repair = Optional.of(agent);
     return Worker.parking(agent, agent::await);
   }
@@ -322,7 +322,14 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   public List<ComponentStatus> status() {
     // Outside a node, nothing samples the health.
     String failure =
-        repair.flatMap(_ -> problem()).map(Problem::reason).or(this::failure).orElse(warning);
+        repair
+            .flatMap(_ -> problem())
+            .map(Problem::reason)
+            .or(this::failure)
+            .orElse(
+                warning.isEmpty() && recorder.hasUnwrittenBlocks()
+                    ? "blocks that could not be written are being fetched again"
+                    : warning);
     var metrics = new Metrics();
     metrics.counter("stored", "Shreds stored", recorder.stored());
     metrics.counter("dropped", "Shreds that could not be stored", recorder.dropped());
@@ -341,11 +348,11 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         store.purgedForSpace());
     metrics.counter(
         "blocks_repaired",
-        "Damaged blocks that were fetched again",
+        "Damaged or unwritten blocks that were fetched again",
         repair.map(LedgerRepair::repaired).orElse(0L));
     metrics.counter(
         "blocks_lost",
-        "Damaged blocks that could not be fetched again",
+        "Damaged or unwritten blocks that could not be fetched again",
         repair.map(LedgerRepair::lost).orElse(0L));
     String performance =
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);

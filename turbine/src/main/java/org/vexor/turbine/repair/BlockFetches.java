@@ -12,7 +12,7 @@ import org.vexor.solana.certificate.BlockRef;
 /// Manages the blocks that are being fetched from repair peers by block ID, and delivers each
 /// completed block to the [RepairDesk]. Not thread-safe.
 final class BlockFetches {
-  private static final int MAX_FETCHES = 8;
+  private static final int MAX_FETCHES = 12;
 
   private final RepairDesk desk;
   private final SlotBackoff backoff = new SlotBackoff();

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.apiguardian.api.API;
@@ -24,18 +25,21 @@ import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
 import org.vexor.turbine.store.internal.IdentifiedBlock;
 
-/// Repairs damaged blocks in the ledger. For each slot in [SuspectSlots], it checks that the stored
-/// shreds form the finalized block, and otherwise fetches that block from peers by its ID. The ID
-/// authenticates the block's content, so no leader schedule is needed.
+/// Repairs damaged and unwritten blocks in the ledger. For each slot in [SuspectSlots], it checks
+/// that the stored shreds form the finalized block, and otherwise fetches that block from peers by
+/// its ID. The ID authenticates the block's content, so no leader schedule is needed.
 ///
 /// Run this agent on a thread that may block on disk I/O. The counters are thread-safe.
 @API(status = API.Status.INTERNAL)
 public final class LedgerRepair implements Agent {
   private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
 
-  /// The maximum number of blocks fetched at once. It is half of the repair client's limit, so that
+  /// The maximum number of blocks fetched at once. It is below the repair client's limit, so that
   /// fetches for current slots are not delayed.
-  private static final int MAX_FETCHES = 4;
+  private static final int MAX_FETCHES = 8;
+
+  /// How often a block is fetched if writing it fails.
+  private static final int MAX_ATTEMPTS = 3;
 
   private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -50,11 +54,19 @@ public final class LedgerRepair implements Agent {
   private final StoreContent content;
   private final ShredSink store;
   private final Optional<RepairDesk> desk;
+  private final BooleanSupplier diskKeepsUp;
   private final LongSupplier clockNs;
   private final Map<BlockRef, Long> fetchDeadlinesNs = new LinkedHashMap<>();
 
   /// For each fetched slot, the time by which the store's writer will have committed it.
   private final Map<Long, Long> committedByNs = new HashMap<>();
+
+  /// How often each slot has been fetched, until it is found intact or is given up.
+  private final Map<Long, Integer> attempts = new HashMap<>();
+
+  /// Consumers wait for the oldest block, but peers purge that first. So after a timeout, the
+  /// remaining blocks are fetched newest first.
+  private boolean isNewestFirst;
 
   private final AtomicLong repaired = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
@@ -75,6 +87,17 @@ public final class LedgerRepair implements Agent {
   /// @param clockNs a monotonic clock in nanoseconds
   public LedgerRepair(
       StoreContent content, ShredSink store, Optional<RepairDesk> desk, LongSupplier clockNs) {
+    this(content, store, () -> true, desk, clockNs);
+  }
+
+  /// Creates an agent that suspends repair, and its timeouts, while `diskKeepsUp` returns false.
+  public LedgerRepair(
+      StoreContent content,
+      ShredSink store,
+      BooleanSupplier diskKeepsUp,
+      Optional<RepairDesk> desk,
+      LongSupplier clockNs) {
+    this.diskKeepsUp = diskKeepsUp;
     this.content = content;
     this.store = store;
     this.desk = desk;
@@ -102,21 +125,34 @@ public final class LedgerRepair implements Agent {
     if (nowNs - nextCheckNs < 0) {
       return 0;
     }
+    long elapsedNs = nowNs - nextCheckNs + CHECK_INTERVAL_NS;
     nextCheckNs = nowNs + CHECK_INTERVAL_NS;
+    desk.ifPresent(this::supplyStoredBlocks);
+    if (!diskKeepsUp.getAsBoolean()) {
+      fetchDeadlinesNs.replaceAll((_, deadlineNs) -> deadlineNs + elapsedNs);
+      committedByNs.replaceAll((_, deadlineNs) -> deadlineNs + elapsedNs);
+      return 0;
+    }
     if (nowNs - nextPollNs >= 0) {
       nextPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
       content.suspects().takeRequest(content.directory());
     }
-    committedByNs.values().removeIf(deadlineNs -> nowNs - deadlineNs >= 0);
+    for (var commit : Map.copyOf(committedByNs).entrySet()) {
+      if (nowNs - commit.getValue() >= 0) {
+        committedByNs.remove(commit.getKey());
+        content.reportDamaged(commit.getKey()); // to check that the write has succeeded
+      }
+    }
     desk.ifPresent(repairDesk -> storeFetched(repairDesk, nowNs));
-    desk.ifPresent(this::supplyStoredBlocks);
     for (BlockRef block : List.copyOf(fetchDeadlinesNs.keySet())) {
       if (nowNs - fetchDeadlinesNs.getOrDefault(block, nowNs) >= 0) {
         fetchDeadlinesNs.remove(block);
         reportFailure(block.slot(), "no peer served it");
+        isNewestFirst = true;
       }
     }
-    OptionalLong suspect = content.suspects().last();
+    OptionalLong suspect = isNewestFirst ? content.suspects().last() : content.suspects().first();
+    isNewestFirst &= suspect.isPresent();
     if (suspect.isPresent() && fetchDeadlinesNs.size() < MAX_FETCHES) {
       checkSuspect(suspect.getAsLong(), nowNs);
     }
@@ -178,35 +214,41 @@ public final class LedgerRepair implements Agent {
     }
   }
 
+  /// Stores at most one block, so that the writer's queue keeps room for new shreds.
   private void storeFetched(RepairDesk repairDesk, long nowNs) {
-    for (var block = repairDesk.nextForLedger();
-        block != null;
-        block = repairDesk.nextForLedger()) {
-      if (fetchDeadlinesNs.remove(block.block()) != null) {
-        block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
-        committedByNs.put(block.block().slot(), nowNs + COMMIT_DELAY_NS);
-        repaired.incrementAndGet();
-        LOG.log(Level.INFO, "ledger: repaired the damaged block of slot " + block.block().slot());
-      }
+    RepairedBlock block = repairDesk.nextForLedger();
+    if (block != null && fetchDeadlinesNs.remove(block.block()) != null) {
+      block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
+      committedByNs.put(block.block().slot(), nowNs + COMMIT_DELAY_NS);
     }
   }
 
   private void check(long slot, long nowNs) throws IOException {
     ChainEntry.Block entry = content.finality().blockAt(slot).orElse(null);
-    if (entry != null
-        && !committedByNs.containsKey(slot)
-        && !fetchDeadlinesNs.containsKey(entry.block())
-        && !content.isIntact(entry.block())) {
-      if (desk.isPresent()) {
-        fetchDeadlinesNs.put(entry.block(), nowNs + FETCH_TIMEOUT_NS);
-      } else {
-        reportFailure(slot, "repair is off");
+    if (entry == null) {
+      attempts.remove(slot);
+      return;
+    }
+    if (committedByNs.containsKey(slot) || fetchDeadlinesNs.containsKey(entry.block())) {
+      return;
+    }
+    if (content.isIntact(entry.block())) {
+      if (attempts.remove(slot) != null) {
+        repaired.incrementAndGet();
+        LOG.log(Level.INFO, "ledger: repaired the damaged block of slot " + slot);
       }
+    } else if (desk.isEmpty()) {
+      reportFailure(slot, "repair is off");
+    } else if (attempts.merge(slot, 1, Integer::sum) > MAX_ATTEMPTS) {
+      reportFailure(slot, "cannot be written");
+    } else {
+      fetchDeadlinesNs.put(entry.block(), nowNs + FETCH_TIMEOUT_NS);
     }
   }
 
   /// Counts a failed repair, and logs it if the count is a power of two.
   private void reportFailure(long slot, String reason) {
+    attempts.remove(slot);
     if (Long.bitCount(lost.incrementAndGet()) == 1) {
       LOG.log(
           Level.WARNING,

@@ -29,7 +29,7 @@ final class PowerFailureRecovery {
     }
   }
 
-  /// Schedules a check of the finalized blocks that may not have been synced to disk. Linux writes
+  /// Schedules a check of the finalized blocks that may not have reached the disk. Linux writes
   /// dirty pages in any order, so any block in `segment` may be damaged or missing entirely.
   ///
   /// @param segment the segment file that was still being written when the store stopped
@@ -43,5 +43,9 @@ final class PowerFailureRecovery {
       log.between(spans[i] - 1, spans[i + 1] + 1).forEach(markSuspect);
     }
     log.between(last - UNSYNCED_SLOTS, last).forEach(markSuspect);
+    long unwritten = content.checkpoint().unwrittenSlot();
+    if (unwritten >= 0) {
+      log.between(unwritten, unwritten + UnwrittenBlocks.MAX_BACKLOG_SLOTS).forEach(markSuspect);
+    }
   }
 }

@@ -120,11 +120,20 @@ public final class ShredStore implements Closeable {
     return content.checkpoint().unverifiedSlot();
   }
 
+  /// Saves the checkpoint if it is out of date. After a failure, the next call retries.
+  void saveCheckpoint() {
+    try {
+      content.checkpoint().save(unverifiedSlot());
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "cannot write the checkpoint of " + directory, e);
+    }
+  }
+
   /// Saves the index files that are out of date. They are optional, so a failure is only logged.
   private void saveIndexFiles() {
     try {
       content.catalog().saveIfDue(table);
-      content.checkpoint().save(unverifiedSlot());
+      saveCheckpoint();
       if (committed > 0) { // only verified shreds show that the RPC node serves this cluster
         cluster.save(directory);
       }

@@ -27,7 +27,7 @@ import org.vexor.turbine.fec.ShredSink;
 /// that may block.
 @API(status = API.Status.MAINTAINED)
 public final class StoreRecorder implements ShredSink, Agent {
-  /// The size of the ring, which holds two seconds of mainnet shreds.
+  /// The size of the ring, which holds five seconds of mainnet's data shreds.
   private static final int RING_BYTES = 16 << 20;
 
   private static final int MAX_BATCH = 4096;
@@ -35,6 +35,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   private static final long BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long CHECKPOINT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
+  private static final long STALL_NS = TimeUnit.SECONDS.toNanos(5);
   private static final int MAX_CHAIN_ENTRIES = 65_536;
 
   private final ShredStore store;
@@ -49,6 +50,8 @@ public final class StoreRecorder implements ShredSink, Agent {
       new LinkedBlockingQueue<>(MAX_CHAIN_ENTRIES);
   private final AtomicInteger queued = new AtomicInteger();
   private final FinalizedSlotFilter filter;
+  private final UnwrittenBlocks unwrittenBlocks;
+  private volatile long cycleStartNs;
   private volatile String trouble = "";
   private volatile Optional<String> moveAsideReason = Optional.empty();
 
@@ -76,10 +79,12 @@ public final class StoreRecorder implements ShredSink, Agent {
   public StoreRecorder(ShredStore store, LongSupplier clockNs, LongSupplier unixNs) {
     this.store = store;
     filter = new FinalizedSlotFilter(store.content());
+    unwrittenBlocks = new UnwrittenBlocks(store.content());
     this.clockNs = clockNs;
     this.unixNs = unixNs;
     nextCommitNs = clockNs.getAsLong();
     backoffUntilNs = nextCommitNs;
+    cycleStartNs = nextCommitNs;
     nextCheckpointNs = nextCommitNs;
   }
 
@@ -100,8 +105,9 @@ public final class StoreRecorder implements ShredSink, Agent {
   }
 
   /// Records the next entry of the finalized chain, after the shreds accepted so far. A block that
-  /// could not be stored is recorded as a gap. An entry that does not extend the chain is ignored,
-  /// but a block that contradicts it has the effect of [#moveAside]. Thread-safe.
+  /// could not be stored is repaired if possible, and otherwise recorded as a gap. An entry that
+  /// does not extend the chain is ignored, but a block that contradicts it has the effect of
+  /// [#moveAside]. Thread-safe.
   public void finalized(ChainEntry entry) {
     boolean _ = pendingEntries.offer(entry); // if the queue is full, the log records a gap
     ring.wakeup();
@@ -123,9 +129,25 @@ public final class StoreRecorder implements ShredSink, Agent {
     unverifiedSlot = slot;
   }
 
-  /// Returns whether the disk is falling behind, so that optional work should wait. Thread-safe.
+  /// Returns whether the disk is falling behind, so that optional work should wait. Nothing should
+  /// wait for a stalled disk, so this is false after five seconds without progress. Thread-safe.
   public boolean isCongested() {
-    return queued.get() > MAX_BATCH;
+    return queued.get() > MAX_BATCH && clockNs.getAsLong() - cycleStartNs < STALL_NS;
+  }
+
+  /// Returns whether shreds are currently written without errors and within about a second.
+  /// Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public boolean keepsUp() {
+    return trouble.isEmpty()
+        && queued.get() <= MAX_BATCH
+        && clockNs.getAsLong() - cycleStartNs < BACKOFF_NS;
+  }
+
+  /// Returns whether blocks that could not be written await their repair. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public boolean hasUnwrittenBlocks() {
+    return store.content().checkpoint().unwrittenSlot() >= 0;
   }
 
   /// Parks the calling thread until there may be work. Call it when [#doWork] returned 0.
@@ -140,6 +162,8 @@ public final class StoreRecorder implements ShredSink, Agent {
   @Override
   public int doWork() {
     long now = clockNs.getAsLong();
+    cycleStartNs = now;
+    unwrittenBlocks.update();
     if (now - backoffUntilNs < 0) {
       return 0;
     }
@@ -161,13 +185,13 @@ public final class StoreRecorder implements ShredSink, Agent {
     }
     if (unverified >= 0 && read < MAX_BATCH && now - nextCheckpointNs >= 0) {
       nextCheckpointNs = now + CHECKPOINT_INTERVAL_NS;
+      commit();
       checkpoint(unverified);
     }
     return read;
   }
 
   private void checkpoint(long unverified) {
-    commit();
     try {
       store.content().checkpoint().save(unverified);
     } catch (IOException e) {
@@ -194,6 +218,7 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   private void recordFinalized(int count) {
     FinalityLog log = store.content().finality();
+    List<Long> suspects = new ArrayList<>();
     try {
       updateCheckedRange();
       List<ChainEntry> entries = new ArrayList<>();
@@ -207,15 +232,18 @@ public final class StoreRecorder implements ShredSink, Agent {
           entries.clear();
         }
         if (entry.lastSlot() > log.lastSlot()) {
-          entries.add(orGapIfLost(entry));
+          addChecked(entry, entries, suspects);
           filter.onChainContinued();
         }
         pendingEntries.remove();
       }
+      store.saveCheckpoint();
       log.append(entries);
     } catch (IOException e) {
       fail(e);
     }
+    // Ledger repair ignores a slot until its block is recorded.
+    suspects.forEach(store.content()::reportDamaged);
   }
 
   private void updateCheckedRange() {
@@ -241,20 +269,30 @@ public final class StoreRecorder implements ShredSink, Agent {
     }
   }
 
-  /// Returns `entry`, or a gap if it is a block whose shreds are known to be missing.
-  private ChainEntry orGapIfLost(ChainEntry entry) {
+  /// Adds `entry` to `entries`. A block whose shreds are missing is also added to `suspects`, or is
+  /// replaced by a gap.
+  private void addChecked(ChainEntry entry, List<ChainEntry> entries, List<Long> suspects) {
     StoreContent content = store.content();
     long slot = entry.lastSlot();
     try {
       if (entry instanceof ChainEntry.Block
           && (content.shredCount(slot) == 0
               || (slot <= checkUpToSlot && !content.isComplete(slot)))) {
-        return new ChainEntry.Gap(entry.firstSlot(), slot, ChainEntry.Reason.NOT_STORED);
+        if (!unwrittenBlocks.admit(slot)) {
+          boolean extendsGap =
+              !entries.isEmpty()
+                  && entries.getLast() instanceof ChainEntry.Gap gap
+                  && gap.reason() == ChainEntry.Reason.NOT_STORED;
+          long firstSlot = (extendsGap ? entries.removeLast() : entry).firstSlot();
+          entries.add(new ChainEntry.Gap(firstSlot, slot, ChainEntry.Reason.NOT_STORED));
+          return;
+        }
+        suspects.add(slot);
       }
     } catch (IOException _) {
-      content.reportDamaged(slot); // unreadable is not absent: ledger repair checks it later
+      suspects.add(slot); // unreadable is not absent: ledger repair checks it later
     }
-    return entry;
+    entries.add(entry);
   }
 
   private void append(int position, int length) {

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.apiguardian.api.API;
 
 /// The set of a ledger's slots that may have lost shreds, and so need to be checked. A slot is
-/// added if a read finds corrupt records, if it may not have been synced to disk, or if another
+/// added if a read finds corrupt records, if it may not have reached the disk, or if another
 /// process requests its repair. Bounded and thread-safe.
 @API(status = API.Status.MAINTAINED)
 public final class SuspectSlots {
@@ -42,6 +42,12 @@ public final class SuspectSlots {
     return slots.isEmpty() ? OptionalLong.empty() : OptionalLong.of(slots.last());
   }
 
+  /// Returns the lowest suspect slot, or empty if there is none.
+  @API(status = API.Status.INTERNAL)
+  public synchronized OptionalLong first() {
+    return slots.isEmpty() ? OptionalLong.empty() : OptionalLong.of(slots.first());
+  }
+
   /// Removes a slot that has been checked.
   public synchronized void remove(long slot) {
     slots.remove(slot);
@@ -57,6 +63,15 @@ public final class SuspectSlots {
   /// repair is disabled.
   synchronized boolean isPending(long slot) {
     return isRepairEnabled && (slots.contains(slot) || fetching.contains(slot));
+  }
+
+  /// Returns whether this or a higher slot is being fetched or is waiting to be checked.
+  synchronized boolean isAnyPendingFrom(long slot) {
+    return slots.ceiling(slot) != null || fetching.stream().anyMatch(each -> each >= slot);
+  }
+
+  synchronized boolean isRepairEnabled() {
+    return isRepairEnabled;
   }
 
   /// Writes a repair request for these slots to the ledger directory `store`. The node that writes

@@ -51,6 +51,8 @@ final class LedgerRepairTest {
   @TempDir private Path directory;
   @TempDir private Path peerDirectory;
   private long nowNs;
+  private int stallSeconds;
+  private boolean dropsWrites;
   private final MemoryNetwork network = new MemoryNetwork(3, () -> nowNs);
   private final RepairDesk desk = new RepairDesk();
   private RepairNode peer;
@@ -117,13 +119,21 @@ final class LedgerRepairTest {
     ShredStore store = ShredStore.open(directory, OPTIONS);
     var _ = store.rebuildFinality(block -> LedgerRepair.parentOf(store.content(), block));
     var recorder = new StoreRecorder(store, () -> nowNs, () -> 1);
-    var repair = new LedgerRepair(store.content(), recorder, Optional.of(desk), () -> nowNs);
+    var repair =
+        new LedgerRepair(
+            store.content(),
+            dropsWrites ? ShredSink.NONE : recorder,
+            recorder::keepsUp,
+            Optional.of(desk),
+            () -> nowNs);
     for (int step = 0; step < seconds * 200; step++) {
       nowNs += 5_000_000;
       repair.doWork();
       client.doWork();
       peer.server.doWork();
-      recorder.doWork();
+      if (step >= stallSeconds * 200) {
+        recorder.doWork();
+      }
     }
     recorder.onClose();
     return repair;
@@ -148,6 +158,25 @@ final class LedgerRepairTest {
     assertEquals(List.of(103L, 104L, 105L), verify().damagedSlots());
     assertEquals(3, runNode(20, true).repaired());
     assertEquals(List.of(), verify().faults());
+  }
+
+  @Test
+  void repairOutlastsAStallOfTheDisk() throws IOException {
+    Files.delete(segment(2));
+    stallSeconds = 100;
+    LedgerRepair repair = runNode(120, true);
+    assertEquals(3, repair.repaired());
+    assertEquals(0, repair.lost());
+  }
+
+  @Test
+  void aBlockThatIsNeverWrittenIsGivenUp() throws IOException {
+    zeroPage(segment(2), 8_192);
+    dropsWrites = true;
+    LedgerRepair repair = runNode(50, true);
+    assertEquals(0, repair.repaired());
+    assertEquals(1, repair.lost());
+    assertEquals(List.of(), desk.damagedBlocks());
   }
 
   @Test

@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +55,19 @@ final class ReleasedLedgersTest {
     chain.removeLast();
     chain.add(5, new ChainEntry.Gap(105, 109, ChainEntry.Reason.UNAVAILABLE));
     assertEquals(hasChain ? chain : List.of(), content.finality().between(0, 1_000));
+  }
+
+  @Test
+  void readsACheckpointWithAnUnwrittenSlot() throws IOException {
+    unzip("ledger-ef84fec1.zip");
+    Files.write(
+        directory.resolve("index/checkpoint"),
+        HexFormat.of()
+            .parseHex(
+                "5645585441424c45010000000b906d30ffffffffffffffff6f000000000000006600000000000000"));
+    Checkpoint checkpoint = StoreContent.open(directory).checkpoint();
+    assertEquals(111, checkpoint.unverifiedSlot());
+    assertEquals(102, checkpoint.unwrittenSlot());
   }
 
   @ParameterizedTest

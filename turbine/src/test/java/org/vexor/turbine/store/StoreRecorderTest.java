@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.repair.LedgerRepair;
 import org.vexor.turbine.store.internal.IdentifiedBlock;
@@ -144,6 +146,61 @@ final class StoreRecorderTest {
     store.content().reportDamaged(100);
     receive(winner.shreds());
     assertStored(winner);
+  }
+
+  /// Finalizes a block of which no shred is stored, and returns whether it will be repaired.
+  private boolean finalizeUnwritten(long slot) {
+    recorder.finalized(
+        new ChainEntry.Block(new BlockRef(slot, Hash.ZERO), store.content().finality().lastSlot()));
+    work();
+    boolean isRepaired = store.content().isBeingRepaired(slot);
+    assertEquals(
+        isRepaired, store.content().finality().last().orElseThrow() instanceof ChainEntry.Block);
+    return isRepaired;
+  }
+
+  @Test
+  void anUnwrittenBlockIsRepairedAlsoAfterARestart() throws IOException {
+    store.content().suspects().fetching(Set.of());
+    storeFinalized(winner);
+    assertTrue(finalizeUnwritten(500));
+    storeFinalized(TestBlock.of(1_000, 500, 0));
+    restart();
+    restart();
+    store.content().suspects().fetching(Set.of());
+    work();
+    assertTrue(store.content().isBeingRepaired(500));
+    assertTrue(recorder.hasUnwrittenBlocks());
+
+    List.of(500L, 1_000L).forEach(store.content().suspects()::remove);
+    storeFinalized(TestBlock.of(1_001, 1_000, 0));
+    restart();
+    assertFalse(recorder.hasUnwrittenBlocks());
+  }
+
+  @Test
+  void aDiskThatStaysTooSlowGetsNoRepairUntilItRecovers() {
+    store.content().suspects().fetching(Set.of());
+    storeFinalized(winner);
+    assertTrue(finalizeUnwritten(200));
+    assertTrue(finalizeUnwritten(4_295));
+    assertFalse(finalizeUnwritten(4_296));
+    List.of(200L, 4_295L).forEach(store.content().suspects()::remove);
+    assertFalse(finalizeUnwritten(4_800));
+    assertFalse(finalizeUnwritten(5_300));
+    assertTrue(finalizeUnwritten(5_812));
+  }
+
+  @Test
+  void backfillWaitsForASlowDiskButNotForAStalledOne() {
+    byte[] shred = winner.shreds().getFirst();
+    for (int i = 0; i < 5_000; i++) {
+      recorder.accept(shred, 0, shred.length);
+    }
+    assertTrue(recorder.isCongested());
+    nowNs += 5_000_000_000L;
+    assertFalse(recorder.isCongested());
+    assertFalse(recorder.keepsUp());
   }
 
   @Test

@@ -182,9 +182,11 @@ final class Cursor<S> {
       }
       block = read.join().block();
     }
-    return block == null
-        ? notStored(firstSlot, ref.slot(), false)
-        : deliverOrMissing(block, firstSlot, Optional.of(ref.id()));
+    if (block == null) {
+      var gapEnd = reads.gapEnd(ref.slot());
+      return gapEnd.isDone() ? notStored(firstSlot, gapEnd.join(), false) : WAIT;
+    }
+    return deliverOrMissing(block, firstSlot, Optional.of(ref.id()));
   }
 
   /// Returns the step that delivers the block, or that reports the slots from `firstSlot` as

@@ -49,6 +49,13 @@ final class LedgerReads {
     }
   }
 
+  private record GapEndQuery(long slot) implements Query<Long> {
+    @Override
+    public Long run(ChainReader reader) throws IOException {
+      return reader.gapEnd(slot);
+    }
+  }
+
   private record SlotQuery(long slot) implements Query<OptionalLong> {
     @Override
     public OptionalLong run(ChainReader reader) throws IOException {
@@ -130,6 +137,11 @@ final class LedgerReads {
     /// See [ChainReader#entry].
     CompletableFuture<Optional<ChainEntry>> entry(long slot) {
       return acquire(new EntryQuery(slot));
+    }
+
+    /// See [ChainReader#gapEnd].
+    CompletableFuture<Long> gapEnd(long slot) {
+      return acquire(new GapEndQuery(slot));
     }
 
     /// See [ChainReader#nextStoredSlot].

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -101,6 +103,26 @@ final class LedgerReadsTest {
       var consumer = rig.start(11, true);
       rig.tick(300_000 / Feed.TICK_MS);
       assertEquals("G11-11 C12 F12", consumer.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void adjacentUnwrittenBlocksAreOneGap(boolean repairs) throws IOException {
+    try (var rig = open()) {
+      if (repairs) {
+        rig.store.content().suspects().fetching(Set.of());
+      }
+      rig.storeChain(10, 10);
+      for (long slot = 11; slot <= 14; slot++) {
+        rig.record(TestBlock.of(slot, slot - 1).chainEntry());
+      }
+      rig.storeChain(15, 15);
+      var consumer = rig.start(11, true);
+      assertEquals(repairs, consumer.trace().isEmpty());
+      rig.store.content().suspects().remove(11);
+      rig.tick(1);
+      assertEquals("G11-14 C15 F15", consumer.trace());
     }
   }
 

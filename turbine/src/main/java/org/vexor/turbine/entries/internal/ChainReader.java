@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -48,6 +49,7 @@ public final class ChainReader {
   static final long REPAIR_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int MAX_REMEMBERED_SLOTS = 4_096;
+  private static final int MAX_LOOKAHEAD_SLOTS = 16_384;
   private static final Result REPAIRING = new Result.Repairing();
   private static final Result ABSENT = new Result.Absent();
 
@@ -55,6 +57,10 @@ public final class ChainReader {
   ///
   /// @param shredCount the slot's number of stored shreds at the last read; a write changes it
   private record Damage(long reportedNs, int shredCount) {}
+
+  private interface Condition {
+    boolean test(ChainEntry entry) throws IOException;
+  }
 
   private final StoreContent ledger;
   private final LongSupplier clockNs;
@@ -75,16 +81,44 @@ public final class ChainReader {
   }
 
   /// Returns the entry of the finalized chain that covers `slot`, or the first entry if the chain
-  /// begins later. A gap never begins before `slot`. Empty if the chain ends before `slot`.
+  /// begins later. A gap never begins before `slot`, and includes the adjacent gaps of blocks that
+  /// were not stored. Empty if the chain ends before `slot`.
   public Optional<ChainEntry> entry(long slot) throws IOException {
-    return ledger
-        .finality()
-        .read(slot)
-        .map(
-            entry ->
-                entry instanceof ChainEntry.Gap gap && gap.firstSlot() < slot
-                    ? new ChainEntry.Gap(slot, gap.lastSlot(), gap.reason())
-                    : entry);
+    Optional<ChainEntry> entry = ledger.finality().read(slot);
+    if (entry.orElse(null) instanceof ChainEntry.Gap gap) {
+      long lastSlot =
+          isNotStored(gap) ? skipWhile(gap.lastSlot(), ChainReader::isNotStored) : gap.lastSlot();
+      return Optional.of(
+          new ChainEntry.Gap(Math.max(slot, gap.firstSlot()), lastSlot, gap.reason()));
+    }
+    return entry;
+  }
+
+  /// Returns the last slot of the gap that begins with the absent block of `slot`. It includes the
+  /// adjacent blocks that are still missing, whose repair was requested at the same time.
+  public long gapEnd(long slot) throws IOException {
+    return skipWhile(slot, entry -> isNotStored(entry) || isMissing(entry));
+  }
+
+  private static boolean isNotStored(ChainEntry entry) {
+    return entry instanceof ChainEntry.Gap gap && gap.reason() == ChainEntry.Reason.NOT_STORED;
+  }
+
+  private boolean isMissing(ChainEntry entry) throws IOException {
+    return entry instanceof ChainEntry.Block block && ledger.readBlock(block.block()).isEmpty();
+  }
+
+  /// Returns the last slot of the consecutive entries after `slot` that meet the condition, or
+  /// `slot` if there are none.
+  private long skipWhile(long slot, Condition condition) throws IOException {
+    long lastSlot = slot;
+    while (lastSlot - slot < MAX_LOOKAHEAD_SLOTS
+        && ledger.finality().read(lastSlot + 1).orElse(null) instanceof ChainEntry next
+        && next.firstSlot() == lastSlot + 1
+        && condition.test(next)) {
+      lastSlot = next.lastSlot();
+    }
+    return lastSlot;
   }
 
   /// Reads exactly this block, even if another block of its slot is stored too.
@@ -114,7 +148,9 @@ public final class ChainReader {
       damaged.put(block, new Damage(damage.reportedNs(), shredCount));
       return isRepairing ? REPAIRING : ABSENT;
     }
-    ledger.reportDamaged(slot);
+    // Request the adjacent missing blocks too, unless that has been done.
+    long lastSlot = ledger.isBeingRepaired(slot + 1) ? slot : skipWhile(slot, this::isMissing);
+    LongStream.rangeClosed(slot, lastSlot).forEach(ledger::reportDamaged);
     damaged.put(block, new Damage(nowNs, shredCount));
     return ledger.isBeingRepaired(slot) ? REPAIRING : ABSENT;
   }
@@ -154,9 +190,7 @@ public final class ChainReader {
   }
 
   private Optional<BlockRef> finalizedBlock(long slot) throws IOException {
-    return entry(slot).orElse(null) instanceof ChainEntry.Block entry && entry.lastSlot() == slot
-        ? Optional.of(entry.block())
-        : Optional.empty();
+    return ledger.finality().blockAt(slot).map(ChainEntry.Block::block);
   }
 
   /// Returns how many times the shreds of a block were read from the disk.
