@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import provider
 from filters import Filter
-from nodes import SHRED_VERSION_OFFSET, Follower, Sender, stuck_at_first_slot
+from nodes import SHRED_VERSION_OFFSET, Ext4Sender, Follower, Sender, stuck_at_first_slot
 from proxies import DAY, Http1Flow, Proxy, Tunnels
 from verdict import NO_RESPONSE
 
@@ -97,6 +97,9 @@ LANES = [
         Fault("provider-simulations-mostly-fail", lambda lane: lane.provider(provider.mostly_failing("simulateTransaction")), ("preflight",), "preflight.*Internal error"),
         Fault("provider-blockhashes-mostly-fail", lambda lane: lane.provider(provider.mostly_failing("getLatestBlockhash")), ("blockhash",), "blockhash.*Internal error"),
         Fault("provider-websocket-refused", lambda lane: lane.websocket_filtered(RESET), ("subscribe",), "cannot subscribe"),
+    ]),
+    (Ext4Sender, [
+        ledger("ledger-stalled", lambda lane: lane.frozen_disk("ledger"), "no block stored.*too slow"),
     ]),
     (Filter, [
         tables("tables-refused", lambda lane: lane.provider(provider.without("getMultipleAccounts")), "Method not found"),

@@ -190,6 +190,14 @@ class Lane:
         await sh("mkdir %s && mount -t tmpfs -o size=%s tmpfs %s" % (name, size, name), directory=self.directory)
 
     @contextlib.asynccontextmanager
+    async def frozen_disk(self, name):
+        await sh("fsfreeze --freeze " + name, directory=self.directory)
+        try:
+            yield
+        finally:  # a process that waits for a frozen disk cannot be killed
+            subprocess.run(["fsfreeze", "--unfreeze", name], cwd=self.directory, check=True)
+
+    @contextlib.asynccontextmanager
     async def full_disk(self, name):
         """Fills a disk. Hard links keep its files, so that deleting them frees no space."""
         await sh("mkdir .filler; find . -maxdepth 1 -type f -exec ln -t .filler {} +; ! cat /dev/zero >.filler/zeros", directory=self.directory / name)

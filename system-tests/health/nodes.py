@@ -305,3 +305,12 @@ class Sender(Follower):
         self.tasks += [asyncio.create_task(serve_udp_echo(None, (other, port))) for port in self.localnet.tpu_ports]
         async with self.firewall("%s ip daddr set %s" % (self.to_leaders(), other), "ip saddr %s ip saddr set 127.0.0.1" % other):
             yield
+
+
+class Ext4Sender(Sender):
+    """A sender whose files are on a file system that can be frozen, which tmpfs cannot."""
+
+    options = Sender.options + " --contacts ledger/contacts"
+
+    async def mount_disk(self, name, size):
+        await sh("mkdir {0} && mkfs.ext4 -q {0}.img {1} && mount -o loop {0}.img {0}".format(name, size), directory=self.directory)

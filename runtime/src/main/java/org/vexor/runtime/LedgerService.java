@@ -24,7 +24,7 @@ final class LedgerService extends ReportingService {
       NodeContext node, Ledger ledger, TvuReceiver receiver, Optional<RepairDesk> repair) {
     this.ledger = ledger;
     rows.add(ledger);
-    node.supervisor().add(ledger.repairWorker(repair));
+    node.supervisor().addDiskWorker(ledger.repairWorker(repair));
     node.supervisor().everySecond(ledger::check);
     node.supervisor().everySecond(() -> ledger.sampleHealth(receiver.finishedBlocks()));
   }
@@ -50,7 +50,7 @@ final class LedgerService extends ReportingService {
     } catch (IllegalArgumentException e) {
       throw new ConfigException("--ledger " + directory + ": " + e.getMessage(), e);
     }
-    node.supervisor().add(ledger.worker());
+    node.supervisor().addDiskWorker(ledger.worker());
     return Optional.of(ledger);
   }
 

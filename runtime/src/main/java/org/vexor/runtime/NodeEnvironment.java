@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -88,7 +89,7 @@ public interface NodeEnvironment {
 
   /// Runs a task that may block.
   default void background(Runnable task) {
-    Thread.startVirtualThread(task);
+    DiskThreads.start(task);
   }
 
   /// Waits between attempts to reach the cluster at start.

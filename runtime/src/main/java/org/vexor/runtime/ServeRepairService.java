@@ -35,7 +35,7 @@ final class ServeRepairService extends ReportingService {
           "--serve-repair-port " + node.config.serveRepairPort.orElse(0) + ": " + e.getMessage(),
           e);
     }
-    node.supervisor().add(Worker.onEngine(server, engine, () -> Worker.MAX_IDLE_NS));
+    node.supervisor().addDiskWorker(Worker.onEngine(server, engine, () -> Worker.MAX_IDLE_NS));
     node.advertise(SocketKey.SERVE_REPAIR, server.port()::localEndpoint);
     var shed = new RecentDrops(server::shed, server::responsesSent);
     node.supervisor().everySecond(shed::sample);

@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.base.text.PathResolver;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
@@ -101,7 +102,7 @@ public final class StakedNodes {
   public boolean poll() {
     boolean isDue = System.nanoTime() - refreshedNs > PERIOD_NS;
     if (isDue && refreshing.compareAndSet(false, true)) {
-      var _ = Thread.startVirtualThread(this::refresh);
+      var _ = DiskThreads.start(this::refresh);
     }
     boolean hasChanged = changed;
     changed = false;

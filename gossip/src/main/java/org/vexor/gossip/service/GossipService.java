@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ForwardOnlyClock;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.base.internal.Shutdown;
 import org.vexor.base.text.UserFile;
 import org.vexor.gossip.bootstrap.ContactFile;
@@ -57,6 +59,7 @@ public final class GossipService implements AutoCloseable {
   private static final long FIRST_SAVE_MS = 5_000;
 
   private static final long MAX_SAVE_INTERVAL_MS = 60_000;
+  private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(4);
 
   private final PacketEngine engine;
   private final VerifyQueue queue;
@@ -73,6 +76,9 @@ public final class GossipService implements AutoCloseable {
 
   /// False if the contact file has unknown content, since it may be another file of the user's.
   private boolean maySaveContacts = true;
+
+  /// Writes the contact file. At most one runs at a time.
+  private Optional<Thread> saver = Optional.empty();
 
   private long savedNs;
   private long savePeriodMs = FIRST_SAVE_MS;
@@ -280,32 +286,46 @@ public final class GossipService implements AutoCloseable {
   private void release() {
     stopped = true;
     try {
-      saveContacts();
+      if (awaitSaved()) {
+        saveContacts();
+        boolean _ = awaitSaved();
+      }
     } finally {
       node.close();
       engine.close();
     }
   }
 
-  private void saveContacts() {
-    if (contactFile.isEmpty() || !maySaveContacts) {
-      return;
+  private boolean awaitSaved() {
+    boolean isSaved = saver.isEmpty() || Shutdown.join(saver.get(), SAVE_TIMEOUT);
+    if (!isSaved) {
+      warnNotSaved(contactFile.orElseThrow(), "the disk does not respond");
     }
-    List<CrdsValue> contacts = node.contactsToSave();
+    return isSaved;
+  }
+
+  private void saveContacts() {
+    if (contactFile.isPresent() && maySaveContacts && saver.filter(Thread::isAlive).isEmpty()) {
+      List<CrdsValue> contacts = node.contactsToSave();
+      saver = Optional.of(DiskThreads.start(() -> write(contactFile.get(), contacts)));
+    }
+  }
+
+  private static void write(Path file, List<CrdsValue> contacts) {
     // The table is empty until a saved contact answers a ping, and again after a network outage.
     // The next start needs the saved contacts in both cases.
-    if (contacts.isEmpty() && !Files.notExists(contactFile.get())) {
+    if (contacts.isEmpty() && !Files.notExists(file)) {
       return;
     }
     try {
-      ContactFile.write(contactFile.get(), contacts);
+      ContactFile.write(file, contacts);
     } catch (IOException e) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "cannot save the gossip contacts: {0}: {1}",
-          contactFile.get(),
-          UserFile.reason(e));
+      warnNotSaved(file, UserFile.reason(e));
     }
+  }
+
+  private static void warnNotSaved(Path file, String reason) {
+    LOG.log(System.Logger.Level.WARNING, "cannot save the gossip contacts: {0}: {1}", file, reason);
   }
 
   private void runVerifier() {

@@ -1,7 +1,9 @@
 package org.vexor.gossip.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +35,7 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.testkit.net.FreePorts;
 
 /// Runs nodes with real sockets and signatures. `-Dvexor.gossip.udp.nodes` sets their number.
@@ -106,7 +110,41 @@ final class GossipServiceTest {
       unixMs.addAndGet(5_000);
       service.doWork();
       assertTrue(service.node().counters().get(GossipCount.SENT_PULL_REQUESTS) > 0);
-      assertTrue(Files.exists(file));
+      Await.until(() -> Files.exists(file));
+    }
+  }
+
+  @Test
+  void gossipContinuesWhileTheContactFileIsBeingWritten() {
+    var disk = new FaultyFileSystem();
+    var thawed = new CompletableFuture<Void>();
+    Thread gossipThread = Thread.currentThread();
+    disk.inject(
+        (_, _) -> {
+          assertNotSame(gossipThread, Thread.currentThread());
+          thawed.join();
+        });
+    Path file = directory.resolve("contact-info.bin");
+    Endpoint bind = Endpoint.loopback(8001);
+    var clockNs = new AtomicLong();
+    try (var service =
+        GossipService.open(
+            new MemoryNetwork(1, () -> 0).engine(ENGINE_OPTIONS),
+            PortOptions.bind(bind),
+            Keypair.generate(),
+            GossipOptions.of(4242, Map.of(SocketKey.GOSSIP, bind), 1, List.of()),
+            GossipListener.NONE,
+            Optional.of(disk.wrap(file)),
+            clockNs::get,
+            System::currentTimeMillis,
+            new SplittableRandom(1))) {
+      for (int minute = 1; minute <= 3; minute++) {
+        clockNs.set(TimeUnit.MINUTES.toNanos(minute));
+        service.doWork();
+      }
+      assertFalse(Files.exists(file));
+      thawed.complete(null);
+      Await.until(() -> Files.exists(file));
     }
   }
 

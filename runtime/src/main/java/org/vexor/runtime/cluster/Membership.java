@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.vexor.base.ForwardOnlyClock;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipNode;
@@ -109,8 +110,7 @@ public final class Membership implements AutoCloseable {
     Membership membership =
         open(
             plan,
-            new Host(
-                engine, System::currentTimeMillis, new SecureRandom(), Thread::startVirtualThread),
+            new Host(engine, System::currentTimeMillis, new SecureRandom(), DiskThreads::start),
             System::nanoTime,
             served,
             stakes,

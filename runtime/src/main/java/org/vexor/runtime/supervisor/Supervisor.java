@@ -52,7 +52,8 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
         new Runner(
             Worker.parking(
                 Worker.agent("monitor", this::tick),
-                () -> LockSupport.parkNanos(nextTickNs - clockNs.getAsLong())));
+                () -> LockSupport.parkNanos(nextTickNs - clockNs.getAsLong())),
+            /* mayBlock= */ false);
     runners.add(monitor);
   }
 
@@ -62,13 +63,9 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
     private volatile @Nullable Thread thread;
     private volatile boolean isStopped;
 
-    private Runner(Worker worker) {
+    private Runner(Worker worker, boolean mayBlock) {
       this.worker = worker;
-      heartbeat =
-          new Heartbeat(
-              worker.agent().roleName(),
-              worker.policy() == Worker.Policy.BLOCKING,
-              clockNs.getAsLong());
+      heartbeat = new Heartbeat(worker.agent().roleName(), mayBlock, clockNs.getAsLong());
       heartbeats.add(heartbeat);
     }
 
@@ -146,7 +143,14 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
   /// Adds a worker, before [#start]. Workers stop in reverse order, so add consumers before their
   /// producers.
   public void add(Worker worker) {
-    runners.add(runners.size() - 1, new Runner(worker));
+    runners.add(runners.size() - 1, new Runner(worker, worker.policy() == Worker.Policy.BLOCKING));
+  }
+
+  /// Adds a worker that waits for a disk. As with [Worker.Policy#BLOCKING], only a long stall
+  /// affects readiness. It is not interrupted at once at shutdown, which would close its files.
+  @API(status = API.Status.INTERNAL)
+  public void addDiskWorker(Worker worker) {
+    runners.add(runners.size() - 1, new Runner(worker, /* mayBlock= */ true));
   }
 
   /// Runs a short task once a second, away from the packet threads.

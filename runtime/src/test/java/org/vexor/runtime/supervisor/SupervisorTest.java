@@ -36,6 +36,22 @@ final class SupervisorTest {
   }
 
   @Test
+  void aWorkerThatWaitsForItsDiskIsStalledOnlyAfterMinutes() {
+    supervisor.addDiskWorker(
+        Worker.parking(
+            Worker.agent(
+                "ledger",
+                () -> {
+                  throw new IllegalStateException("no duty cycle ends");
+                }),
+            () -> {}));
+    advanceSeconds(170);
+    assertEquals(Optional.empty(), supervisor.notReadyReason());
+    advanceSeconds(20);
+    assertTrue(supervisor.notReadyReason().isPresent());
+  }
+
+  @Test
   void aTerminatedEventLoopIsAFailure() {
     supervisor.watch(
         "loop",

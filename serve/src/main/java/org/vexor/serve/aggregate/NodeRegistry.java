@@ -26,7 +26,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 
 /// The nodes that an aggregator knows, including those that have stopped reporting. Thread-safe,
-/// but only one thread may call [#tick].
+/// but [#tick] and [#save] each have one caller.
 public final class NodeRegistry implements ComponentSource {
   public static final int MAX_NODES = 1_000;
   static final Pattern NAME_PATTERN = Pattern.compile("(?! )[\\w .:@-]{1,64}(?<! )");
@@ -93,8 +93,8 @@ public final class NodeRegistry implements ComponentSource {
     return nodes.computeIfAbsent(name, _ -> new NodeView(name, clockNs));
   }
 
-  /// Disconnects idle nodes, logs which nodes have connected or stopped reporting, and saves the
-  /// node names if they have changed. Call it once a second.
+  /// Disconnects idle nodes, and logs which nodes have connected or stopped reporting. Call it once
+  /// a second.
   public void tick() {
     for (NodeView node : nodes.values()) {
       node.disconnectIfIdle(IDLE_TIMEOUT_NS);
@@ -105,6 +105,10 @@ public final class NodeRegistry implements ComponentSource {
       }
     }
     connectedNames.retainAll(nodes.keySet());
+  }
+
+  /// Saves the node names if they have changed. It waits for the disk.
+  public void save() {
     List<String> names = List.copyOf(nodes.keySet());
     if (file.isPresent() && !names.equals(savedNames)) {
       save(file.get(), names);

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.base.internal.Shutdown;
 
 /// Runs file I/O tasks, such as reloading tokens and saving checkpoints, on a separate thread so
@@ -23,7 +24,7 @@ final class Housekeeping implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final ScheduledExecutorService executor =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("stream-files").factory());
+      Executors.newSingleThreadScheduledExecutor(DiskThreads.factory("stream-files"));
 
   /// The error message of each task whose latest run failed, by task description.
   private final Map<String, String> failures = new ConcurrentHashMap<>();

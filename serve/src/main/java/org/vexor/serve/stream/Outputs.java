@@ -61,11 +61,13 @@ final class Outputs implements ComponentSource {
   ///
   /// @param stream the stream thread, which assembles and delivers all events; it runs tasks in
   ///   order
+  /// @param paced the stream thread, for work that must leave most of the CPU time to live events;
+  ///   called only on that thread
   /// @param sse the event loop of the server-sent events port
   /// @param replay reads the ledger for subscribers that replay past blocks or have fallen behind
   /// @param refill reads the ledger's indexes, and blocks of which the live stream has dropped
   ///   shreds
-  record Threads(Executor stream, Executor sse, Executor replay, Executor refill) {}
+  record Threads(Executor stream, Executor paced, Executor sse, Executor replay, Executor refill) {}
 
   /// How long the status stays degraded after shreds were dropped.
   private static final int DEGRADED_SECONDS = 60;
@@ -109,7 +111,8 @@ final class Outputs implements ComponentSource {
             inputs.clusterSlot(),
             inputs.finality()::canVerify,
             config.buffers().logBytes(),
-            threads.stream());
+            threads.stream(),
+            threads.paced());
     streamingCalls =
         new StreamingCalls(
             threads.stream(),

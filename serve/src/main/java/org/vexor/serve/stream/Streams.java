@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.netty.internal.EventLoops;
 import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.runtime.status.ComponentSource;
@@ -49,14 +50,23 @@ final class Streams implements ComponentSource, AutoCloseable {
   /// to it.
   private final EventLoopGroup streamThread = newEventLoopGroup("vexor-streams", 1);
 
+  private final PacedExecutor pacer = new PacedExecutor(streamThread, System::nanoTime);
   private final ExecutorService replayExecutor =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().name("vexor-replay").daemon().factory());
+      Executors.newSingleThreadExecutor(DiskThreads.factory("vexor-replay"));
+
+  /// One thread each for a refill, index lookups and block heights.
+  private final ExecutorService refillExecutor =
+      Executors.newFixedThreadPool(3, DiskThreads.factory("vexor-refill"));
+
   private final EventLoopGroup grpcLoops =
       newEventLoopGroup(
           "vexor-grpc", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
   private final EventLoopGroup sseLoop = newEventLoopGroup("vexor-sse", 1);
   private final Housekeeping housekeeping = new Housekeeping();
+
+  /// Separate, so that a stalled write does not delay the revocation of a token.
+  private final Housekeeping reloads = new Housekeeping();
+
   private final LookupTableResolver tables;
   private final Consumer<Throwable> onFailure;
   private final Optional<TableFile> tableFile;
@@ -84,9 +94,10 @@ final class Streams implements ComponentSource, AutoCloseable {
               inputs,
               new Outputs.Threads(
                   this::execute,
+                  this::executePaced,
                   task -> submit(sseLoop, task),
                   task -> submit(replayExecutor, task),
-                  Thread::startVirtualThread),
+                  task -> submit(refillExecutor, task)),
               config.nats().isPresent()
                   ? Optional.of(new NatsSession(config.nats().get()))
                   : Optional.empty());
@@ -102,7 +113,7 @@ final class Streams implements ComponentSource, AutoCloseable {
           housekeeping.runPeriodically(CHECKPOINT_PERIOD, SAVE_CHECKPOINT, feed::saveCheckpoint);
           feed.start(onFailure);
         });
-    housekeeping.runPeriodically(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
+    reloads.runPeriodically(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
     var _ =
         streamThread.scheduleWithFixedDelay(
             () -> runReportingFailure(outputs::tick), 0, Feed.TICK_MS, TimeUnit.MILLISECONDS);
@@ -141,8 +152,7 @@ final class Streams implements ComponentSource, AutoCloseable {
               maxConnections,
               streamOutputs.services);
       grpc = Optional.of(server);
-      housekeeping.runPeriodically(
-          RELOAD_PERIOD, "reload the certificate", server::reloadCertificate);
+      reloads.runPeriodically(RELOAD_PERIOD, "reload the certificate", server::reloadCertificate);
     }
     if (config.sse().isPresent()) {
       sse =
@@ -155,6 +165,12 @@ final class Streams implements ComponentSource, AutoCloseable {
   /// Runs a task on the stream thread.
   void execute(Runnable task) {
     submit(streamThread, task);
+  }
+
+  private void executePaced(Runnable task) {
+    if (!streamThread.isShuttingDown()) {
+      pacer.execute(() -> runReportingFailure(task));
+    }
   }
 
   /// Runs a task on `executor`, or drops it if the executor has been shut down.
@@ -219,7 +235,7 @@ final class Streams implements ComponentSource, AutoCloseable {
             outputs.status(
                 grpc.map(GrpcServer::refusedConnections).orElse(0L)
                     + sse.map(SseServer::refusedConnections).orElse(0L),
-                housekeeping.failure()));
+                reloads.failure().or(housekeeping::failure)));
     grpc.ifPresent(server -> rows.addAll(server.certificateStatus()));
     return rows;
   }
@@ -244,10 +260,12 @@ final class Streams implements ComponentSource, AutoCloseable {
   private void releaseResources() {
     grpc.ifPresent(GrpcServer::close);
     replayExecutor.shutdownNow();
+    refillExecutor.shutdownNow();
     for (EventLoopGroup group : List.of(grpcLoops, sseLoop, streamThread)) {
       EventLoops.shutDown(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_SECONDS), group);
     }
     tables.close();
+    reloads.close();
     housekeeping.close();
   }
 }

@@ -38,6 +38,7 @@ final class NodeRegistryTest {
     assertEquals(State.READY, registry.status().getFirst().state());
     nowNs = TimeUnit.SECONDS.toNanos(13);
     registry.tick();
+    registry.save();
     assertEquals(List.of("node a connected", "node a stopped reporting"), logLines);
     assertEquals(
         "not reporting: a",

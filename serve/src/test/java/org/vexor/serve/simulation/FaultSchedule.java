@@ -59,6 +59,8 @@ record FaultSchedule(List<Fault> faults) {
     DISK_WRITE_ERRORS(8),
     /// In each slot, one byte of a segment of the ledger changes.
     DISK_CORRUPTION(3),
+    /// Every write to the ledger's disk blocks.
+    DISK_STALL(48),
     /// The node's wall clock steps forward, and back when the fault ends.
     CLOCK_AHEAD(30),
     /// The node's wall clock steps back, and forward when the fault ends.
@@ -134,6 +136,9 @@ record FaultSchedule(List<Fault> faults) {
       long firstSlot = random.nextLong(ScriptedChain.FIRST_SLOT, lastSlot() + 1);
       // The first node must start in the first slot, at which the consumers begin.
       firstSlot += kind == Kind.PROVIDER_RATE && firstSlot == ScriptedChain.FIRST_SLOT ? 1 : 0;
+      // A node that crashes before its ledger has recorded a block does not resume.
+      firstSlot =
+          kind == Kind.DISK_STALL ? Math.max(firstSlot, ScriptedChain.FIRST_SLOT + 8) : firstSlot;
       all.add(
           new Fault(
               kind, firstSlot, Math.min(lastSlot(), firstSlot + random.nextInt(kind.maxSlots))));

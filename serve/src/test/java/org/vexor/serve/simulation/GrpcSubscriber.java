@@ -90,7 +90,13 @@ final class GrpcSubscriber implements SimulatedClient {
     this.node = node;
     order = kind.order;
     isFiltered = kind.isFiltered;
-    data = new ReceivedData(kind.name(), node.chain, order, isFiltered, node::mayLack);
+    data =
+        new ReceivedData(
+            kind.name(),
+            node.chain,
+            order,
+            isFiltered,
+            order == ReceivedData.Order.CHAIN ? node::mayLackFinalized : node::mayLack);
   }
 
   @Override

@@ -16,7 +16,11 @@ final class LibraryConsumer {
   LibraryConsumer(NodeObserver node) {
     data =
         new ReceivedData(
-            "FinalizedTransactions", node.chain, ReceivedData.Order.CHAIN, false, node::mayLack);
+            "FinalizedTransactions",
+            node.chain,
+            ReceivedData.Order.CHAIN,
+            false,
+            node::mayLackFinalized);
   }
 
   /// Returns the service for the node's next start.

@@ -43,6 +43,9 @@ final class NodeObserver implements NodeListener, Service {
   /// The slots of which the node could not keep shreds, or gave up fetching them.
   private final Set<Long> droppedSlots = new HashSet<>();
 
+  /// The slots that the ledger may lack until they are finalized and repaired.
+  private final Set<Long> unwrittenSlots = new HashSet<>();
+
   private final Set<Long> receivedSlots = new HashSet<>();
   private final ArrayDeque<FirstShred> unpurgedSlots = new ArrayDeque<>();
 
@@ -96,10 +99,12 @@ final class NodeObserver implements NodeListener, Service {
             .order(ByteOrder.LITTLE_ENDIAN)
             .getLong(offset + ShredLayout.SLOT_OFFSET);
     long now = cluster.slot();
-    if (hasLedger()
-        ? faults.isActive(Kind.DISK_WRITE_ERRORS, now, now + WRITE_DELAY_SLOTS)
-        : faults.isActive(Kind.STREAM_THREAD_STALL, now - 1, now)) {
+    if (!hasLedger() && faults.isActive(Kind.STREAM_THREAD_STALL, now - 1, now)) {
       droppedSlots.add(slot);
+    } else if (hasLedger()
+        && (faults.isActive(Kind.DISK_WRITE_ERRORS, now, now + WRITE_DELAY_SLOTS)
+            || faults.isActive(Kind.DISK_STALL, now, now + 1))) {
+      unwrittenSlots.add(slot);
     }
     if (!hasLedger() || length != ShredLayout.DATA_SHRED_BYTES) {
       return;
@@ -131,10 +136,16 @@ final class NodeObserver implements NodeListener, Service {
 
   /// Whether the node may report the finalized block of this slot to a consumer as a gap.
   synchronized boolean mayLack(long slot) {
+    return mayLackFinalized(slot)
+        || unwrittenSlots.contains(slot)
+        || mayBeCorruptWithoutRepair(slot);
+  }
+
+  /// Like [#mayLack], for a consumer that takes only finalized blocks.
+  synchronized boolean mayLackFinalized(long slot) {
     return wasWithheld(slot)
         || !Objects.requireNonNull(chain.blocks.get(slot)).isValid()
         || droppedSlots.contains(slot)
-        || mayBeCorruptWithoutRepair(slot)
         || slot <= purgedSlot
         || slot < (hasLedger() ? firstSlotEver : firstSlotOfRun);
   }
@@ -167,13 +178,14 @@ final class NodeObserver implements NodeListener, Service {
         };
   }
 
-  /// Only a finalized block can be repaired, because repair requests it by its ID. After write
-  /// errors, the ledger records a block that is incomplete at its finalization as a gap.
+  /// Only a finalized block can be repaired, because repair requests it by its ID. A failing disk
+  /// delays the record of its finality.
   private boolean mayBeCorruptWithoutRepair(long slot) {
     return hasLedger()
         && faults.isActive(Kind.DISK_CORRUPTION, slot, cluster.slot())
         && (slot >= nextSlotBefore(cluster.slot() - 1)
-            || faults.isActive(Kind.DISK_WRITE_ERRORS, 0, cluster.slot()));
+            || faults.isActive(Kind.DISK_WRITE_ERRORS, 0, cluster.slot())
+            || faults.isActive(Kind.DISK_STALL, slot, cluster.slot()));
   }
 
   /// Whether the cluster withheld the block of this slot, or one of the next two blocks, which may

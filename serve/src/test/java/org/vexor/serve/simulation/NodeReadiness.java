@@ -105,8 +105,11 @@ final class NodeReadiness implements NodeListener {
         fetching.succeeded();
       }
     }
+    boolean isDiskDown =
+        faults.isActive(Kind.DISK_WRITE_ERRORS, slot) || faults.isActive(Kind.DISK_STALL, slot);
     node.context()
         .ledger()
+        .filter(_ -> !isDiskDown)
         .flatMap(ledger -> ledger.content().finality().last())
         .filter(entry -> entry instanceof ChainEntry.Block && entry.lastSlot() != storedSlot)
         .ifPresent(
@@ -114,7 +117,7 @@ final class NodeReadiness implements NodeListener {
               storedSlot = block.lastSlot();
               onResult(storing.orElseThrow(), storedSlot);
             });
-    if (!faults.isActive(Kind.DISK_WRITE_ERRORS, slot) && slot - storedSlot > CURRENT_SLOTS) {
+    if (!isDiskDown && slot - storedSlot > CURRENT_SLOTS) {
       // Shreds are stored although their blocks are not finalized.
       storing.ifPresent(Job::succeededInPart);
     }

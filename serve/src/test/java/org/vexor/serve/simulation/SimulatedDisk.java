@@ -1,5 +1,7 @@
 package org.vexor.serve.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileSystemException;
@@ -23,6 +25,9 @@ final class SimulatedDisk {
 
   /// The number of records at which the log of the finalized chain is rotated.
   private static final int RECORDS_PER_LOG_FILE = 16_384;
+
+  /// The name of the agent whose duty cycle is running; empty between duty cycles.
+  String agent = "";
 
   private final Path directory;
   private final FaultSchedule faults;
@@ -58,6 +63,11 @@ final class SimulatedDisk {
 
   private void failIfScheduled(FaultyFileSystem.Operation operation, Path file) throws IOException {
     long slot = clusterSlot.getAsLong();
+    assertFalse(
+        operation == FaultyFileSystem.Operation.WRITE
+            && !agent.isEmpty()
+            && !agent.equals("ledger"),
+        () -> "thread " + agent + " would wait for a stalled disk to write " + file);
     // A directory is opened for reading in order to sync it, which is part of a write.
     if (operation == FaultyFileSystem.Operation.WRITE
         ? faults.isActive(Kind.DISK_WRITE_ERRORS, slot)

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -23,6 +24,9 @@ import org.vexor.turbine.block.SlotProgress;
 /// One node of a [Simulation] with its disk and its consumers, across crashes and restarts.
 final class SimulatedNode implements AutoCloseable {
   private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
+
+  private static final Map<String, Kind> STALLS =
+      Map.of("transactions", Kind.STALLED_CLIENTS, "ledger", Kind.DISK_STALL);
 
   /// A running node.
   private record Instance(
@@ -161,15 +165,23 @@ final class SimulatedNode implements AutoCloseable {
     trace.accept(message.lines().findFirst().orElse(""));
   }
 
-  /// Makes the consumer of the library stall together with the other clients.
+  /// Makes the consumer of the library stall with the other clients, and the ledger with its disk.
   private Agent withStalls(Agent agent) {
-    if (!agent.roleName().equals("transactions")) {
-      return agent;
-    }
+    Kind stall = STALLS.get(agent.roleName());
     return new Agent() {
       @Override
       public int doWork() throws Exception {
-        return faults.isActive(Kind.STALLED_CLIENTS, cluster.slot()) ? 0 : agent.doWork();
+        disk.agent = agent.roleName();
+        try {
+          return stall != null && faults.isActive(stall, cluster.slot()) ? 0 : agent.doWork();
+        } finally {
+          disk.agent = "";
+        }
+      }
+
+      @Override
+      public void onClose() {
+        agent.onClose();
       }
 
       @Override

@@ -71,7 +71,7 @@ final class Simulation implements AutoCloseable {
 
   /// Runs the scenario that a seed generates, and returns a trace of everything that the nodes
   /// reported, with timestamps. The wall clock steps in two of three seeds, and the RPC provider
-  /// has limits in every other one.
+  /// has limits in every other one. The disk stalls in one of five.
   static List<String> run(long seed, Path directory) throws Exception {
     var random = new SplittableRandom(seed);
     Scenario scenario = Scenario.generate(random);
@@ -82,6 +82,9 @@ final class Simulation implements AutoCloseable {
       scenario =
           scenario.with(
               List.of(Kind.PROVIDER_RATE, Kind.PROVIDER_KEYS, Kind.PROVIDER_FAR_BEHIND), random);
+    }
+    if (seed % 5 == 0) {
+      scenario = scenario.with(List.of(Kind.DISK_STALL), random);
     }
     return run(seed, scenario, directory);
   }

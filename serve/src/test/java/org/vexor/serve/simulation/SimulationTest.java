@@ -58,6 +58,7 @@ final class SimulationTest {
     "TURBINE_OUTAGE, no current block completed for .*the cause is unknown .*the RPC node's slot advances.*",
     "RPC_OUTAGE, lookup tables overdue for .*connection refused",
     "DISK_WRITE_ERRORS, no block stored for .*Input/output error",
+    "DISK_STALL, no block stored for .*the disk is too slow",
     "NATS_OUTAGE, no block published to NATS for .*Connection refused"
   })
   void aLongOutageIsReportedWithItsCause(Kind kind, String reason, @TempDir Path directory)

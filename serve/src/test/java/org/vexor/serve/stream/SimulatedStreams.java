@@ -33,10 +33,12 @@ public final class SimulatedStreams implements Service {
   private static final StreamBuffers BUFFERS = new StreamBuffers(2 << 10, 1, 1 << 20);
 
   private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS);
+  private static final int PACED_TASKS_PER_STEP = 16;
   private static final int TICKS_PER_SECOND = 1_000 / Feed.TICK_MS;
 
   private final Broker broker;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
   private @Nullable Outputs outputs;
   private LookupTableResolver tables = new LookupTableResolver();
   private boolean runsTasksInline;
@@ -76,7 +78,8 @@ public final class SimulatedStreams implements Service {
           new Outputs(
               config,
               inputs,
-              new Outputs.Threads(this::execute, Runnable::run, tasks::add, tasks::add),
+              new Outputs.Threads(
+                  this::execute, pacedTasks::add, Runnable::run, tasks::add, tasks::add),
               Optional.of(broker));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -135,6 +138,10 @@ public final class SimulatedStreams implements Service {
       }
     }
     runTasks();
+    for (int i = 0; i < PACED_TASKS_PER_STEP && !pacedTasks.isEmpty(); i++) {
+      pacedTasks.remove().run();
+      runTasks();
+    }
   }
 
   /// Does the work of the thread that publishes to NATS.

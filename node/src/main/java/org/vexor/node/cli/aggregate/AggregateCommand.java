@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.MetricsOption;
@@ -34,6 +35,7 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.internal.CertificateExpiry;
 import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.aggregate.Aggregator;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.TokenAuthenticator;
@@ -144,6 +146,15 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         components.add(supervisor);
         supervisor.watch("vexor-http", httpPort.executor());
         supervisor.everySecond(registry::tick);
+        supervisor.addDiskWorker(
+            Worker.parking(
+                Worker.agent(
+                    "state",
+                    () -> {
+                      registry.save();
+                      return 0;
+                    }),
+                () -> LockSupport.parkNanos(Worker.MAX_IDLE_NS)));
         HealthMonitor.attach(aggregator.ownSources(), supervisor, log);
         var _ =
             supervisor.failure().thenAccept(failure -> termination.complete(Optional.of(failure)));

@@ -8,16 +8,19 @@ import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.internal.DiskThreads;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GetBlockHeightRequest;
 import org.vexor.proto.GetBlockHeightResponse;
@@ -79,6 +82,8 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
           .expireAfterWrite(CACHE_TTL)
           .build();
 
+  private @Nullable FutureTask<OptionalLong> firstSlotRead;
+
   UnaryCalls(History history, boolean verifiesFinality, Optional<ClusterRpc> rpc) {
     this.verifiesFinality = verifiesFinality;
     this.history = history;
@@ -122,13 +127,27 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
       SubscribeReplayInfoRequest request, StreamObserver<SubscribeReplayInfoResponse> observer) {
     var response = SubscribeReplayInfoResponse.newBuilder();
     try {
-      history.firstSlot().ifPresent(response::setFirstAvailable);
-    } catch (IOException e) {
-      observer.onError(
-          Status.UNAVAILABLE.withDescription("cannot read the ledger: " + e).asRuntimeException());
-      return;
+      readFirstSlot()
+          .get(QUEUE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .ifPresent(response::setFirstAvailable);
+      respond(observer, response.build());
+    } catch (ExecutionException e) {
+      fail(observer, Status.UNAVAILABLE, "cannot read the ledger: " + e.getCause());
+    } catch (TimeoutException _) {
+      fail(observer, Status.UNAVAILABLE, "cannot read the ledger: its disk does not respond");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      fail(observer, Status.UNAVAILABLE, "the node is stopping");
     }
-    respond(observer, response.build());
+  }
+
+  /// Concurrent calls share one read.
+  private synchronized Future<OptionalLong> readFirstSlot() {
+    if (firstSlotRead == null || firstSlotRead.isDone()) {
+      firstSlotRead = new FutureTask<>(history::firstSlot);
+      DiskThreads.start(firstSlotRead);
+    }
+    return firstSlotRead;
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -19,6 +20,8 @@ import org.vexor.turbine.store.ChainEntry;
 /// others keep their position and catch up in turns. A turn is a task on the stream thread that
 /// delivers at most one batch; see also [#deliverBeforeEviction]. If a batch cannot be read back,
 /// the consumer receives a gap in its place.
+///
+/// Replays have separate turns, which are paced so that live consumers come first.
 public final class Feed<S> {
   /// The interval between two calls of [History#tick], in milliseconds. Timeouts are counted in
   /// these ticks.
@@ -29,6 +32,9 @@ public final class Feed<S> {
   private static final int RELEASE_TICKS = 1_000 / TICK_MS;
 
   private static final int MAX_EVENTS_PER_TURN = 16;
+
+  /// A consumer up to this far behind is live, since finality can advance by several slots at once.
+  private static final int MAX_LIVE_LAG_SLOTS = 8;
 
   private final History history;
   private final EventLog log;
@@ -41,6 +47,7 @@ public final class Feed<S> {
   private final Map<SentPieces.Prefix, List<S>> recipients = new LinkedHashMap<>();
 
   private final AtomicBoolean isTurnScheduled = new AtomicBoolean();
+  private boolean isReplayTurnScheduled;
 
   Feed(History history, EventLog log, Output<S> output) {
     this.history = history;
@@ -70,6 +77,7 @@ public final class Feed<S> {
     Position<S> position = add(consumer, firstSlot, true);
     if (replays.isPresent() || isFinalizedOnly) {
       replays.orElseThrow().start(position, firstSlot, isFinalizedOnly);
+      position.isReplay = isReplay(position);
       return;
     }
     position.replayFromMemory(history.live(), firstSlot);
@@ -140,6 +148,16 @@ public final class Feed<S> {
     return replays.flatMap(activeReplays -> activeReplays.lagSlots(consumer)).orElse(liveLagSlots);
   }
 
+  private boolean isReplay(Position<S> position) {
+    return replays.isPresent()
+        && (position.sequence == Position.REPLAYING || position.sequence < log.firstInMemory())
+        && lagSlots(position.consumer) > MAX_LIVE_LAG_SLOTS;
+  }
+
+  boolean hasLiveConsumer() {
+    return positions.values().stream().anyMatch(position -> !position.isReplay);
+  }
+
   /// Whether the gap leaves a hole in the consumer's stream. A gap that ends before the slot at
   /// which the consumer joined does not.
   public boolean isAffected(S consumer, ChainEntry.Gap gap) {
@@ -160,6 +178,9 @@ public final class Feed<S> {
     boolean shouldPrefetch = false;
     boolean shouldPrefetchFinalized = false;
     for (Position<S> position : positions.values()) {
+      if (event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
+        position.onLiveBatch();
+      }
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
           position.advance(event);
@@ -206,6 +227,9 @@ public final class Feed<S> {
 
   private void addRecipient(Position<S> position, StreamEvent event) {
     position.coverage.record(event);
+    if (event instanceof StreamEvent.Batch) {
+      position.onBatchDelivered();
+    }
     recipients
         .computeIfAbsent(position.pieces.remove(event), _ -> new ArrayList<>())
         .add(position.consumer);
@@ -218,40 +242,55 @@ public final class Feed<S> {
     recipients.clear();
   }
 
-  /// Runs one turn, which ends after one batch or [#MAX_EVENTS_PER_TURN] events, and then schedules
-  /// the next turn. It ends without scheduling one if no event can be delivered.
   private void runTurn() {
     isTurnScheduled.set(false);
+    if (deliverTurn(position -> !position.isPaced())) {
+      wake();
+    }
+    if (!isReplayTurnScheduled && positions.values().stream().anyMatch(Position::isPaced)) {
+      isReplayTurnScheduled = true;
+      history.replayTurns().execute(this::runReplayTurn);
+    }
+  }
+
+  private void runReplayTurn() {
+    isReplayTurnScheduled = false;
+    if (deliverTurn(_ -> true)) {
+      wake();
+    }
+  }
+
+  /// Delivers up to one batch or [#MAX_EVENTS_PER_TURN] events, and returns whether more may be
+  /// deliverable.
+  private boolean deliverTurn(Predicate<Position<S>> isServed) {
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
-      StreamEvent delivered = deliverNext(0);
-      if (delivered == null) {
-        return;
-      }
-      if (delivered instanceof StreamEvent.Batch) {
-        break;
+      StreamEvent delivered = deliverNext(isServed);
+      if (delivered == null || delivered instanceof StreamEvent.Batch) {
+        return delivered != null;
       }
     }
-    wake();
+    return true;
   }
 
   /// Delivers up to [#MAX_EVENTS_PER_TURN] events to the consumers that are behind but have lost
   /// nothing yet. A burst appends events faster than turns deliver them, and without a ledger their
   /// eviction would disconnect even a consumer that reads promptly.
   void deliverBeforeEviction() {
-    for (int i = 0; i < MAX_EVENTS_PER_TURN && deliverNext(log.firstInMemory()) != null; i++) {}
+    Predicate<Position<S>> isInMemory = position -> position.sequence >= log.firstInMemory();
+    for (int i = 0; i < MAX_EVENTS_PER_TURN && deliverNext(isInMemory) != null; i++) {}
   }
 
   /// Delivers the next event of the least recently served consumer that can receive one, both to
   /// that consumer and to all others with room whose next event is the same.
   ///
-  /// @param minSequence consumers before this sequence number are not served
+  /// @param isServed selects the consumers
   /// @return the delivered event; null if none could be delivered
   @SuppressWarnings("ReferenceEquality") // consumers at the same position share one event object
-  private @Nullable StreamEvent deliverNext(long minSequence) {
+  private @Nullable StreamEvent deliverNext(Predicate<Position<S>> isServed) {
     StreamEvent queuedEvent = null;
     StreamEvent event = null;
     for (Position<S> position : List.copyOf(positions.values())) {
-      StreamEvent next = position.sequence < minSequence ? null : nextDeliverable(position);
+      StreamEvent next = isServed.test(position) ? nextDeliverable(position) : null;
       if (next == null || (event != null && next != queuedEvent)) {
         continue;
       }
@@ -386,6 +425,7 @@ public final class Feed<S> {
       if (position.reads != null) {
         position.reads.refresh(position.awaitsLedger);
       }
+      position.isReplay = isReplay(position);
       position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
       Optional<String> startFailure = history.startFailure(position.startCheck);
       if (startFailure.isPresent()) {

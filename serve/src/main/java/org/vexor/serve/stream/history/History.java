@@ -32,12 +32,14 @@ public final class History {
   private final Optional<StoredBlocks> stored;
   private final LookupTableResolver tables;
   private final Executor streamThread;
+  private final Executor paced;
   private final List<Feed<?>> feeds = new ArrayList<>();
   private final List<Consumer<StreamEvent>> listeners = new ArrayList<>();
   private final Gaps gaps = new Gaps();
   private final Optional<SettledSlots> settledSlots;
   private final LongPredicate canVerifyFinality;
   private final AtomicLong clockNs = new AtomicLong();
+  private boolean hasLiveConsumer;
 
   /// Counts the live blocks and gaps, which every consumer that is up to date receives. A gap that
   /// only a slow consumer gets is no failure.
@@ -52,13 +54,16 @@ public final class History {
   /// @param memoryBytes the limit for the entry batches that the log keeps for consumers that are
   ///   behind; recent complete blocks have a separate limit of half this size
   /// @param streamThread runs a task on the stream thread, after the tasks that are already queued
+  /// @param paced runs a task there within a limited share of the time
   public History(
       Optional<StoredBlocks> stored,
       LookupTableResolver tables,
       LongSupplier clusterSlot,
       LongPredicate canVerifyFinality,
       long memoryBytes,
-      Executor streamThread) {
+      Executor streamThread,
+      Executor paced) {
+    this.paced = paced;
     this.stored = stored;
     this.tables = tables;
     this.streamThread = streamThread;
@@ -150,6 +155,7 @@ public final class History {
       feed.tick();
       oldestSequence = Math.min(oldestSequence, feed.oldestSequence());
     }
+    hasLiveConsumer = feeds.stream().anyMatch(Feed::hasLiveConsumer);
     log.trim(oldestSequence);
     stored.ifPresent(StoredBlocks::tick);
     gaps.tick();
@@ -203,6 +209,11 @@ public final class History {
         .flatMap(blocks -> blocks.ledger().finality().last())
         .map(last -> last.lastSlot() + 1)
         .orElse(-1L);
+  }
+
+  /// Runs the turns of replays, which are paced only while they could delay a live consumer.
+  Executor replayTurns() {
+    return hasLiveConsumer ? paced : streamThread;
   }
 
   Executor streamThread() {

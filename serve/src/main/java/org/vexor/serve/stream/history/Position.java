@@ -24,6 +24,12 @@ final class Position<S> {
   /// first.
   private static final int MAX_SET_SIZE = 4_096;
 
+  /// A replay is paced only while it runs at least this many times as fast as the cluster.
+  private static final int MIN_REPLAY_SPEED = 2;
+
+  /// The number of batches by which a replay may fall short of that speed: about half a second.
+  private static final int MAX_OWED_BATCHES = 64;
+
   final S consumer;
   final Coverage coverage;
   final FutureSlotCheck startCheck;
@@ -54,6 +60,11 @@ final class Position<S> {
 
   /// The number of timer ticks spent waiting for the ledger to store a block.
   int ledgerWaitTicks;
+
+  /// Whether the consumer is far behind and reads from the ledger, as of the last timer tick.
+  boolean isReplay;
+
+  private int owedBatches;
 
   /// Whether the consumer is waiting for the ledger to store a block.
   boolean awaitsLedger;
@@ -88,6 +99,19 @@ final class Position<S> {
 
   void queueBlocks(LiveBlocks live, Collection<StreamBlock> blocks) {
     blocks.forEach(block -> backlog.addAll(live.events(block)));
+  }
+
+  /// Whether the consumer's next event waits for a paced turn.
+  boolean isPaced() {
+    return isReplay && owedBatches < MAX_OWED_BATCHES;
+  }
+
+  void onLiveBatch() {
+    owedBatches = isReplay ? Math.min(owedBatches + MIN_REPLAY_SPEED, 2 * MAX_OWED_BATCHES) : 0;
+  }
+
+  void onBatchDelivered() {
+    owedBatches = Math.max(0, owedBatches - 1);
   }
 
   void withholdSlot(long slot) {

@@ -39,6 +39,8 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   final ShredStore store;
   public final History history;
   final Feed<Consumer> feed;
+  final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
+  boolean holdsPacedTasks;
   public boolean isDiskFailing;
   long clusterSlot = Long.MAX_VALUE;
   public boolean verifiesFinality = true;
@@ -78,7 +80,8 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
             () -> clusterSlot,
             _ -> verifiesFinality,
             memoryBytes,
-            streamTasks::add);
+            streamTasks::add,
+            task -> (holdsPacedTasks ? pacedTasks : streamTasks).add(task));
     feed = history.feed(this);
   }
 

@@ -16,6 +16,7 @@ final class StreamingHealthTest {
           () -> Long.MAX_VALUE,
           _ -> false,
           1 << 20,
+          Runnable::run,
           Runnable::run);
 
   @ParameterizedTest

@@ -1,0 +1,63 @@
+package org.vexor.serve.stream.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// No paced turn runs unless a test runs it.
+final class ReplayPacingTest {
+  private FeedRig rig;
+
+  @BeforeEach
+  void open(@TempDir Path directory) throws IOException {
+    rig = new FeedRig(directory, true, 1 << 20, 1 << 20);
+    rig.holdsPacedTasks = true;
+    rig.storeChain(10, 40);
+  }
+
+  @AfterEach
+  void close() {
+    rig.close();
+  }
+
+  @Test
+  void aReplayAloneIsNotPaced() {
+    rig.tick(1);
+    assertTrue(rig.start(10, true).trace().endsWith("C40 F40"));
+  }
+
+  @Test
+  void consumersThatAreUpToDateComeFirst() throws IOException {
+    var live = rig.startLive();
+    var finalized = rig.start(41, true);
+    rig.tick(1);
+    var replay = rig.start(10, true);
+    rig.finalizeBlock(rig.receive(41, 40));
+    assertEquals("C41 F41", live.trace());
+    assertEquals("C41 F41", finalized.trace());
+    assertEquals("", replay.trace());
+
+    while (!rig.pacedTasks.isEmpty()) {
+      rig.run(rig.pacedTasks.remove());
+    }
+    assertTrue(replay.trace().matches("C10 F10 .* C41 F41"), replay.trace());
+  }
+
+  @Test
+  void aReplayCatchesUpHoweverFewPacedTurnsItGets() throws IOException {
+    rig.startLive();
+    rig.tick(1);
+    var replay = rig.start(10, true);
+    for (long slot = 41; slot <= 150; slot++) {
+      rig.finalizeBlock(rig.receive(slot, slot - 1));
+      rig.tick(1);
+    }
+    assertTrue(replay.trace().endsWith("C150 F150"), replay.trace());
+  }
+}
