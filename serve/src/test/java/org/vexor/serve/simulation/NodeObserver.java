@@ -11,13 +11,16 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.finality.FinalBlock;
+import org.vexor.runtime.ledger.Ledger;
 import org.vexor.serve.simulation.FaultSchedule.Kind;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockSummary;
@@ -53,6 +56,10 @@ final class NodeObserver implements NodeListener, Service {
   private final NavigableMap<Long, Long> nextSlotHistory = new TreeMap<>();
 
   private long receivedBytes;
+  private Optional<Ledger> ledger = Optional.empty();
+
+  /// The data shreds of the running process that `receivedBytes` includes.
+  private long countedShreds;
 
   /// The highest slot that the ledger may have purged.
   private long purgedSlot = -1;
@@ -85,6 +92,8 @@ final class NodeObserver implements NodeListener, Service {
   public synchronized void prepare(NodeContext node) {
     isRunning = true;
     firstSlotOfRun = Long.MAX_VALUE;
+    ledger = node.ledger();
+    countedShreds = 0;
     node.subscriptions().shreds(this::onShred);
   }
 
@@ -110,11 +119,29 @@ final class NodeObserver implements NodeListener, Service {
       return;
     }
     if (chain.blocks.containsKey(slot) && receivedSlots.add(slot)) {
+      countRepairedShreds();
       unpurgedSlots.add(new FirstShred(slot, receivedBytes));
     }
-    receivedBytes += length;
+    count(1);
+  }
+
+  /// Counts the shreds that ledger repair has passed to the ledger, which no subscription sees.
+  private void countRepairedShreds() {
+    if (isRunning && ledger.isPresent()) {
+      var metrics = ledger.get().status().getFirst().metrics();
+      long total =
+          Stream.of("stored", "dropped", "already_finalized")
+              .mapToLong(name -> Objects.requireNonNull(metrics.get(name)).longValue())
+              .sum();
+      count(Math.max(0, total - countedShreds));
+    }
+  }
+
+  private void count(long shreds) {
+    countedShreds += shreds;
+    receivedBytes += shreds * ShredLayout.DATA_SHRED_BYTES;
     // A ledger keeps room for the next segment, and purges whole segments. Each has an eighth of
-    // its size, plus the last write of up to 1 MiB. Repaired blocks take space too, unseen here.
+    // its size, plus the last write of up to 1 MiB.
     while (!unpurgedSlots.isEmpty()
         && receivedBytes - unpurgedSlots.element().bytesBefore() > ledgerBytes / 3) {
       purgedSlot = Math.max(purgedSlot, unpurgedSlots.remove().slot());
@@ -143,6 +170,7 @@ final class NodeObserver implements NodeListener, Service {
 
   /// Like [#mayLack], for a consumer that takes only finalized blocks.
   synchronized boolean mayLackFinalized(long slot) {
+    countRepairedShreds();
     return wasWithheld(slot)
         || !Objects.requireNonNull(chain.blocks.get(slot)).isValid()
         || droppedSlots.contains(slot)

@@ -45,7 +45,7 @@ final class FinalizedSlotFilter {
 
   /// Returns whether to store the first `length` bytes of `shred`.
   boolean accepts(long timeNs, byte[] shred, int length) {
-    long slot = (long) LONG.get(shred, ShredLayout.SLOT_OFFSET);
+    long slot = slotOf(shred, 0);
     if (slot > content.finality().lastSlot() || !isSettled(slot)) {
       return true;
     }
@@ -57,6 +57,10 @@ final class FinalizedSlotFilter {
       }
     }
     return false;
+  }
+
+  static long slotOf(byte[] bytes, int offset) {
+    return (long) LONG.get(bytes, offset + ShredLayout.SLOT_OFFSET);
   }
 
   private boolean isSettled(long slot) {

@@ -55,11 +55,11 @@ public final class StoreRecorder implements ShredSink, Agent {
   private volatile String trouble = "";
   private volatile Optional<String> moveAsideReason = Optional.empty();
 
-  /// The value of `dropped` when it was last checked. After it changes, each finalized block up to
-  /// `checkUpToSlot` is read back to check that it is complete before it is recorded.
-  private long checkedDrops;
+  /// Each finalized block up to this slot is read back before it is recorded, since it may be
+  /// incomplete.
+  private final AtomicLong highestDroppedSlot = new AtomicLong(-1);
 
-  private long checkUpToSlot = -1;
+  private long highestDequeuedSlot = -1;
 
   /// The number of shreds read from the ring and, below, how many of those could not be written.
   private long dequeued;
@@ -93,6 +93,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     int position = ring.claim(Long.BYTES + length);
     if (position == ByteRing.FULL) {
       dropped.incrementAndGet();
+      highestDroppedSlot.accumulateAndGet(FinalizedSlotFilter.slotOf(bytes, offset), Math::max);
       return;
     }
     MemorySegment memory = ring.memory();
@@ -220,7 +221,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     FinalityLog log = store.content().finality();
     List<Long> suspects = new ArrayList<>();
     try {
-      updateCheckedRange();
+
       List<ChainEntry> entries = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         ChainEntry entry = pendingEntries.element();
@@ -246,20 +247,6 @@ public final class StoreRecorder implements ShredSink, Agent {
     suspects.forEach(store.content()::reportDamaged);
   }
 
-  private void updateCheckedRange() {
-    long drops = dropped.get();
-    if (drops != checkedDrops) {
-      checkUpToSlot = Long.MAX_VALUE;
-      checkedDrops = drops;
-    } else if (checkUpToSlot == Long.MAX_VALUE) {
-      try {
-        checkUpToSlot = store.content().highestSlot().orElse(Long.MAX_VALUE);
-      } catch (IOException _) {
-        // Keep checking every block. StoreContent reports the failure.
-      }
-    }
-  }
-
   private boolean isContradiction(ChainEntry entry) {
     try {
       return entry instanceof ChainEntry.Block block
@@ -274,11 +261,12 @@ public final class StoreRecorder implements ShredSink, Agent {
   private void addChecked(ChainEntry entry, List<ChainEntry> entries, List<Long> suspects) {
     StoreContent content = store.content();
     long slot = entry.lastSlot();
+    boolean mayBeDropped = slot <= highestDroppedSlot.get();
     try {
       if (entry instanceof ChainEntry.Block
-          && (content.shredCount(slot) == 0
-              || (slot <= checkUpToSlot && !content.isComplete(slot)))) {
-        if (!unwrittenBlocks.admit(slot)) {
+          && (content.shredCount(slot) == 0 || (mayBeDropped && !content.isComplete(slot)))) {
+        // Any other block was purged before its finality, and its repair would purge newer ones.
+        if (!mayBeDropped || !unwrittenBlocks.admit(slot)) {
           boolean extendsGap =
               !entries.isEmpty()
                   && entries.getLast() instanceof ChainEntry.Gap gap
@@ -307,6 +295,7 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   private void write(long timeNs, byte[] bytes, int length) {
     dequeued++;
+    highestDequeuedSlot = Math.max(highestDequeuedSlot, FinalizedSlotFilter.slotOf(bytes, 0));
     try {
       store.append(timeNs, bytes, 0, length);
     } catch (IOException e) {
@@ -334,6 +323,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     long lost = dequeued - stored.get() - unwritten;
     unwritten += lost;
     dropped.addAndGet(lost);
+    highestDroppedSlot.accumulateAndGet(highestDequeuedSlot, Math::max);
     backoffUntilNs = clockNs.getAsLong() + BACKOFF_NS;
   }
 

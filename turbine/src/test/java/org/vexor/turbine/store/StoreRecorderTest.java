@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.solana.Hash;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.repair.LedgerRepair;
 import org.vexor.turbine.store.internal.IdentifiedBlock;
@@ -148,15 +146,29 @@ final class StoreRecorderTest {
     assertStored(winner);
   }
 
-  /// Finalizes a block of which no shred is stored, and returns whether it will be repaired.
+  /// Finalizes a block that could not be written, and returns whether it will be repaired.
   private boolean finalizeUnwritten(long slot) {
-    recorder.finalized(
-        new ChainEntry.Block(new BlockRef(slot, Hash.ZERO), store.content().finality().lastSlot()));
-    work();
+    TestBlock block = TestBlock.of(slot, store.content().finality().lastSlot(), 0);
+    disk.inject(
+        (_, _) -> {
+          throw new IOException("Input/output error");
+        });
+    receive(block.shreds());
+    disk.inject(FaultyFileSystem.Fault.NONE);
+    finalizeBlock(block);
     boolean isRepaired = store.content().isBeingRepaired(slot);
     assertEquals(
         isRepaired, store.content().finality().last().orElseThrow() instanceof ChainEntry.Block);
     return isRepaired;
+  }
+
+  @Test
+  void aBlockThatWasPurgedBeforeItsFinalityIsNotRepaired() {
+    store.content().suspects().fetching(Set.of());
+    finalizeBlock(winner);
+    assertEquals(
+        Optional.of(new ChainEntry.Gap(99, 100, ChainEntry.Reason.NOT_STORED)),
+        store.content().finality().last());
   }
 
   @Test

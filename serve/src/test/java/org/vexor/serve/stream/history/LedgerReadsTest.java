@@ -115,7 +115,9 @@ final class LedgerReadsTest {
       }
       rig.storeChain(10, 10);
       for (long slot = 11; slot <= 14; slot++) {
-        rig.record(TestBlock.of(slot, slot - 1).chainEntry());
+        TestBlock block = TestBlock.of(slot, slot - 1);
+        rig.store(block.shreds().subList(0, repairs ? 1 : 0));
+        rig.record(block.chainEntry());
       }
       rig.storeChain(15, 15);
       var consumer = rig.start(11, true);
