@@ -112,8 +112,6 @@ REFERENCES = ["C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
 
 # The README's table: {first cell: (benchmark, result)}. {ROW@COLUMN} is the rounded median of a cell of the benchmark's table.
 HEADLINES = {
-    "From shred to subscriber on a simulated mainnet": (
-        "mainnet", "{Latency, p50 ms@Vexor} ms; p99 {Latency, p99 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms"),
     "Transactions delivered before Jito's ShredStream proxy": (
         "first-to-tell", "{Direct feed in order; sender on the node's core: first, %@Vexor} % on a direct feed,"
                          " by {Direct feed in order; sender on the node's core: mean lead, ms@Vexor} ms on average"),

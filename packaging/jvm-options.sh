@@ -68,7 +68,7 @@ zgc_fits() {
   # ZGC's heap is a file in memory, and reserves 16 times its size in address space.
   [ "$(ulimit -f) $(ulimit -v)" = 'unlimited unlimited' ] || return 1
   sizes=$1
-  for word in $user_options; do
+  for word in $(printf '%s' "$user_options" | tr -d "\"'"); do
     case $word in
       -Xmx* | -XX:MaxHeapSize=* | -XX:MaxRAM* | -XX:ErgoHeapSizeLimit=* | -XX:ActiveProcessorCount=*) sizes="$sizes $word" ;;
     esac
@@ -98,7 +98,7 @@ case ${1:-} in
   run)
     if zgc_fits "$limit"; then
       options="-XX:+UseZGC -Xms128m $limit"
-      user_sets SoftMaxHeapSize= -Xms MinHeapSize= || options="$options -XX:SoftMaxHeapSize=400m -Dvexor.heap.adapt=true"
+      user_sets SoftMaxHeapSize= || options="$options -XX:SoftMaxHeapSize=400m -Dvexor.heap.adapt=true"
       archive=$archive.zgc
     fi
     # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.

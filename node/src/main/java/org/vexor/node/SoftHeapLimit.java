@@ -1,7 +1,6 @@
 package org.vexor.node;
 
 import com.sun.management.GarbageCollectorMXBean;
-import com.sun.management.GcInfo;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -42,13 +41,12 @@ final class SoftHeapLimit {
 
   /// The size of the old generation after the last major collection; 0 before the first.
   private static long liveBytes() {
-    for (var collector : ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class)) {
-      if (collector.getName().equals("ZGC Major Cycles")
-          && collector.getLastGcInfo() instanceof GcInfo last
-          && last.getMemoryUsageAfterGc().get("ZGC Old Generation") instanceof MemoryUsage old) {
-        return old.getUsed();
-      }
-    }
-    return 0;
+    return ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+        .filter(collector -> collector.getName().equals("ZGC Major Cycles"))
+        .findFirst()
+        .map(GarbageCollectorMXBean::getLastGcInfo)
+        .map(last -> last.getMemoryUsageAfterGc().get("ZGC Old Generation"))
+        .map(MemoryUsage::getUsed)
+        .orElse(0L);
   }
 }

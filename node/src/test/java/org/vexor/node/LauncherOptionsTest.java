@@ -53,6 +53,8 @@ final class LauncherOptionsTest {
     "run, JAVA_TOOL_OPTIONS, -XX:MaxHeapSize=224m, -XX:InitialHeapSize=134217728",
     "run, JAVA_TOOL_OPTIONS, -Xmx262144k, -XX:InitialHeapSize=134217728",
     "run, JAVA_TOOL_OPTIONS, -Xmx268435456, -XX:InitialHeapSize=134217728",
+    "run, JAVA_TOOL_OPTIONS, \"-Xmx300m\", -XX:MaxHeapSize=314572800",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=2 -Xms512m -Xmx2g, -XX:+UseZGC",
     "run, JAVA_TOOL_OPTIONS, -Xmx100m, -XX:MaxHeapSize=104857600",
     "run, JAVA_TOOL_OPTIONS, -Xms32m, -XX:InitialHeapSize=33554432",
     "run, _JAVA_OPTIONS, -XX:MinHeapFreeRatio=60, -XX:MinHeapFreeRatio=60"

@@ -160,7 +160,11 @@ final class ChainFollower {
         switch (reader.read(block)) {
           case ChainReader.Result.Found found -> deliver(found);
           case ChainReader.Result.Absent _ -> {
-            lastSlot = reader.gapEnd(lastSlot);
+            OptionalLong gapEnd = reader.gapEnd(block);
+            if (gapEnd.isEmpty()) {
+              return false;
+            }
+            lastSlot = gapEnd.getAsLong();
             deliver(new ChainEntry.Gap(block.slot(), lastSlot, ChainEntry.Reason.NOT_STORED));
           }
           case ChainReader.Result.Repairing _ -> {

@@ -62,10 +62,11 @@ final class DeshredLatency implements AutoCloseable {
   private void accept(SubscribeUpdateDeshred update) {
     long nowNs = System.nanoTime();
     var transaction = update.getDeshredTransaction();
+    AtomicLongArray receivedNs = receivedNsBySlot.get(transaction.getSlot());
     if (update.hasPong()) {
       boolean _ =
           MachineStalls.setRealTime(1); // so that the client does not wait for the simulator
-    } else if (receivedNsBySlot.get(transaction.getSlot()) instanceof AtomicLongArray receivedNs) {
+    } else if (receivedNs != null) {
       int index =
           transaction
               .getTransaction()

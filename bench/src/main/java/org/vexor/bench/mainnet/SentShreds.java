@@ -36,7 +36,8 @@ final class SentShreds {
   void add(ByteBuffer datagram, long nowNs) {
     if (shred.parseHeaders(MemorySegment.ofBuffer(datagram), 0, datagram.remaining())
             == ShredRefusal.NONE
-        && sentNsBySlot.get(shred.slot()) instanceof long[] sentNs) {
+        && sentNsBySlot.containsKey(shred.slot())) {
+      long[] sentNs = Objects.requireNonNull(sentNsBySlot.get(shred.slot()));
       int position = 2 * shred.fecSetIndex() + shred.leafIndex();
       sentNs[position] = Math.min(sentNs[position], nowNs);
     }

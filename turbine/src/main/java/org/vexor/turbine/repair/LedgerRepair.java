@@ -51,6 +51,9 @@ public final class LedgerRepair implements Agent {
   /// discover peers.
   private static final long FETCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
+  /// After a failure, readers get a gap at once for this long, instead of causing another repair.
+  private static final long FAILURE_MEMORY_NS = TimeUnit.MINUTES.toNanos(5);
+
   private final StoreContent content;
   private final ShredSink store;
   private final Optional<RepairDesk> desk;
@@ -67,6 +70,15 @@ public final class LedgerRepair implements Agent {
   /// Consumers wait for the oldest block, but peers purge that first. So after a timeout, the
   /// remaining blocks are fetched newest first.
   private boolean isNewestFirst;
+
+  /// The last slot that was fetched before the order changed to newest first.
+  private long lastOldSlot;
+
+  /// Whether peers serve neither the oldest nor the newest blocks, so that the rest are given up.
+  private boolean isGivingUp;
+
+  private long lastServedNs;
+  private long lastFailureNs;
 
   private final AtomicLong repaired = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
@@ -104,6 +116,8 @@ public final class LedgerRepair implements Agent {
     this.clockNs = clockNs;
     nextCheckNs = clockNs.getAsLong();
     nextPollNs = nextCheckNs;
+    lastServedNs = nextCheckNs;
+    lastFailureNs = nextCheckNs;
     publishFetches();
   }
 
@@ -136,6 +150,9 @@ public final class LedgerRepair implements Agent {
     if (nowNs - nextPollNs >= 0) {
       nextPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
       content.suspects().takeRequest(content.directory());
+      if (nowNs - lastFailureNs >= FAILURE_MEMORY_NS) {
+        content.suspects().forgetFailures();
+      }
     }
     for (var commit : Map.copyOf(committedByNs).entrySet()) {
       if (nowNs - commit.getValue() >= 0) {
@@ -146,18 +163,28 @@ public final class LedgerRepair implements Agent {
     desk.ifPresent(repairDesk -> storeFetched(repairDesk, nowNs));
     for (BlockRef block : List.copyOf(fetchDeadlinesNs.keySet())) {
       if (nowNs - fetchDeadlinesNs.getOrDefault(block, nowNs) >= 0) {
-        fetchDeadlinesNs.remove(block);
-        reportFailure(block.slot(), "no peer served it");
-        isNewestFirst = true;
+        onTimeout(block, nowNs);
       }
     }
     OptionalLong suspect = isNewestFirst ? content.suspects().last() : content.suspects().first();
     isNewestFirst &= suspect.isPresent();
+    isGivingUp &= suspect.isPresent();
     if (suspect.isPresent() && fetchDeadlinesNs.size() < MAX_FETCHES) {
       checkSuspect(suspect.getAsLong(), nowNs);
     }
     publishFetches();
     return 0;
+  }
+
+  private void onTimeout(BlockRef block, long nowNs) {
+    if (!isNewestFirst) {
+      lastOldSlot =
+          fetchDeadlinesNs.keySet().stream().mapToLong(BlockRef::slot).max().orElseThrow();
+      isNewestFirst = true;
+    }
+    isGivingUp |= block.slot() > lastOldSlot && nowNs - lastServedNs >= FETCH_TIMEOUT_NS;
+    fetchDeadlinesNs.remove(block);
+    reportFailure(block.slot(), "no peer served it");
   }
 
   /// Sets finalized blocks that the receiver lacks. It is given those that are in the ledger, as if
@@ -220,6 +247,7 @@ public final class LedgerRepair implements Agent {
     if (block != null && fetchDeadlinesNs.remove(block.block()) != null) {
       block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
       committedByNs.put(block.block().slot(), nowNs + COMMIT_DELAY_NS);
+      lastServedNs = nowNs;
     }
   }
 
@@ -239,6 +267,8 @@ public final class LedgerRepair implements Agent {
       }
     } else if (desk.isEmpty()) {
       reportFailure(slot, "repair is off");
+    } else if (isGivingUp) {
+      reportFailure(slot, "no peer served older or newer ones");
     } else if (attempts.merge(slot, 1, Integer::sum) > MAX_ATTEMPTS) {
       reportFailure(slot, "cannot be written");
     } else {
@@ -249,6 +279,8 @@ public final class LedgerRepair implements Agent {
   /// Counts a failed repair, and logs it if the count is a power of two.
   private void reportFailure(long slot, String reason) {
     attempts.remove(slot);
+    content.suspects().giveUp(slot);
+    lastFailureNs = clockNs.getAsLong();
     if (Long.bitCount(lost.incrementAndGet()) == 1) {
       LOG.log(
           Level.WARNING,

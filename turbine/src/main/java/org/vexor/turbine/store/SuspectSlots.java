@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
+import org.vexor.base.BoundedMaps;
 
 /// The set of a ledger's slots that may have lost shreds, and so need to be checked. A slot is
 /// added if a read finds corrupt records, if it may not have reached the disk, or if another
@@ -18,6 +19,7 @@ public final class SuspectSlots {
   private static final int CAPACITY = 65_536;
 
   private final NavigableSet<Long> slots = new TreeSet<>();
+  private final NavigableSet<Long> failed = new TreeSet<>();
   private Set<Long> fetching = Set.of();
   private boolean isRepairEnabled;
   private long additions;
@@ -27,7 +29,7 @@ public final class SuspectSlots {
   /// Adds a slot. If the set is full, drops the lowest slot, which peers are least likely to have.
   synchronized void add(long slot) {
     additions++;
-    if (slots.add(slot) && slots.size() > CAPACITY) {
+    if (!failed.contains(slot) && slots.add(slot) && slots.size() > CAPACITY) {
       slots.removeFirst();
     }
   }
@@ -51,6 +53,19 @@ public final class SuspectSlots {
   /// Removes a slot that has been checked.
   public synchronized void remove(long slot) {
     slots.remove(slot);
+  }
+
+  /// Removes a slot whose repair has failed, and ignores reports of it until [#forgetFailures].
+  @API(status = API.Status.INTERNAL)
+  public synchronized void giveUp(long slot) {
+    slots.remove(slot);
+    BoundedMaps.addEvictingLowest(failed, slot, CAPACITY);
+  }
+
+  /// Lets the slots that were given up be reported again.
+  @API(status = API.Status.INTERNAL)
+  public synchronized void forgetFailures() {
+    failed.clear();
   }
 
   /// Sets the slots that are being fetched from peers. The first call also marks repair as enabled.
@@ -89,6 +104,7 @@ public final class SuspectSlots {
     } else if (!taken.exists()) {
       return;
     }
+    forgetFailures();
     taken.read().ifPresent(requested -> Arrays.stream(requested).forEach(this::add));
     taken.delete();
   }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.repair.LedgerRepair;
+import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 /// Tests what a ledger stores and records when blocks conflict or the disk fails.
@@ -187,6 +189,21 @@ final class StoreRecorderTest {
     List.of(500L, 1_000L).forEach(store.content().suspects()::remove);
     storeFinalized(TestBlock.of(1_001, 1_000, 0));
     restart();
+    assertFalse(recorder.hasUnwrittenBlocks());
+  }
+
+  @Test
+  void manyBlocksThatNoPeerServesAreGivenUpAfterTwoTimeouts() throws IOException {
+    var repair =
+        new LedgerRepair(store.content(), recorder, Optional.of(new RepairDesk()), () -> nowNs);
+    storeFinalized(winner);
+    LongStream.rangeClosed(101, 140).forEach(slot -> assertTrue(finalizeUnwritten(slot)));
+    for (int step = 0; step < 123 * 50; step++, nowNs += 20_000_000) {
+      store.content().reportDamaged(101); // as a reader does
+      repair.doWork();
+    }
+    assertEquals(40, repair.lost());
+    work();
     assertFalse(recorder.hasUnwrittenBlocks());
   }
 

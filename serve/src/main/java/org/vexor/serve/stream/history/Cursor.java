@@ -183,8 +183,10 @@ final class Cursor<S> {
       block = read.join().block();
     }
     if (block == null) {
-      var gapEnd = reads.gapEnd(ref.slot());
-      return gapEnd.isDone() ? notStored(firstSlot, gapEnd.join(), false) : WAIT;
+      var gapEnd = reads.gapEnd(ref);
+      return gapEnd.isDone() && gapEnd.join().isPresent()
+          ? notStored(firstSlot, gapEnd.join().getAsLong(), false)
+          : WAIT;
     }
     return deliverOrMissing(block, firstSlot, Optional.of(ref.id()));
   }

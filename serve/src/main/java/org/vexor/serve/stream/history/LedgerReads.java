@@ -49,10 +49,10 @@ final class LedgerReads {
     }
   }
 
-  private record GapEndQuery(long slot) implements Query<Long> {
+  private record GapEndQuery(BlockRef block) implements Query<OptionalLong> {
     @Override
-    public Long run(ChainReader reader) throws IOException {
-      return reader.gapEnd(slot);
+    public OptionalLong run(ChainReader reader) throws IOException {
+      return reader.gapEnd(block);
     }
   }
 
@@ -140,8 +140,8 @@ final class LedgerReads {
     }
 
     /// See [ChainReader#gapEnd].
-    CompletableFuture<Long> gapEnd(long slot) {
-      return acquire(new GapEndQuery(slot));
+    CompletableFuture<OptionalLong> gapEnd(BlockRef block) {
+      return acquire(new GapEndQuery(block));
     }
 
     /// See [ChainReader#nextStoredSlot].

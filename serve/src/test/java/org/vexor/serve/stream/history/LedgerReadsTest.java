@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,9 +123,12 @@ final class LedgerReadsTest {
       rig.storeChain(15, 15);
       var consumer = rig.start(11, true);
       assertEquals(repairs, consumer.trace().isEmpty());
-      rig.store.content().suspects().remove(11);
+      List.of(11L, 12L, 13L).forEach(rig.store.content().suspects()::giveUp);
+      rig.tick(10);
+      rig.store(TestBlock.of(14, 13).shreds());
       rig.tick(1);
-      assertEquals("G11-14 C15 F15", consumer.trace());
+      assertEquals(repairs ? "G11-13 C14 F14 C15 F15" : "G11-14 C15 F15", consumer.trace());
+      assertTrue(rig.start(12, true).trace().startsWith("G12-"));
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -94,10 +95,24 @@ public final class ChainReader {
     return entry;
   }
 
-  /// Returns the last slot of the gap that begins with the absent block of `slot`. It includes the
-  /// adjacent blocks that are still missing, whose repair was requested at the same time.
-  public long gapEnd(long slot) throws IOException {
-    return skipWhile(slot, entry -> isNotStored(entry) || isMissing(entry));
+  /// Returns the last slot of the gap that begins with an absent block. It includes the adjacent
+  /// missing blocks, so it is empty until their repair has also ended or timed out.
+  public OptionalLong gapEnd(BlockRef block) throws IOException {
+    Damage damage = damaged.get(block);
+    boolean mayWait =
+        damage != null && clockNs.getAsLong() - damage.reportedNs() < REPAIR_TIMEOUT_NS;
+    var isPending = new AtomicBoolean();
+    long lastSlot =
+        skipWhile(
+            block.slot(),
+            entry -> {
+              // Check this before the read, so that a repair that ends in between is not missed.
+              boolean isRepairing = mayWait && ledger.isBeingRepaired(entry.lastSlot());
+              boolean isMissing = isMissing(entry);
+              isPending.set(isMissing && isRepairing);
+              return isNotStored(entry) || (isMissing && !isRepairing);
+            });
+    return isPending.get() ? OptionalLong.empty() : OptionalLong.of(lastSlot);
   }
 
   private static boolean isNotStored(ChainEntry entry) {
@@ -112,10 +127,11 @@ public final class ChainReader {
   /// `slot` if there are none.
   private long skipWhile(long slot, Condition condition) throws IOException {
     long lastSlot = slot;
-    while (lastSlot - slot < MAX_LOOKAHEAD_SLOTS
-        && ledger.finality().read(lastSlot + 1).orElse(null) instanceof ChainEntry next
-        && next.firstSlot() == lastSlot + 1
-        && condition.test(next)) {
+    while (lastSlot - slot < MAX_LOOKAHEAD_SLOTS) {
+      ChainEntry next = ledger.finality().read(lastSlot + 1).orElse(null);
+      if (next == null || next.firstSlot() != lastSlot + 1 || !condition.test(next)) {
+        break;
+      }
       lastSlot = next.lastSlot();
     }
     return lastSlot;
