@@ -33,9 +33,6 @@ public final class Feed<S> {
 
   private static final int MAX_EVENTS_PER_TURN = 16;
 
-  /// A consumer up to this far behind is live, since finality can advance by several slots at once.
-  private static final int MAX_LIVE_LAG_SLOTS = 8;
-
   private final History history;
   private final EventLog log;
   private final Output<S> output;
@@ -77,7 +74,7 @@ public final class Feed<S> {
     Position<S> position = add(consumer, firstSlot, true);
     if (replays.isPresent() || isFinalizedOnly) {
       replays.orElseThrow().start(position, firstSlot, isFinalizedOnly);
-      position.isReplay = isReplay(position);
+      position.classify(lagSlots(consumer), log);
       return;
     }
     position.replayFromMemory(history.live(), firstSlot);
@@ -148,12 +145,6 @@ public final class Feed<S> {
     return replays.flatMap(activeReplays -> activeReplays.lagSlots(consumer)).orElse(liveLagSlots);
   }
 
-  private boolean isReplay(Position<S> position) {
-    return replays.isPresent()
-        && (position.sequence == Position.REPLAYING || position.sequence < log.firstInMemory())
-        && lagSlots(position.consumer) > MAX_LIVE_LAG_SLOTS;
-  }
-
   boolean hasLiveConsumer() {
     return positions.values().stream().anyMatch(position -> !position.isReplay);
   }
@@ -178,9 +169,7 @@ public final class Feed<S> {
     boolean shouldPrefetch = false;
     boolean shouldPrefetchFinalized = false;
     for (Position<S> position : positions.values()) {
-      if (event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
-        position.onLiveBatch();
-      }
+      position.onAppended(event);
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
           position.advance(event);
@@ -226,10 +215,7 @@ public final class Feed<S> {
   }
 
   private void addRecipient(Position<S> position, StreamEvent event) {
-    position.coverage.record(event);
-    if (event instanceof StreamEvent.Batch) {
-      position.onBatchDelivered();
-    }
+    position.onDelivered(event);
     recipients
         .computeIfAbsent(position.pieces.remove(event), _ -> new ArrayList<>())
         .add(position.consumer);
@@ -425,7 +411,7 @@ public final class Feed<S> {
       if (position.reads != null) {
         position.reads.refresh(position.awaitsLedger);
       }
-      position.isReplay = isReplay(position);
+      position.classify(lagSlots(position.consumer), log);
       position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
       Optional<String> startFailure = history.startFailure(position.startCheck);
       if (startFailure.isPresent()) {

@@ -24,6 +24,9 @@ final class Position<S> {
   /// first.
   private static final int MAX_SET_SIZE = 4_096;
 
+  /// A consumer up to this far behind is live, since finality can advance by several slots at once.
+  private static final int MAX_LIVE_LAG_SLOTS = 8;
+
   /// A replay is paced only while it runs at least this many times as fast as the cluster.
   private static final int MIN_REPLAY_SPEED = 2;
 
@@ -106,12 +109,25 @@ final class Position<S> {
     return isReplay && owedBatches < MAX_OWED_BATCHES;
   }
 
-  void onLiveBatch() {
-    owedBatches = isReplay ? Math.min(owedBatches + MIN_REPLAY_SPEED, 2 * MAX_OWED_BATCHES) : 0;
+  /// Updates `isReplay`.
+  void classify(long lagSlots, EventLog log) {
+    isReplay =
+        reads != null
+            && (sequence == REPLAYING || sequence < log.firstInMemory())
+            && lagSlots > MAX_LIVE_LAG_SLOTS;
   }
 
-  void onBatchDelivered() {
-    owedBatches = Math.max(0, owedBatches - 1);
+  void onAppended(StreamEvent event) {
+    if (event instanceof StreamEvent.Batch batch && batch.isFirstEvent()) {
+      owedBatches = isReplay ? Math.min(owedBatches + MIN_REPLAY_SPEED, 2 * MAX_OWED_BATCHES) : 0;
+    }
+  }
+
+  void onDelivered(StreamEvent event) {
+    coverage.record(event);
+    if (event instanceof StreamEvent.Batch) {
+      owedBatches = Math.max(0, owedBatches - 1);
+    }
   }
 
   void withholdSlot(long slot) {
