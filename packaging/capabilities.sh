@@ -2,7 +2,7 @@
 # installed this user's helper (docs/af-xdp-host-setup.md), and to nothing otherwise.
 privileged=
 case ${1:-}:${2:-} in
-  run:* | doctor:* | tpu:serve)
+  run:* | doctor:* | perf:* | tpu:serve)
     helper=/usr/local/libexec/vexor/xdp-$(id -u)
     if [ -x "$helper" ]; then
       # Older versions of setpriv know CAP_BPF only by its number.

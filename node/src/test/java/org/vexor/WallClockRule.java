@@ -26,6 +26,7 @@ final class WallClockRule {
           entry("node.cli.doctor.NodeCheck", "passes it on for the check of clock skew"),
           entry("node.cli.localnet.LocalnetCommand", "passes it to the localnet"),
           entry("node.cli.send.RpcOptions", "passes it to the RPC client"),
+          entry("packet.xdp.Bond", "passes it to the devices"),
           entry("packet.select.SocketCandidates", "passes it to an engine"),
           entry("runtime.ClusterService", "passes it on for the check of clock skew"),
           entry("runtime.LedgerService", "passes it to the ledger"),
@@ -34,6 +35,7 @@ final class WallClockRule {
           entry("runtime.RepairService", "passes it to the repair client"),
           entry("runtime.ServeRepairService", "passes it to the repair server"),
           entry("runtime.ledger.Ledger", "passes it to the recorder"),
+          entry("node.status.FailedStarts", "compares it with a file's modification time"),
           // Timestamps on the wire.
           entry("gossip.Gossip", "the contact info's outset"),
           entry("gossip.node.GossipNode", "the wallclock of published values"),

@@ -13,6 +13,7 @@ import org.vexor.base.net.Connector;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.process.SystemTrust;
+import org.vexor.node.status.FailedStarts;
 
 /// The entry point of `vexor`.
 public final class Main {
@@ -42,6 +43,8 @@ public final class Main {
   /// never saves a key store.
   private static final String PBE_ITERATIONS_PROPERTY = "keystore.pkcs12.keyPbeIterationCount";
 
+  private static volatile boolean hasFailed;
+
   private Main() {}
 
   /// Runs one command and exits with its status.
@@ -69,12 +72,18 @@ public final class Main {
     preferLibraryPath();
     SystemTrust.install();
     Connector.install(new OutboundRouter(System.getenv()));
-    System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
+    FailedStarts.install(() -> hasFailed);
+    int status = VexorCommand.commandLineFor(arguments).execute(arguments);
+    if (status != 0) {
+      hasFailed = true;
+    }
+    System.exit(status);
   }
 
   /// Logs an uncaught exception and exits with status 1. A process that has lost a thread must not
   /// keep running, and exiting lets a service manager restart it.
   private static void exitOnUncaughtException(Thread thread, Throwable failure) {
+    hasFailed = true;
     try {
       if (FileDescriptors.isCausedByLimit(failure)) {
         // Not logged, because the logger may have to open files.

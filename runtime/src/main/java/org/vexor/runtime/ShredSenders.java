@@ -46,7 +46,9 @@ final class ShredSenders {
   /// The engine for a role; pass it to [#schedule].
   PacketEngine engine(NodeContext node, TvuReceiver receiver, String role) throws ConfigException {
     PacketEngine tvu = receiver.engine();
-    return tvu.report().device().isPresent() && node.environment().isDirect(role)
+    // On a bond, the kernel sends, which would only take time from the TVU's thread.
+    return tvu.report().device().filter(device -> !device.driver().equals("bonding")).isPresent()
+            && node.environment().isDirect(role)
         ? new BorrowedEngine(tvu)
         : node.environment().engine(role, EngineOptions.DEFAULT);
   }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
@@ -42,7 +43,7 @@ public record Link(
   private static final int IFLA_MTU = 4;
   private static final int IFLA_MASTER = 10;
   private static final int IFLA_OPERSTATE = 16;
-  private static final int IFLA_LINKINFO = 18;
+  static final int IFLA_LINKINFO = 18;
   private static final int IFLA_INFO_KIND = 1;
   private static final int IFLA_NUM_RX_QUEUES = 32;
   private static final int IFLA_XDP = 43;
@@ -51,7 +52,7 @@ public record Link(
   private static final int IFLA_XDP_HW_PROG_ID = 7;
   private static final int IFLA_PROP_LIST = 52;
   private static final int IFLA_ALT_IFNAME = 53;
-  private static final int HEADER_BYTES = 16;
+  static final int HEADER_BYTES = 16;
 
   public Link {
     alternativeNames = List.copyOf(alternativeNames);
@@ -128,6 +129,10 @@ public record Link(
   ///
   /// @throws org.vexor.linux.KernelException ENODEV if it does not exist
   public static Link of(int index) {
+    return query(index, Link::parse);
+  }
+
+  static <T> T query(int index, Function<Bytes, Optional<T>> parser) {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.nativeOrder());
     Request request =
         new Request("interface " + index, NetworkReader.RTM_GETLINK, NetlinkSocket.NLM_F_ACK)
@@ -135,7 +140,7 @@ public record Link(
     try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0)) {
       return socket.request(request).stream()
           .filter(message -> message.type() == NetworkReader.RTM_NEWLINK)
-          .flatMap(message -> parse(message.body()).stream())
+          .flatMap(message -> parser.apply(message.body()).stream())
           .findFirst()
           .orElseThrow(() -> new KernelException("netlink", Errno.ENODEV, request.toString(), ""));
     }

@@ -111,6 +111,13 @@ final class DeviceFindings {
           driver + ": no Ethernet headers",
           "its datagrams arrive through kernel sockets");
     }
+    if (device.link().kind().equals("bond")) {
+      return finding("driver", State.OK, driver, "native AF_XDP depends on the bond's members");
+    }
+    Optional<String> cost = DriverPolicy.whyOnRequest(device.driverName());
+    if (cost.isPresent()) {
+      return finding("driver", State.OK, driver, "AF_XDP only on request, because " + cost.get());
+    }
     if (device.features().isEmpty()) {
       return finding(
           "driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");

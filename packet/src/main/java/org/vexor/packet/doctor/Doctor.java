@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
@@ -59,7 +60,11 @@ public final class Doctor {
       findings.add(FirewallFindings.of(port, FirewallRules.read()));
     }
     findings.addAll(checkInterfaces(selection.networkInterface()));
-    SteeringFinding.of(selection, engines).ifPresent(findings::add);
+    engines.stream()
+        .collect(
+            Collectors.groupingBy(XdpOptions::networkInterface, TreeMap::new, Collectors.toList()))
+        .values()
+        .forEach(onDevice -> SteeringFinding.of(selection, onDevice).ifPresent(findings::add));
     return new Diagnosis(environment, findings, PacketEngines.availability(selection));
   }
 
@@ -107,7 +112,16 @@ public final class Doctor {
       return links.stream()
           .filter(link -> link.hasName(interfaceName.get()))
           .findFirst()
-          .map(this::checkInterface)
+          .map(
+              named ->
+                  links.stream()
+                      .filter(
+                          link ->
+                              link.equals(named)
+                                  || (named.kind().equals("bond")
+                                      && link.master() == named.index()))
+                      .flatMap(link -> checkInterface(link).stream())
+                      .toList())
           .orElseGet(() -> List.of(missingInterface(interfaceName.get(), links)));
     }
     Map<Boolean, List<Link>> linksByUpState =

@@ -43,6 +43,7 @@ final class GroupView extends ForwardingEngine {
         reports.stream()
             .flatMap(report -> report.device().stream())
             .flatMap(device -> device.queues().stream())
+            .distinct()
             .sorted()
             .toList();
     Map<String, Long> kernelCounters = new LinkedHashMap<>();

@@ -2,6 +2,7 @@ package org.vexor.packet.select;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
@@ -16,7 +17,7 @@ import org.vexor.packet.xdp.XdpOptions;
 public final class PacketEngines {
   private PacketEngines() {}
 
-  private static FallbackChain fallbackChain(List<Integer> queues) {
+  private static FallbackChain fallbackChain(Map<String, List<Integer>> queues) {
     List<Candidate> candidates = new ArrayList<>(linuxCandidates(UnaryOperator.identity(), queues));
     candidates.add(new SocketCandidates.Channel());
     return new FallbackChain(candidates);
@@ -25,7 +26,7 @@ public final class PacketEngines {
   /// Returns the AF_XDP, io_uring and recvmmsg candidates, in order of preference. `wrapping`
   /// decorates each socket engine that they open.
   private static List<Candidate> linuxCandidates(
-      UnaryOperator<SocketEngine> wrapping, List<Integer> queues) {
+      UnaryOperator<SocketEngine> wrapping, Map<String, List<Integer>> queues) {
     var uring = new SocketCandidates.Uring(wrapping);
     var batch = new SocketCandidates.Batch(wrapping);
     return List.of(new XdpCandidate(List.of(uring, batch), queues), uring, batch);
@@ -36,7 +37,7 @@ public final class PacketEngines {
   ///
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection) {
-    return fallbackChain(List.of()).open(selection);
+    return fallbackChain(Map.of()).open(selection);
   }
 
   /// Like [#open(Selection)], but decorates the engine that uses kernel sockets (io_uring or
@@ -47,7 +48,7 @@ public final class PacketEngines {
   ///   selection, and the returned engine uses the result of the last call
   /// @throws org.vexor.packet.PortException if no backend that `selection` allows is available
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
-    return new FallbackChain(linuxCandidates(wrapping, List.of())).open(selection);
+    return new FallbackChain(linuxCandidates(wrapping, Map.of())).open(selection);
   }
 
   /// Opens a group of engines, one per receive thread. AF_XDP engines divide the selected NIC
@@ -62,11 +63,12 @@ public final class PacketEngines {
             && availability(selection).getFirst()
                 instanceof Prospect.Open(Backend backend, String _)
             && backend == Backend.AF_XDP;
-    List<List<Integer>> parts = isXdp ? XdpCandidate.split(selection, threads) : List.of();
+    List<Map<String, List<Integer>>> parts =
+        isXdp ? XdpCandidate.split(selection, XdpTarget.of(selection), threads) : List.of();
     List<PacketEngine> engines = new ArrayList<>();
     try {
       for (int i = 0; i < (parts.isEmpty() ? threads : parts.size()); i++) {
-        engines.add(fallbackChain(parts.isEmpty() ? List.of() : parts.get(i)).open(selection));
+        engines.add(fallbackChain(parts.isEmpty() ? Map.of() : parts.get(i)).open(selection));
       }
       return List.copyOf(engines);
     } catch (RuntimeException e) {
@@ -91,13 +93,21 @@ public final class PacketEngines {
   /// list is ordered fastest first, and [#open] is expected to use the backend of the first
   /// [Prospect.Open] in it.
   public static List<Prospect> availability(Selection selection) {
-    return fallbackChain(List.of()).prospects(selection);
+    return fallbackChain(Map.of()).prospects(selection);
   }
 
-  /// Returns the AF_XDP options of each engine of [#openGroup]; empty if AF_XDP would not be tried.
+  /// Returns the AF_XDP options of each engine of [#openGroup] on each device; empty if AF_XDP
+  /// would not be tried.
   @API(status = API.Status.INTERNAL)
   public static List<XdpOptions> xdpOptions(Selection selection, int threads) {
     return XdpCandidate.plan(selection, threads);
+  }
+
+  /// Returns whether nothing requests AF_XDP, and sockets are the intended default for the
+  /// interface.
+  @API(status = API.Status.INTERNAL)
+  public static boolean defaultsToSockets(Selection selection) {
+    return XdpCandidate.defaultsToSockets(selection);
   }
 
   /// @deprecated use [#availability]

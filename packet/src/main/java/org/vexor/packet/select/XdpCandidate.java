@@ -1,13 +1,16 @@
 package org.vexor.packet.select;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.vexor.base.MemoryBudget;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.netlink.Link;
-import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.EngineOptions;
@@ -26,7 +29,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.NicLayout;
 import org.vexor.packet.xdp.internal.NativeModeFix;
 
-/// The AF_XDP candidate for backend selection. It opens AF_XDP on one interface, layered on the
+/// The AF_XDP candidate for backend selection. It opens AF_XDP on an [XdpTarget], layered on the
 /// best available socket engine, whose kernel sockets reserve the port numbers and carry the
 /// traffic that AF_XDP cannot. It can also predict the result as a [Prospect]: `Open` if AF_XDP is
 /// available, and `Closed` if it is not.
@@ -34,13 +37,13 @@ final class XdpCandidate implements Candidate {
   private static final int TRANSMIT_RING_ENTRIES = 2048;
 
   private final List<SocketCandidate> socketCandidates;
-  private final List<Integer> assignedQueues;
+  private final Map<String, List<Integer>> assignedQueues;
 
   /// Creates the candidate.
   ///
   /// @param socketCandidates the socket backends to layer AF_XDP on, in order of preference
   /// @param assignedQueues this engine's part of [#split]; empty for all queues of the selection
-  XdpCandidate(List<SocketCandidate> socketCandidates, List<Integer> assignedQueues) {
+  XdpCandidate(List<SocketCandidate> socketCandidates, Map<String, List<Integer>> assignedQueues) {
     this.assignedQueues = assignedQueues;
     this.socketCandidates = List.copyOf(socketCandidates);
   }
@@ -56,11 +59,7 @@ final class XdpCandidate implements Candidate {
       return unavailable("AF_XDP " + SocketCandidates.NEEDS_LINUX, "");
     }
     try {
-      return switch (chooseInterface(selection)) {
-        case InterfaceChoice.None(String outcome, String remedy) -> unavailable(outcome, remedy);
-        case InterfaceChoice.Chosen(Link link, String choiceReason) ->
-            prospect(selection, link, choiceReason);
-      };
+      return prospect(selection, XdpTarget.of(selection));
     } catch (KernelException e) {
       return unavailable(e.failure(), e.remedy());
     } catch (PortException e) {
@@ -68,9 +67,32 @@ final class XdpCandidate implements Candidate {
     }
   }
 
-  private Prospect prospect(Selection selection, Link link, String choiceReason) {
+  private Prospect prospect(Selection selection, XdpTarget target) {
+    List<Probe.Unsupported> obstacles = new ArrayList<>();
+    var members = new StringBuilder();
+    for (DeviceFacts device : target.devices()) {
+      Optional<Probe.Unsupported> obstacle = obstacle(selection, target, device);
+      obstacle.ifPresent(obstacles::add);
+      members.append(
+          "; member %s: %s"
+              .formatted(
+                  device.link().name(),
+                  obstacle.map(Probe.Unsupported::why).orElse(target.mode().label())));
+    }
+    return obstacles.size() == target.devices().size()
+        ? unavailable(obstacles.getFirst().why(), obstacles.getFirst().remedy())
+        : new Prospect.Open(
+            Backend.AF_XDP,
+            "interface "
+                + target.link().name()
+                + ", "
+                + target.reason()
+                + (target.isBond() ? members : ""));
+  }
+
+  private Optional<Probe.Unsupported> obstacle(
+      Selection selection, XdpTarget target, DeviceFacts device) {
     Surroundings environment = Surroundings.here();
-    DeviceFacts device = DeviceFacts.read(link, environment.files());
     var deviceProbe = new DeviceProbe(environment.root());
     Probe modeSupport =
         switch (selection.xdpMode()) {
@@ -78,64 +100,48 @@ final class XdpCandidate implements Candidate {
           case NATIVE -> deviceProbe.nativeMode(device);
           case ZERO_COPY -> deviceProbe.zeroCopy(device);
         };
-    XdpOptions options = options(selection, device, assignedQueues);
-    int engineCount = 1;
+    XdpOptions options = options(selection, target, device, assignedQueues);
     long lockedBytes =
         MemoryPlan.of(options, engineOptions(selection, options.queues(), device))
-            .lockedBytes(engineCount);
-    for (Probe probe :
-        List.of(
+            .lockedBytes(target.devices().size());
+    return Stream.of(
             environment.xdp().socket(),
             environment.xdp().program(),
             environment.xdp().memory(lockedBytes),
             deviceProbe.attach(device),
             deviceProbe.queues(device, options.queues()),
-            modeSupport)) {
-      if (probe.obstacle().isPresent()) {
-        Probe.Unsupported unsupported = probe.obstacle().get();
-        return unavailable(unsupported.why(), unsupported.remedy());
-      }
-    }
-    return new Prospect.Open(Backend.AF_XDP, "interface " + link.name() + ", " + choiceReason);
+            modeSupport)
+        .flatMap(probe -> probe.obstacle().stream())
+        .findFirst();
   }
 
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
   /// The fill ring is twice as large as the receive ring, unless [MemoryPlan] has fewer frames.
   ///
-  /// @throws PortException if a requested queue does not exist, generic mode would need a request,
-  ///   or a Solana validator on this host needs the interface
+  /// @throws PortException if a requested queue does not exist, AF_XDP would need a request, or a
+  ///   Solana validator on this host needs the interface
   private static XdpOptions options(
-      Selection selection, DeviceFacts device, List<Integer> assignedQueues) {
-    if (isAutomatic(selection)) {
-      Optional<Probe.Unsupported> obstacle =
-          new DeviceProbe(Surroundings.here().root()).automaticMode(device).obstacle();
-      if (obstacle.isPresent()) {
-        throw new PortException(obstacle.get().why(), orGenericMode(obstacle.get().remedy()));
-      }
+      Selection selection,
+      XdpTarget target,
+      DeviceFacts device,
+      Map<String, List<Integer>> assignedQueues) {
+    Optional<PortException> refusal =
+        XdpTarget.isAutomatic(selection) ? target.whyOnRequest() : Optional.empty();
+    if (refusal.isPresent()) {
+      throw refusal.get();
     }
     String interfaceName = device.link().name();
     List<Integer> queues =
-        assignedQueues.isEmpty()
-            ? queueIds(selection.queues(), device, interfaceName)
-            : assignedQueues;
+        Objects.requireNonNullElseGet(
+            assignedQueues.get(interfaceName),
+            () -> queueIds(selection.queues(), device, interfaceName));
     int ringEntries = sizes(selection, queues, device).ringEntries();
     return XdpOptions.on(interfaceName)
-        .withMode(isAutomatic(selection) ? DeviceMode.NATIVE : selection.xdpMode())
+        .withMode(target.mode())
         .withQueues(queues)
         .withBusyPoll(selection.busyPollMicros())
         .withRings(ringEntries, 2 * ringEntries, TRANSMIT_RING_ENTRIES)
         .withConfirmation(selection.confirmSeconds());
-  }
-
-  /// Whether nothing requests AF_XDP, which rules out generic mode.
-  private static boolean isAutomatic(Selection selection) {
-    return selection.preference() == BackendPreference.AUTO
-        && selection.xdpMode() == DeviceMode.AUTO;
-  }
-
-  private static String orGenericMode(String remedy) {
-    return (remedy.isEmpty() ? "" : remedy + "; or ")
-        + "opt in to generic XDP with --backend af_xdp, which slows the host's other traffic";
   }
 
   private static XdpSizes sizes(Selection selection, List<Integer> queues, DeviceFacts device) {
@@ -155,41 +161,65 @@ final class XdpCandidate implements Candidate {
   }
 
   /// Divides the selected queues among at most `engineCount` engines, of which each gets an active
-  /// one. That includes the queues that may become active later. Returns an empty list if no
-  /// interface can be chosen.
-  static List<List<Integer>> split(Selection selection, int engineCount) {
-    if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
-      return List.of();
+  /// one of every device. That includes the queues that may become active later.
+  ///
+  /// @return for each engine, its queues by device name
+  static List<Map<String, List<Integer>>> split(
+      Selection selection, XdpTarget target, int engineCount) {
+    Map<DeviceFacts, List<Integer>> selected = new HashMap<>();
+    int partCount = engineCount;
+    for (DeviceFacts device : target.devices()) {
+      List<Integer> queues = queueIds(selection.queues(), device, device.link().name());
+      selected.put(device, queues);
+      partCount = Math.min(partCount, activeCount(queues, device));
     }
-    DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
-    List<Integer> queues = queueIds(selection.queues(), device, link.name());
-    int active =
-        (int) queues.stream().filter(queue -> queue < Math.max(1, device.receiveQueues())).count();
-    int partCount = Math.min(engineCount, active);
-    List<List<Integer>> parts = new ArrayList<>();
+    List<Map<String, List<Integer>>> parts = new ArrayList<>();
     for (int part = 0; part < partCount; part++) {
-      parts.add(
-          new ArrayList<>(
-              queues.subList(part * active / partCount, (part + 1) * active / partCount)));
-      for (int i = active + part; i < queues.size(); i += partCount) {
-        parts.getLast().add(queues.get(i));
+      parts.add(new HashMap<>());
+      for (var device : selected.entrySet()) {
+        List<Integer> queues = device.getValue();
+        int active = activeCount(queues, device.getKey());
+        var share =
+            new ArrayList<>(
+                queues.subList(part * active / partCount, (part + 1) * active / partCount));
+        for (int i = active + part; i < queues.size(); i += partCount) {
+          share.add(queues.get(i));
+        }
+        parts.getLast().put(device.getKey().link().name(), share);
       }
     }
     return parts;
   }
 
-  /// Returns the options of each engine of a group; empty if AF_XDP would not be tried.
+  private static int activeCount(List<Integer> queues, DeviceFacts device) {
+    return (int)
+        queues.stream().filter(queue -> queue < Math.max(1, device.receiveQueues())).count();
+  }
+
+  /// See [PacketEngines#defaultsToSockets].
+  static boolean defaultsToSockets(Selection selection) {
+    try {
+      return XdpTarget.isAutomatic(selection)
+          && (XdpTarget.of(selection).whyOnRequest().isPresent()
+              || (selection.queues() instanceof QueueChoice.Auto
+                  && plan(selection, 1).isEmpty())); // a validator needs the interface
+    } catch (PortException | KernelException _) {
+      return false; // prospect() reports the cause
+    }
+  }
+
+  /// Returns the options of each engine of a group on each device; empty if AF_XDP would not be
+  /// tried.
   static List<XdpOptions> plan(Selection selection, int engineCount) {
     if (selection.preference().backend().orElse(Backend.AF_XDP) != Backend.AF_XDP) {
       return List.of();
     }
     try {
-      if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
-        return List.of();
-      }
-      DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
-      return split(selection, engineCount).stream()
-          .map(part -> options(selection, device, part))
+      XdpTarget target = XdpTarget.of(selection);
+      return split(selection, target, engineCount).stream()
+          .flatMap(
+              part ->
+                  target.devices().stream().map(device -> options(selection, target, device, part)))
           .toList();
     } catch (PortException | KernelException _) {
       return List.of(); // prospect() reports the cause
@@ -200,12 +230,6 @@ final class XdpCandidate implements Candidate {
     return new Prospect.Closed(Backend.AF_XDP, outcome, remedy);
   }
 
-  private static InterfaceChoice chooseInterface(Selection selection) {
-    try (NetworkReader reader = NetworkReader.open()) {
-      return InterfaceChoice.of(reader.read(), selection.bind(), selection.networkInterface());
-    }
-  }
-
   @Override
   public Opened open(Selection selection) {
     if (!SocketCandidates.isLinux()) {
@@ -214,39 +238,50 @@ final class XdpCandidate implements Candidate {
     // Fail early if a seccomp filter would kill the process for calling bpf().
     SocketCandidates.throwIfPresent(Surroundings.here().xdp().deadly());
     try {
-      return switch (chooseInterface(selection)) {
-        case InterfaceChoice.None(String outcome, String remedy) ->
-            throw new PortException(outcome, remedy);
-        case InterfaceChoice.Chosen(Link link, String choiceReason) ->
-            open(selection, link, choiceReason);
-      };
+      // While one thread's attach resets the link, another would find no interface.
+      synchronized (XdpCandidate.class) {
+        return open(selection, XdpTarget.of(selection));
+      }
     } catch (KernelException e) {
       throw PortException.of("AF_XDP", e);
     }
   }
 
-  private Opened open(Selection selection, Link link, String choiceReason) {
-    Surroundings environment = Surroundings.here();
-    DeviceFacts device = DeviceFacts.read(link, environment.files());
-    XdpOptions options = options(selection, device, assignedQueues);
+  private Opened open(Selection selection, XdpTarget target) {
+    var devices = new LinkedHashMap<XdpOptions, EngineOptions>();
+    for (DeviceFacts device : target.devices()) {
+      XdpOptions options = options(selection, target, device, assignedQueues);
+      devices.put(options, engineOptions(selection, options.queues(), device));
+    }
     List<Attempt> nestedAttempts = new ArrayList<>();
     SocketEngine sockets = openSocketEngine(selection, nestedAttempts);
     try {
       return new Opened(
-          XdpEngine.open(options, sockets, engineOptions(selection, options.queues(), device)),
+          target.isBond()
+              ? XdpEngine.openOnBond(target.link(), devices, sockets)
+              : XdpEngine.open(
+                  devices.firstEntry().getKey(), sockets, devices.firstEntry().getValue()),
           nestedAttempts);
     } catch (PortException e) {
       sockets.close();
+      if (target.isBond()
+          && selection.xdpMode() == DeviceMode.AUTO
+          && !XdpTarget.isAutomatic(selection)) {
+        return open(selection.withXdpMode(DeviceMode.GENERIC));
+      }
       // The same errno can have several causes, so run the probes to find the actual one.
-      if (prospect(selection, link, choiceReason)
+      if (prospect(selection, XdpTarget.of(selection))
           instanceof Prospect.Closed(Backend _, String cause, String remedy)) {
         throw new PortException(cause, remedy, e);
       }
       boolean isRefusedByDriver =
           e.getCause() instanceof KernelException cause && cause.call().equals("bpf");
-      throw isAutomatic(selection) && isRefusedByDriver
+      DeviceFacts device = target.devices().getFirst();
+      throw XdpTarget.isAutomatic(selection) && isRefusedByDriver
           ? new PortException(
-              e.outcome(), orGenericMode(NativeModeFix.of(device.driverName(), link.name())), e)
+              e.outcome(),
+              XdpTarget.orGenericMode(NativeModeFix.of(device.driverName(), device.link().name())),
+              e)
           : e;
     }
   }

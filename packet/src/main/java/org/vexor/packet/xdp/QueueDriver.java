@@ -9,7 +9,6 @@ import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceMode;
-import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
@@ -28,6 +27,7 @@ final class QueueDriver {
   private static final int STALLED_TICKS = 4;
 
   private final XdpQueue queue;
+  private final EngineDevice owner;
   private final XdpDevice device;
   private final TrafficCounters counters;
 
@@ -57,10 +57,14 @@ final class QueueDriver {
   boolean isScheduled;
 
   QueueDriver(
-      XdpQueue queue, XdpDevice device, TrafficCounters counters, Supplier<Receiver> newReceiver) {
+      XdpQueue queue,
+      EngineDevice owner,
+      TrafficCounters counters,
+      Supplier<Receiver> newReceiver) {
     this.newReceiver = newReceiver;
     this.queue = queue;
-    this.device = device;
+    this.owner = owner;
+    device = owner.device;
     this.counters = counters;
     filterDropCounters = counters;
   }
@@ -77,9 +81,7 @@ final class QueueDriver {
 
   /// Returns the queue's session if it is ready to receive. Otherwise performs the state transition
   /// that the session is waiting for from the engine's thread, if any, and returns empty.
-  ///
-  /// @param attachment the current attachment, as last seen by the engine
-  Optional<QueueSession> poll(int attachment) {
+  Optional<QueueSession> poll() {
     Optional<QueueSession> current = queue.session();
     if (current.isEmpty()) {
       return current;
@@ -89,7 +91,7 @@ final class QueueDriver {
       case BOUND -> {
         // The session may belong to a newer attachment than the engine has seen, so check the
         // device's latest state before treating it as stale.
-        if (session.attachment() == attachment
+        if (session.attachment() == owner.state.attachment()
             || session.attachment() == device.state().attachment()) {
           activeAttachment = session.attachment();
           return current;
@@ -115,9 +117,14 @@ final class QueueDriver {
     return Optional.empty();
   }
 
-  void setDevice(DeviceState state) {
+  /// Returns whether the queue is active or still has a socket.
+  boolean isActive() {
+    return queue.number() < device.queues() || queue.session().isPresent();
+  }
+
+  void applyState() {
     if (receiver != null) {
-      receiver.setDevice(state, device.driver());
+      receiver.setDevice(owner.state, device.driver());
     }
   }
 
@@ -125,6 +132,7 @@ final class QueueDriver {
   int receive(QueueSession session) {
     if (receiver == null) {
       receiver = newReceiver.get();
+      receiver.setDevice(owner.state, device.driver());
     }
     int _ = queue.memory().receive().reclaim();
     int received = receiver.receive(session.rings());
@@ -170,9 +178,7 @@ final class QueueDriver {
   }
 
   /// Counts the kernel's drops and checks for a transmit stall. Called once per second.
-  ///
-  /// @param isXdpActive whether AF_XDP is currently carrying traffic
-  void tick(boolean isXdpActive) {
+  void tick() {
     countDrops(queue.sampled());
 
     Optional<QueueSession> session = queue.session();
@@ -181,7 +187,7 @@ final class QueueDriver {
       return;
     }
     boolean progressing =
-        !isXdpActive
+        !owner.state.carrying()
             || session.get().rings().sending() == 0
             || session.get().rings().completed() != completedAtLastTick;
     completedAtLastTick = session.get().rings().completed();

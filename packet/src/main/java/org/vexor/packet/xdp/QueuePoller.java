@@ -31,14 +31,14 @@ final class QueuePoller {
   }
 
   /// Replaces the queues. Every change of the device's state must be followed by this call.
-  void setDrivers(List<QueueDriver> active, int attachment) {
+  void setDrivers(List<QueueDriver> active) {
     scheduled.forEach(driver -> driver.isScheduled = false);
     scheduled.clear();
     hasSocketChanged |= !active.equals(drivers);
     drivers = active;
     for (QueueDriver driver : drivers) {
       schedule(driver);
-      var _ = poll(driver, attachment);
+      var _ = poll(driver);
     }
     watchSockets();
   }
@@ -52,7 +52,7 @@ final class QueuePoller {
   }
 
   /// Receives a bounded number of packets, and returns it.
-  int receive(int attachment) {
+  int receive() {
     if (epoll != null) {
       for (int i = epoll.poll() - 1; i >= 0; i--) {
         schedule(drivers.get((int) epoll.data(i)));
@@ -61,7 +61,7 @@ final class QueuePoller {
     int work = 0;
     for (int left = scheduled.size(); left > 0 && work < Receiver.MAX_PER_CYCLE; left--) {
       QueueDriver driver = next();
-      Optional<QueueSession> session = poll(driver, attachment);
+      Optional<QueueSession> session = poll(driver);
       if (session.isPresent()) {
         int received = driver.receive(session.get());
         work += received;
@@ -94,9 +94,9 @@ final class QueuePoller {
     return driver;
   }
 
-  private Optional<QueueSession> poll(QueueDriver driver, int attachment) {
+  private Optional<QueueSession> poll(QueueDriver driver) {
     int previous = driver.activeAttachment();
-    Optional<QueueSession> session = driver.poll(attachment);
+    Optional<QueueSession> session = driver.poll();
     hasSocketChanged |= driver.activeAttachment() != previous || driver.isSessionStale();
     return session;
   }

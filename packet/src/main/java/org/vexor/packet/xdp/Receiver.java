@@ -58,7 +58,14 @@ final class Receiver {
   ///
   /// @param driver the interface's driver name
   void setDevice(DeviceState device, String driver) {
-    interfaceIndex = device.link().index();
+    // A kernel socket reports the bond, not its member.
+    interfaceIndex =
+        device
+            .network()
+            .link(device.link().master())
+            .filter(master -> master.kind().equals("bond"))
+            .orElse(device.link())
+            .index();
     parser.verify(ChecksumPolicy.verifies(driver, device));
   }
 

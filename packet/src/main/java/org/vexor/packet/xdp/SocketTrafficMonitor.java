@@ -233,7 +233,9 @@ final class SocketTrafficMonitor {
 
   private String cause(Reason reason) {
     if (reason == Reason.NONE && !device.allQueues()) {
-      return "they arrive on receive queues that Vexor does not use (see --queues)";
+      return "they arrive on %sreceive queues that Vexor does not use (see --queues)"
+          .formatted(
+              device.link().kind().equals("bond") && !device.isGeneric() ? "members or " : "");
     }
     if (reason == Reason.NONE && device.isGeneric()) {
       return "local processes or virtual machines send them, possibly with GSO, which"

@@ -24,12 +24,20 @@ final class Transmitter {
   private final PacketMemory memory;
   private final MemorySegment segment;
   private final XdpQueue queue;
+  private final boolean usesRing;
   private final Destinations destinations;
 
   /// The latest state of the interface. Its `carrying()` is true while AF_XDP is active.
   private DeviceState device;
 
-  Transmitter(PacketMemory memory, XdpQueue queue, Destinations destinations, DeviceState device) {
+  /// @param usesRing false to send everything through the kernel sockets
+  Transmitter(
+      PacketMemory memory,
+      XdpQueue queue,
+      Destinations destinations,
+      DeviceState device,
+      boolean usesRing) {
+    this.usesRing = usesRing;
     this.memory = memory;
     this.segment = memory.segment();
     this.queue = queue;
@@ -73,9 +81,11 @@ final class Transmitter {
     return isBound() ? sendViaXdp(port, queue.session().get().rings()) : sendViaSocket(port);
   }
 
-  /// Returns whether the queue has an AF_XDP socket that is bound to the interface.
+  /// Returns whether there is an AF_XDP socket for sending that is bound to the interface.
   private boolean isBound() {
-    return queue.session().isPresent() && queue.session().get().state() == QueueSession.State.BOUND;
+    return usesRing
+        && queue.session().isPresent()
+        && queue.session().get().state() == QueueSession.State.BOUND;
   }
 
   private int sendViaXdp(XdpPort port, QueueRings rings) {

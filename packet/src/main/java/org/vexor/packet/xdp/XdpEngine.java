@@ -4,9 +4,11 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Optional;
 import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Companion;
@@ -23,12 +25,12 @@ import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.SharedNumber;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
-import org.vexor.packet.xdp.header.FrameParser;
 import org.vexor.packet.xdp.header.HeaderWriter;
+import org.vexor.packet.xdp.internal.OverflowBalance;
 import org.vexor.packet.xdp.route.Destinations;
 
-/// An engine that uses AF_XDP on the queues of one interface. It is layered on a [SocketEngine], to
-/// which it falls back while AF_XDP is unavailable.
+/// An engine that uses AF_XDP on the queues of one interface, or of a bond's members. It is layered
+/// on a [SocketEngine], to which it falls back while AF_XDP is unavailable.
 ///
 /// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its packets.
 @API(status = API.Status.MAINTAINED)
@@ -67,19 +69,23 @@ public final class XdpEngine implements PacketEngine {
   /// The UMEM of the first queue, which has the transmit frames.
   private final PacketMemory memory;
 
-  private final List<XdpQueue> queues;
   private final QueueDriver[] drivers;
 
   private final QueuePoller poller;
 
   private final long[] nextHopBuffer = new long[2 * MAX_NEXT_HOPS];
+  private final EngineDevice[] devices;
+  private final Optional<Bond> bond;
+
+  /// The first device, whose ticks time the periodic work.
   private final XdpDevice device;
+
   private final Destinations destinations;
   private final Transmitter transmitter;
 
   private final SocketTrafficMonitor trafficMonitor;
   private final PortTable ports = new PortTable();
-  private final FrameParser parser = new FrameParser(false);
+
   private final TrafficCounters counters = new TrafficCounters();
   private DeviceState deviceState;
   private long lastDeviceTick;
@@ -93,40 +99,41 @@ public final class XdpEngine implements PacketEngine {
   private XdpEngine(
       SocketEngine socketEngine,
       EngineOptions engineOptions,
-      List<XdpQueue> queues,
-      XdpDevice device) {
+      List<EngineDevice> devices,
+      Optional<Bond> bond) {
     this.socketEngine = socketEngine;
     this.engineOptions = engineOptions;
-    memory = queues.getFirst().memory();
-    this.queues = queues;
-    this.device = device;
-    drivers =
-        IntStream.range(0, queues.size())
-            .mapToObj(
-                index ->
-                    new QueueDriver(queues.get(index), device, counters, () -> newReceiver(index)))
-            .toArray(QueueDriver[]::new);
-    deviceState = device.state();
+    this.devices = devices.toArray(EngineDevice[]::new);
+    this.bond = bond;
+    device = devices.getFirst().device;
+    List<QueueDriver> all = new ArrayList<>();
+    for (EngineDevice each : devices) {
+      for (XdpQueue queue : each.queues) {
+        int index = all.size();
+        all.add(new QueueDriver(queue, each, counters, () -> newReceiver(index, each)));
+      }
+    }
+    drivers = all.toArray(QueueDriver[]::new);
+    memory = drivers[0].queue().memory();
+    deviceState = bond.map(Bond::state).orElse(devices.getFirst().state);
     lastDeviceTick = device.ticks();
     destinations = new Destinations(deviceState.network(), deviceState.link());
-    transmitter = new Transmitter(memory, queues.getFirst(), destinations, deviceState);
+    transmitter =
+        new Transmitter(memory, drivers[0].queue(), destinations, deviceState, bond.isEmpty());
     trafficMonitor = new SocketTrafficMonitor(counters, socketEngine.counters(), deviceState);
     poller = new QueuePoller(socketEngine);
-    poller.setDrivers(findActiveDrivers(), deviceState.attachment());
+    poller.setDrivers(findActiveDrivers());
   }
 
   /// The handle of a retained frame has the index of its queue in the upper half.
-  private Receiver newReceiver(int index) {
-    var receiver =
-        new Receiver(
-            queues.get(index).memory(),
-            (long) index << Integer.SIZE,
-            ports,
-            parser,
-            engineOptions.maxPayloadBytes(),
-            counters);
-    receiver.setDevice(deviceState, device.driver());
-    return receiver;
+  private Receiver newReceiver(int index, EngineDevice owner) {
+    return new Receiver(
+        drivers[index].queue().memory(),
+        (long) index << Integer.SIZE,
+        ports,
+        owner.parser,
+        engineOptions.maxPayloadBytes(),
+        counters);
   }
 
   /// Opens an engine in the calling thread's network namespace.
@@ -142,24 +149,37 @@ public final class XdpEngine implements PacketEngine {
   /// Like [#open(XdpOptions, SocketEngine, EngineOptions)], with a clock for report timestamps.
   public static XdpEngine open(
       XdpOptions xdp, SocketEngine socketEngine, EngineOptions options, Clock clock) {
+    return create(
+        socketEngine,
+        options,
+        List.of(new EngineDevice(xdp, options, socketEngine::wakeup, clock)),
+        Optional.empty());
+  }
+
+  /// Opens an engine that receives on the members of a bond, and sends through the kernel.
+  ///
+  /// @param members the options and the buffer sizes of each member
+  /// @throws PortException if AF_XDP is unavailable on all members
+  @API(status = API.Status.INTERNAL)
+  public static XdpEngine openOnBond(
+      Link link, Map<XdpOptions, EngineOptions> members, SocketEngine socketEngine) {
+    var bond = new Bond(link, members, socketEngine::wakeup);
+    return create(
+        socketEngine, members.values().iterator().next(), bond.members, Optional.of(bond));
+  }
+
+  private static XdpEngine create(
+      SocketEngine socketEngine,
+      EngineOptions options,
+      List<EngineDevice> devices,
+      Optional<Bond> bond) {
     try {
-      List<XdpQueue> queues = MemoryPlan.of(xdp, options).queues(xdp);
-      XdpDevice device =
-          XdpDevice.join(
-              xdp.networkInterface(),
-              xdp.mode(),
-              xdp.confirmSeconds(),
-              queues,
-              socketEngine::wakeup,
-              clock);
-      try {
-        return new XdpEngine(socketEngine, options, queues, device);
-      } catch (RuntimeException e) {
-        device.leave(queues);
-        throw e;
-      }
-    } catch (KernelException e) {
-      throw PortException.of("AF_XDP on " + xdp.networkInterface(), e);
+      return new XdpEngine(socketEngine, options, devices, bond);
+    } catch (RuntimeException e) {
+      EngineDevice.leave(devices);
+      throw e instanceof KernelException failure
+          ? PortException.of("AF_XDP on " + devices.getFirst().device.name(), failure)
+          : e;
     }
   }
 
@@ -188,7 +208,9 @@ public final class XdpEngine implements PacketEngine {
     adapter.setPort(port);
     ports.add(port);
     try {
-      device.take(port.localEndpoint(), queues, portOptions);
+      for (EngineDevice each : devices) {
+        each.device.take(port.localEndpoint(), each.queues, portOptions);
+      }
     } catch (KernelException e) {
       port.close();
       throw PortException.of("AF_XDP port " + portOptions.bind(), e);
@@ -200,19 +222,25 @@ public final class XdpEngine implements PacketEngine {
     for (QueueDriver driver : drivers) {
       driver.setFilterDropCounters(port.counters());
     }
-    device.requireShreds(port.localEndpoint().port(), shredVersion);
+    for (EngineDevice each : devices) {
+      each.device.requireShreds(port.localEndpoint().port(), shredVersion);
+    }
   }
 
   /// Stops redirecting datagrams to a port that is being closed, and removes it.
   void onPortClosed(XdpPort port) {
-    device.spare(port.localEndpoint(), queues);
+    for (EngineDevice each : devices) {
+      each.device.spare(port.localEndpoint(), each.queues);
+    }
     ports.remove(port);
   }
 
   /// Confirms that the host is still reachable, so that the XDP program stays attached after
   /// [XdpOptions#confirmSeconds]. Thread-safe.
   public void confirm() {
-    device.confirm();
+    for (EngineDevice each : devices) {
+      each.device.confirm();
+    }
   }
 
   Transmitter transmitter() {
@@ -228,23 +256,28 @@ public final class XdpEngine implements PacketEngine {
     if (closed) {
       return 0;
     }
-    DeviceState latestState = device.state();
-    if (latestState.version() != deviceState.version()) {
-      deviceState = latestState;
-      transmitter.setDevice(latestState);
-      trafficMonitor.setDevice(latestState);
-      for (QueueDriver driver : drivers) {
-        driver.setDevice(latestState);
+    for (EngineDevice each : devices) {
+      if (each.refresh()) {
+        applyState();
       }
-      poller.setDrivers(findActiveDrivers(), latestState.attachment());
     }
     if (device.ticks() != lastDeviceTick) {
       tick();
     }
-    int work = poller.receive(deviceState.attachment()) + send();
+    int work = poller.receive() + send();
     int socketWork = pollSockets();
     // Send replies to socket traffic now, rather than after the next poll of the rings.
     return socketWork == 0 ? work : work + socketWork + send();
+  }
+
+  private void applyState() {
+    deviceState = bond.map(Bond::state).orElse(devices[0].state);
+    transmitter.setDevice(deviceState);
+    trafficMonitor.setDevice(deviceState);
+    for (QueueDriver driver : drivers) {
+      driver.applyState();
+    }
+    poller.setDrivers(findActiveDrivers());
   }
 
   private int send() {
@@ -258,12 +291,7 @@ public final class XdpEngine implements PacketEngine {
   }
 
   private List<QueueDriver> findActiveDrivers() {
-    int activeQueueCount = device.queues();
-    return Arrays.stream(drivers)
-        .filter(
-            driver ->
-                driver.queue().number() < activeQueueCount || driver.queue().session().isPresent())
-        .toList();
+    return Arrays.stream(drivers).filter(QueueDriver::isActive).toList();
   }
 
   /// Polls the kernel sockets. While AF_XDP is active, idle ones are polled at a limited rate.
@@ -292,10 +320,9 @@ public final class XdpEngine implements PacketEngine {
     lastDeviceTick = device.ticks();
     for (QueueDriver driver : poller.drivers()) {
       poller.schedule(driver);
-      driver.tick(deviceState.carrying());
+      driver.tick();
     }
-    if (trafficMonitor.tick(
-        packets -> device.overflow().report(queues, packets, wereSocketsDrained))) {
+    if (trafficMonitor.tick(this::settleOverflow)) {
       device.missing(
           "all datagrams for the open ports of "
               + device.name()
@@ -305,6 +332,18 @@ public final class XdpEngine implements PacketEngine {
     if (lastDeviceTick % NEXT_HOP_REPORT_TICKS == 0) {
       device.inUse(nextHopBuffer, destinations.takeUsed(nextHopBuffer));
     }
+  }
+
+  private OverflowBalance.Settlement settleOverflow(long socketPackets) {
+    long arrived = 0;
+    long lost = 0;
+    for (EngineDevice each : devices) {
+      var settled =
+          each.device.overflow().report(each.queues, socketPackets - arrived, wereSocketsDrained);
+      arrived += settled.arrived();
+      lost += settled.lost();
+    }
+    return new OverflowBalance.Settlement(arrived, lost);
   }
 
   @Override
@@ -345,19 +384,23 @@ public final class XdpEngine implements PacketEngine {
     if ((frame & SocketHandlerAdapter.SOCKET_FRAME_TAG) != 0) {
       socketEngine.release(frame & ~SocketHandlerAdapter.SOCKET_FRAME_TAG);
     } else {
-      queues.get((int) (frame >>> Integer.SIZE)).memory().receive().release((int) frame);
+      drivers[(int) (frame >>> Integer.SIZE)].queue().memory().receive().release((int) frame);
     }
   }
 
   @Override
   public BackendReport report() {
-    List<Note> notes = new ArrayList<>(device.notes());
+    List<Note> notes = new ArrayList<>(bond.map(Bond::notes).orElse(List.of()));
+    Arrays.stream(devices)
+        .flatMap(each -> each.device.notes().stream())
+        .distinct()
+        .forEach(notes::add);
     trafficMonitor.note().ifPresent(notes::add);
     trafficMonitor.overflowNote().ifPresent(notes::add);
     if (Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
       notes.add(FIREWALL_BYPASS_NOTE);
     }
-    return XdpReport.of(device, queues, socketEngine.report(), notes);
+    return XdpReport.of(List.of(devices), bond, socketEngine, notes);
   }
 
   @Override
@@ -380,7 +423,7 @@ public final class XdpEngine implements PacketEngine {
     }
     closed = true;
     poller.close();
-    device.leave(queues);
+    EngineDevice.leave(List.of(devices));
     for (QueueDriver driver : drivers) {
       driver.countDrops(driver.queue().statistics());
     }

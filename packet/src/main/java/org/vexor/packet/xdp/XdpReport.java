@@ -10,6 +10,7 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.BackendReport.Note;
+import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
@@ -19,25 +20,32 @@ import org.vexor.packet.xdp.device.XdpQueue;
 final class XdpReport {
   private XdpReport() {}
 
-  /// Returns the report of an engine that uses these queues of a device.
+  /// Returns the report of an engine that uses these devices.
   ///
-  /// @param socketReport the report of the socket engine, which is used while AF_XDP is inactive
+  /// @param sockets the socket engine, whose report is used while AF_XDP is inactive
   /// @param notes the notes for the operator, which are included only while AF_XDP is active
   static BackendReport of(
-      XdpDevice device, List<XdpQueue> queues, BackendReport socketReport, List<Note> notes) {
-    DeviceState state = device.state();
+      List<EngineDevice> devices, Optional<Bond> bond, SocketEngine sockets, List<Note> notes) {
+    XdpDevice device = devices.getFirst().device;
+    DeviceState state = bond.map(Bond::state).orElseGet(device::state);
     var nic =
         Optional.of(
             new BackendReport.Device(
-                device.name(),
-                device.driver(),
-                queues.stream()
-                    .map(XdpQueue::number)
-                    .filter(queueId -> queueId < device.queues())
+                bond.isPresent() ? state.link().name() : device.name(),
+                bond.isPresent() ? "bonding" : device.driver(),
+                devices.stream()
+                    .flatMap(
+                        each ->
+                            each.queues.stream()
+                                .map(XdpQueue::number)
+                                .filter(queueId -> queueId < each.device.queues()))
+                    .distinct()
                     .toList(),
                 device.requestedMode().label(),
                 state.mode()));
-    Map<String, Long> kernelCounters = sumStatistics(queues);
+    Map<String, Long> kernelCounters =
+        sumStatistics(devices.stream().flatMap(each -> each.queues.stream()).toList());
+    kernelCounters.put("socket_received", sockets.counters().received());
     boolean isXdpActive = state.carrying();
     if (isXdpActive) {
       return new BackendReport(
@@ -49,6 +57,7 @@ final class XdpReport {
           kernelCounters,
           notes);
     }
+    BackendReport socketReport = sockets.report();
     List<Attempt> attempts = new ArrayList<>();
     attempts.add(new Attempt(Backend.AF_XDP, state.outcome(), state.remedy()));
     attempts.addAll(socketReport.attempts());

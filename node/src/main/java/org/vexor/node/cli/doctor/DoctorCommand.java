@@ -32,6 +32,7 @@ import org.vexor.packet.doctor.State;
 import org.vexor.packet.doctor.Validator;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.BackendPreference;
+import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
@@ -58,7 +59,7 @@ import picocli.CommandLine.Spec;
       "Cluster, joined with a temporary identity: entrypoints, ports, clock, RPC methods, shreds, repair and a finalization certificate."
     },
     exitCodeList = {
-      "1:A check finds a problem, --for or the preferred HTTP version has a warning, or AF_XDP would not be chosen (unless options name a cluster or proxy)"
+      "1:A check finds a problem, --for or the preferred HTTP version has a warning, or AF_XDP is intended but unavailable (unless options name a cluster or proxy)"
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
@@ -207,6 +208,11 @@ public final class DoctorCommand implements Callable<Integer> {
                 .anyMatch(each -> each.longestName().contains("masque")));
   }
 
+  private static boolean hasIntendedBackend(Diagnosis diagnosis, NodeNetwork node) {
+    return diagnosis.isBest()
+        || (diagnosis.choice().isPresent() && PacketEngines.defaultsToSockets(node.tvu()));
+  }
+
   /// Checks what the parsed `run` would use, and returns the exit status.
   private int examine(ParseResult options, ParseResult run, DoctorOutput output)
       throws UserException, ConfigException, InterruptedException {
@@ -226,7 +232,7 @@ public final class DoctorCommand implements Callable<Integer> {
     if (format.fixScript) {
       Diagnosis diagnosis = hostDoctor().examine(node.tvu(), node.receiveThreads());
       output.print(out -> out.print(FixScript.of(diagnosis)));
-      return diagnosis.isBest() ? 0 : 1;
+      return hasIntendedBackend(diagnosis, node) ? 0 : 1;
     }
     MasqueConfig masque = node.masque().config();
     if (hasCluster) {
@@ -288,7 +294,7 @@ public final class DoctorCommand implements Callable<Integer> {
     Diagnosis diagnosis = hostDoctor().examine(node.tvu(), node.receiveThreads());
     output.print(out -> DiagnosisText.print(out, diagnosis));
     output.add(
-        needsXdp ? diagnosis.isBest() : diagnosis.choice().isPresent(),
+        needsXdp ? hasIntendedBackend(diagnosis, node) : diagnosis.choice().isPresent(),
         diagnosis.choice().isPresent()
             ? "a node can run here, but without AF_XDP"
             : "no packet backend works",

@@ -35,12 +35,13 @@ import picocli.CommandLine.Spec;
     description = {
       "Measure the packet rate, loss and CPU use of each backend.",
       "Example: vexor perf receive --listen 10.0.0.2:9000 --threads 4",
-      "Waits up to 10 minutes for one 'vexor perf send', measures AF_XDP, io_uring and UDP in turn, or only --backend, and exits. Attaching XDP can reset the NIC."
+      "Waits up to 10 minutes for one 'vexor perf send', measures UDP, io_uring and AF_XDP in turn, or only --backend, and exits. Attaching XDP can reset the NIC."
     },
     mixinStandardHelpOptions = true)
 final class PerfReceiveCommand implements Callable<Integer> {
+  /// AF_XDP is last, because detaching it can reset the link.
   static final List<BackendPreference> BACKENDS =
-      List.of(BackendPreference.AF_XDP, BackendPreference.IO_URING, BackendPreference.UDP);
+      List.of(BackendPreference.UDP, BackendPreference.IO_URING, BackendPreference.AF_XDP);
 
   private static final EngineOptions ENGINE = EngineOptions.DEFAULT.withFrames(16_384, 64);
   private static final Duration ACCEPT_TIMEOUT = Duration.ofMinutes(10);

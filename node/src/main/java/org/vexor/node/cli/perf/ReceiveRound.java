@@ -95,6 +95,7 @@ final class ReceiveRound {
     long receivedBefore = counters.received();
     long bytesBefore = counters.receivedBytes();
     long dropsBefore = engineDrops();
+    long kernelBefore = receivedThroughKernel();
     long ringBefore = ringDrops();
     long nicBefore = HostCounters.nicDrops(nic);
     HostCounters cpuBefore = HostCounters.read(threads.cpuTimeNs());
@@ -116,6 +117,12 @@ final class ReceiveRound {
       notes.add("the sender stopped early because the control connection stalled; lower --rate");
     }
     ObjectNode setup = threads.toJson();
+    if (backend == Backend.AF_XDP) {
+      long throughKernel = receivedThroughKernel() - kernelBefore;
+      setup.put("received_through_kernel", throughKernel);
+      notes.addFirst(
+          "%,d of the received packets came through the kernel".formatted(throughKernel));
+    }
     setup.put("payload_bytes", (counters.receivedBytes() - bytesBefore) / Math.max(1, received));
     return new RoundResult(setup, sent, received, nicDrops, ring, socket, cpu, notes);
   }
@@ -174,6 +181,10 @@ final class ReceiveRound {
 
   private long engineDrops() {
     return counters.totalDropped() - counters.dropped(DropReason.RECEIVE_NOT_ALLOWED);
+  }
+
+  private long receivedThroughKernel() {
+    return threads.view.report().kernelCounters().getOrDefault("socket_received", 0L);
   }
 
   private long ringDrops() {

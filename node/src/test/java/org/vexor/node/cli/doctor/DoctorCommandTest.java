@@ -1,6 +1,7 @@
 package org.vexor.node.cli.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -63,8 +64,10 @@ final class DoctorCommandTest {
           Set.of("ok", "warn", "problem", "unknown").contains(finding.path("state").asText()));
       assertTrue(!finding.path("fact").asText().isEmpty(), topic);
     }
-    // "best" is true if AF_XDP would be chosen, and "attempts" lists the backends considered.
-    assertEquals(json.path("best").asBoolean() ? 0 : 1, run.exitCode());
+    // "best" is true if AF_XDP would be chosen, but sockets are the default on this interface.
+    assertFalse(json.path("best").asBoolean());
+    assertEquals(0, run.exitCode());
+    assertEquals(1, CliRun.of("doctor", "--interface", "lo", "--xdp-mode", "native").exitCode());
     String backend = json.path("backend").asText();
     assertTrue(json.path("attempts").size() >= 2, run.out());
     String text = CliRun.of("doctor", "--interface", "lo").out();

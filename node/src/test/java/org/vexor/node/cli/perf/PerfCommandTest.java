@@ -72,8 +72,8 @@ final class PerfCommandTest {
       }
       List<String> rounds = receiver.awaitExit().out().lines().toList();
       assertEquals(3, rounds.size());
-      assertFalse(new ObjectMapper().readTree(rounds.getFirst()).path("reason").asText().isEmpty());
-      JsonNode udp = new ObjectMapper().readTree(rounds.getLast());
+      assertFalse(new ObjectMapper().readTree(rounds.getLast()).path("reason").asText().isEmpty());
+      JsonNode udp = new ObjectMapper().readTree(rounds.getFirst());
       assertEquals(2, udp.path("threads").asInt(), udp::toString);
       assertEquals(100, udp.path("payload_bytes").asInt());
       assertEquals(0.2, udp.path("seconds").asDouble());

@@ -38,19 +38,23 @@ final class PerfOnXdpTest {
   }
 
   @Test
-  void countsReconcileAfterTheLinkWasDown() throws Exception {
+  void afXdpIsMeasuredAfterTheLinkWasDown() throws Exception {
     try (var hosts = VirtualHosts.create("vxperf");
         var receiver = startReceiver(hosts, "--json --xdp-mode=native");
         var sender = startSender(hosts, "--json")) {
-      receiver.await(() -> hosts.right().ip("link", "show", "v0").contains("xdp"));
+      receiver.await(() -> hosts.right().ip("link", "show", "v0").contains("prog/xdp"));
       String _ = hosts.left().ip("link", "set", "v0", "down");
       Thread.sleep(2000);
       String _ = hosts.left().ip("link", "set", "v0", "up");
       assertEquals(0, sender.awaitExit(), sender.err()::toString);
       assertEquals(0, receiver.awaitExit(), receiver.err()::toString);
       assertEquals(3, receiver.out().size());
-      // The outage can overlap the first measurement.
-      for (String line : receiver.out().subList(1, 3)) {
+      JsonNode xdp = new ObjectMapper().readTree(receiver.out().getLast());
+      assertTrue(
+          xdp.path("received").asLong() > xdp.required("received_through_kernel").asLong(),
+          xdp::toString);
+      // The outage can overlap that last measurement.
+      for (String line : receiver.out().subList(0, 2)) {
         JsonNode round = new ObjectMapper().readTree(line);
         assertTrue(round.path("received").asLong() > 0, line);
         assertEquals(0, round.path("lost").path("unexplained").asLong(), line);

@@ -1,5 +1,6 @@
 package org.vexor.packet.xdp.device;
 
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /// The XDP features that [DeviceMode#AUTO] may use with a given driver and kernel, and the reason.
@@ -9,7 +10,7 @@ import org.apiguardian.api.API;
 /// other traffic. Zero-copy is never selected automatically, because Vexor has not been tested with
 /// it on a physical NIC.
 ///
-/// @param nativeMode whether native XDP is used automatically
+/// @param nativeMode whether AF_XDP prefers native XDP; see also [#whyOnRequest]
 /// @param multiBuffer whether a program that accepts jumbo frames may be attached in native mode
 /// @param evidence the reason for this policy, for operators
 @API(status = API.Status.INTERNAL)
@@ -21,6 +22,28 @@ public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evide
   /// Returns the policy for a driver on the running kernel.
   public static DriverPolicy of(String driver) {
     return of(driver, System.getProperty("os.version", ""));
+  }
+
+  /// Returns what native mode costs the host's other traffic with a driver, if that is known.
+  public static Optional<String> cost(String driver) {
+    return switch (driver) {
+      // igb_xdp_setup, ixgbe_xdp_setup, igc_xdp_set_prog
+      case "igb", "ixgbe", "igc" ->
+          Optional.of("native XDP on " + driver + " takes the link down at every start and stop");
+      // virtnet_clear_guest_offloads, veth_xdp_set
+      case "virtio_net", "veth" ->
+          Optional.of(
+              "native XDP on "
+                  + driver
+                  + " turns offloads off, so all incoming TCP traffic takes more CPU");
+      default -> Optional.empty();
+    };
+  }
+
+  /// Returns why a driver gets native mode only if AF_XDP is requested, although that mode works.
+  /// The cost on veth is accepted, since it affects only the node's own container.
+  public static Optional<String> whyOnRequest(String driver) {
+    return cost(driver).filter(_ -> of(driver).nativeMode() && !driver.equals("veth"));
   }
 
   static DriverPolicy of(String driver, String kernelVersion) {

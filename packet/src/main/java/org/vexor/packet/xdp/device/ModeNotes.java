@@ -13,7 +13,8 @@ import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// Creates notes for the operator about the XDP mode of an interface. In generic mode, a note says
 /// why native mode is not used and, if known, how to enable it, and another states the cost. In
-/// native mode, a note warns if [DriverPolicy] does not consider that mode safe for the driver.
+/// native mode, a note warns if [DriverPolicy] does not consider that mode safe for the driver, and
+/// another states any cost.
 final class ModeNotes {
   private ModeNotes() {}
 
@@ -23,9 +24,14 @@ final class ModeNotes {
   static List<Note> of(ModeFallback modes, Link link, String driver, boolean isUpperDevice) {
     DriverPolicy policy = DriverPolicy.of(driver);
     if (modes.current().attach() != XdpMode.GENERIC) {
-      return policy.nativeMode()
-          ? List.of()
-          : List.of(new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"));
+      return Stream.concat(
+              Stream.of(
+                      new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"))
+                  .filter(_ -> !policy.nativeMode()),
+              DriverPolicy.cost(driver)
+                  .map(cost -> new Note(cost, "--backend io_uring avoids that"))
+                  .stream())
+          .toList();
     }
     var cost =
         new Note(

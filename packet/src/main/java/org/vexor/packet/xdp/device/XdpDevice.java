@@ -13,6 +13,7 @@ import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.packet.xdp.internal.OverflowBalance;
 
 /// A network interface on which this process's engines use AF_XDP.
@@ -43,7 +44,7 @@ public final class XdpDevice {
 
   /// Registers an engine with an interface of the calling thread's network namespace. Opens an
   /// AF_XDP socket ([QueueSession]) on each of its active queues, and attaches the XDP program if
-  /// this is the first engine.
+  /// this is the first engine. If that resets the link, it waits until the link is back.
   ///
   /// @param confirmSeconds the program is detached after this timeout unless [#confirm] is called;
   ///   0 disables the timeout. Only the first engine's value is used
@@ -82,11 +83,17 @@ public final class XdpDevice {
                 .formatted(key.name, mode.label(), requestedMode.label()),
             "use the same XDP mode for all engines of an interface");
       }
-      supervisor.add(member);
-      overflow.add(member.queues());
       if (isFirstEngine) {
-        supervisor.start();
+        new LinkReset(key.name)
+            .attach(
+                () -> {
+                  supervisor.add(member);
+                  supervisor.start();
+                });
+      } else {
+        supervisor.add(member);
       }
+      overflow.add(member.queues());
     } catch (RuntimeException e) {
       if (isFirstEngine) {
         OPEN_DEVICES.remove(key);

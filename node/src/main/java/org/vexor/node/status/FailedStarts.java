@@ -1,0 +1,103 @@
+package org.vexor.node.status;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.vexor.base.internal.StoredFiles;
+import org.vexor.packet.PortException;
+import org.vexor.packet.xdp.internal.LinkReset;
+import org.vexor.runtime.io.FileFailure;
+
+/// Keeps a service that is restarted in a loop from resetting its NIC at every start. A file counts
+/// the resets by consecutive starts, and an orderly exit deletes it. Thread-safe.
+public final class FailedStarts implements LinkReset.Guard {
+  private static final System.Logger LOG = System.getLogger(FailedStarts.class.getName());
+  private static final int MAX_RESETS = 3;
+
+  /// Starts that are further apart are not consecutive.
+  private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
+
+  private final StatusDirectory directory;
+  private final Set<Path> files = ConcurrentHashMap.newKeySet();
+
+  FailedStarts(StatusDirectory directory) {
+    this.directory = directory;
+  }
+
+  /// Guards this process, with files in the runtime directory of its systemd unit or its user.
+  ///
+  /// @param hasFailed whether the process exits because of a failure
+  public static void install(BooleanSupplier hasFailed) {
+    String unitDirectory = System.getenv().getOrDefault("RUNTIME_DIRECTORY", "");
+    var guard =
+        new FailedStarts(
+            unitDirectory.isEmpty()
+                ? StatusDirectory.ofThisUser()
+                : new StatusDirectory(Path.of(unitDirectory, "xdp")));
+    LinkReset.install(guard);
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  if (!hasFailed.getAsBoolean()) {
+                    guard.clear();
+                  }
+                }));
+  }
+
+  @Override
+  public void check(String name) {
+    if (Files.isRegularFile(file(name)) && addResets(name, 0) >= MAX_RESETS) {
+      throw new PortException(
+          "%s starts in a row have reset the link of %s and then failed"
+              .formatted(MAX_RESETS, name),
+          "correct that failure, delete " + file(name) + " and restart");
+    }
+  }
+
+  @Override
+  public void onReset(String name) {
+    long _ = addResets(name, 1);
+  }
+
+  private Path file(String name) {
+    return directory.path().resolve(name + ".resets");
+  }
+
+  /// Records a start, and returns the number of resets, which is the size of the file.
+  private long addResets(String name, int count) {
+    Path file = file(name);
+    try {
+      directory.createIfMissing();
+      boolean isConsecutive =
+          StoredFiles.exists(file)
+              && Files.getLastModifiedTime(file)
+                  .toInstant()
+                  .plus(MAX_INTERVAL)
+                  .isAfter(Instant.now());
+      int resets = Math.clamp(isConsecutive ? Files.size(file) + count : count, 0, MAX_RESETS);
+      files.add(Files.write(file, new byte[resets]));
+      return resets;
+    } catch (IOException | StatusException e) {
+      LOG.log(Level.WARNING, "cannot count link resets in " + file + ": " + e.getMessage());
+      return 0;
+    }
+  }
+
+  /// Records that this start has not failed.
+  void clear() {
+    for (Path file : files) {
+      try {
+        Files.deleteIfExists(file);
+      } catch (IOException e) {
+        LOG.log(Level.WARNING, "cannot delete " + file + ": " + FileFailure.reason(e));
+      }
+    }
+  }
+}

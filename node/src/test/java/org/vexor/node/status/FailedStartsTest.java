@@ -1,0 +1,46 @@
+package org.vexor.node.status;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.packet.PortException;
+
+final class FailedStartsTest {
+  @TempDir private Path directory;
+
+  private FailedStarts start() {
+    var guard = new FailedStarts(new StatusDirectory(directory));
+    guard.check("eth0");
+    guard.onReset("eth0");
+    return guard;
+  }
+
+  @Test
+  void theFourthFailedStartInARowLeavesTheLinkAlone() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      start();
+    }
+    assertThrows(PortException.class, this::start);
+    Path file = directory.resolve("eth0.resets");
+    assertTrue(assertThrows(PortException.class, this::start).remedy().contains(file.toString()));
+
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofMinutes(11))));
+    assertDoesNotThrow(this::start);
+  }
+
+  @Test
+  void orderlyRestartsDoNotCount() {
+    for (int i = 0; i < 5; i++) {
+      assertDoesNotThrow(this::start).clear();
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package org.vexor.packet.xdp;
+
+import java.time.Clock;
+import java.util.List;
+import org.vexor.linux.KernelException;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PortException;
+import org.vexor.packet.xdp.device.DeviceState;
+import org.vexor.packet.xdp.device.XdpDevice;
+import org.vexor.packet.xdp.device.XdpQueue;
+import org.vexor.packet.xdp.header.FrameParser;
+import org.vexor.packet.xdp.internal.LinkReset;
+
+/// An engine's queues on one device: its interface, or one member of its bond. Confined to the
+/// engine's thread, except for the final fields.
+final class EngineDevice {
+  final XdpDevice device;
+  final List<XdpQueue> queues;
+
+  /// Each device has its own, since the driver decides whether checksums are verified.
+  final FrameParser parser = new FrameParser(false);
+
+  /// The state that the engine has applied.
+  DeviceState state;
+
+  /// Joins the device.
+  ///
+  /// @throws PortException if AF_XDP is unavailable there; nothing stays open then
+  EngineDevice(XdpOptions xdp, EngineOptions options, Runnable wake, Clock clock) {
+    try {
+      queues = MemoryPlan.of(xdp, options).queues(xdp);
+    } catch (KernelException e) {
+      throw PortException.of("AF_XDP on " + xdp.networkInterface(), e);
+    }
+    device =
+        XdpDevice.join(
+            xdp.networkInterface(), xdp.mode(), xdp.confirmSeconds(), queues, wake, clock);
+    state = device.state();
+  }
+
+  /// Takes the device's latest state, and returns whether it is new.
+  boolean refresh() {
+    DeviceState latest = device.state();
+    if (latest.version() == state.version()) {
+      return false;
+    }
+    state = latest;
+    return true;
+  }
+
+  /// Leaves the devices one at a time, so that a bond keeps a working member.
+  static void leave(List<EngineDevice> devices) {
+    for (EngineDevice each : devices.subList(0, devices.size() - 1)) {
+      var reset = new LinkReset(each.device.name());
+      each.device.leave(each.queues);
+      reset.awaitAfterDetach();
+    }
+    devices.getLast().device.leave(devices.getLast().queues);
+  }
+}

@@ -1,0 +1,32 @@
+package org.vexor.packet.xdp.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+@RequiresRoot
+final class LinkResetTest {
+  @Test
+  void anAttachEndsWhenTheCarrierAndTheAddressAreBack() {
+    try (var hosts = VirtualHosts.create("link-reset");
+        var _ = NetworkNamespace.enter(hosts.left().path())) {
+      var reset = new LinkReset("v0");
+      reset.attach(
+          () -> {
+            hosts.right().ip("link", "set", "v0", "down");
+            hosts.left().ip("address", "del", "10.77.0.1/24", "dev", "v0");
+            assertEquals(List.of("address 10.77.0.1", "carrier"), reset.missing());
+            hosts.right().ip("link", "set", "v0", "up");
+            CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
+                .execute(() -> hosts.left().ip("address", "add", "10.77.0.1/24", "dev", "v0"));
+          });
+      assertEquals(List.of(), reset.missing());
+    }
+  }
+}
