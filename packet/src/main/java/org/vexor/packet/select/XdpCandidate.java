@@ -264,7 +264,10 @@ final class XdpCandidate implements Candidate {
           nestedAttempts);
     } catch (PortException e) {
       sockets.close();
-      if (target.isBond()
+      boolean isRefusedByDriver =
+          e.getCause() instanceof KernelException refusal && refusal.call().equals("bpf");
+      if (isRefusedByDriver
+          && target.isBond()
           && selection.xdpMode() == DeviceMode.AUTO
           && !XdpTarget.isAutomatic(selection)) {
         return open(selection.withXdpMode(DeviceMode.GENERIC));
@@ -274,8 +277,7 @@ final class XdpCandidate implements Candidate {
           instanceof Prospect.Closed(Backend _, String cause, String remedy)) {
         throw new PortException(cause, remedy, e);
       }
-      boolean isRefusedByDriver =
-          e.getCause() instanceof KernelException cause && cause.call().equals("bpf");
+
       DeviceFacts device = target.devices().getFirst();
       throw XdpTarget.isAutomatic(selection) && isRefusedByDriver
           ? new PortException(

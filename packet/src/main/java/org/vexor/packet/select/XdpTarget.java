@@ -41,7 +41,10 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   private static XdpTarget of(Selection selection, Link link, String reason, List<Link> links) {
     HostFiles files = Surroundings.here().files();
     DeviceMode mode = isAutomatic(selection) ? DeviceMode.NATIVE : selection.xdpMode();
-    if (link.kind().equals("bond") && link.master() == 0 && mode != DeviceMode.GENERIC) {
+    if (link.kind().equals("bond")
+        && link.master() == 0
+        && link.xdpProgramId() == 0
+        && mode != DeviceMode.GENERIC) {
       List<DeviceFacts> members =
           links.stream()
               .filter(member -> member.master() == link.index())

@@ -48,7 +48,7 @@ final class EngineDevice {
     return true;
   }
 
-  /// Leaves the devices one at a time, so that a bond keeps a working member.
+  /// Leaves the devices one at a time, so that brief resets of a bond's members do not overlap.
   static void leave(List<EngineDevice> devices) {
     for (EngineDevice each : devices.subList(0, devices.size() - 1)) {
       var reset = new LinkReset(each.device.name());

@@ -140,6 +140,15 @@ final class XdpMembersTest {
   }
 
   @Test
+  void theLastWorkingMemberIsNotAttached() {
+    peer.ip("link", "set", "m0", "down");
+    peer.ip("link", "set", "m2", "down");
+    XdpEngine engine = open(0);
+    assertFalse(host.ip("link", "show", "m1").contains("prog/xdp"));
+    assertFalse(arrivesByXdp("m1", openPort(engine)));
+  }
+
+  @Test
   void theKernelSocketCoversAMemberThatRefusesXdp() {
     XdpEngine engine = open(9_999);
     PacketPort port = openPort(engine);

@@ -251,8 +251,7 @@ public final class DoctorCommand implements Callable<Integer> {
           node.tvu().preference() == BackendPreference.UDP
               || node.tvu().preference() == BackendPreference.IO_URING
               || (masque.enabled() && masque.hasBoundPorts());
-      boolean needsXdp =
-          !namesProxy && !hasAny(options, CLUSTER_OPTIONS) && !(hasCluster && avoidsXdp);
+      boolean needsXdp = !namesProxy && !hasAny(options, CLUSTER_OPTIONS) && !avoidsXdp;
       examineHost(output, namesProxy ? "host" : "", node, needsXdp);
     }
     if (proxy.isPresent()) {

@@ -89,7 +89,7 @@ public final class LinkReset {
   }
 
   /// Returns what the link has lost since this object was created.
-  public List<String> missing() {
+  List<String> missing() {
     Set<String> current = read().features();
     return before.features().stream().filter(feature -> !current.contains(feature)).toList();
   }
