@@ -54,6 +54,8 @@ public final class LedgerRepair implements Agent {
   /// After a failure, readers get a gap at once for this long, instead of causing another repair.
   private static final long FAILURE_MEMORY_NS = TimeUnit.MINUTES.toNanos(5);
 
+  private static final long OFFLINE_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
+
   private final StoreContent content;
   private final ShredSink store;
   private final Optional<RepairDesk> desk;
@@ -76,6 +78,11 @@ public final class LedgerRepair implements Agent {
 
   /// Whether peers serve neither the oldest nor the newest blocks, so that the rest are given up.
   private boolean isGivingUp;
+
+  private Optional<ChainEntry> chainEnd;
+
+  /// When the finalized chain last advanced; empty until it has.
+  private OptionalLong advancedNs = OptionalLong.empty();
 
   private long lastServedNs;
   private long lastFailureNs;
@@ -111,6 +118,7 @@ public final class LedgerRepair implements Agent {
       LongSupplier clockNs) {
     this.diskKeepsUp = diskKeepsUp;
     this.content = content;
+    chainEnd = content.finality().last();
     this.store = store;
     this.desk = desk;
     this.clockNs = clockNs;
@@ -142,8 +150,11 @@ public final class LedgerRepair implements Agent {
     long elapsedNs = nowNs - nextCheckNs + CHECK_INTERVAL_NS;
     nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     desk.ifPresent(this::supplyStoredBlocks);
-    if (!diskKeepsUp.getAsBoolean()) {
+    boolean isSuspended = !diskKeepsUp.getAsBoolean();
+    if (isOffline(nowNs) || isSuspended) {
       fetchDeadlinesNs.replaceAll((_, deadlineNs) -> deadlineNs + elapsedNs);
+    }
+    if (isSuspended) {
       committedByNs.replaceAll((_, deadlineNs) -> deadlineNs + elapsedNs);
       return 0;
     }
@@ -174,6 +185,16 @@ public final class LedgerRepair implements Agent {
     }
     publishFetches();
     return 0;
+  }
+
+  /// If finality has stopped, the node may be cut off, so missing responses prove nothing.
+  private boolean isOffline(long nowNs) {
+    Optional<ChainEntry> last = content.finality().last();
+    if (!last.equals(chainEnd)) {
+      chainEnd = last;
+      advancedNs = OptionalLong.of(nowNs);
+    }
+    return nowNs - advancedNs.orElse(nowNs) >= OFFLINE_AFTER_NS;
   }
 
   private void onTimeout(BlockRef block, long nowNs) {

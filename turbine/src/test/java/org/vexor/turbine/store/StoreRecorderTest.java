@@ -193,12 +193,21 @@ final class StoreRecorderTest {
   }
 
   @Test
-  void manyBlocksThatNoPeerServesAreGivenUpAfterTwoTimeouts() throws IOException {
+  void manyBlocksThatNoPeerServesAreGivenUpAfterTwoTimeoutsWhileOnline() throws IOException {
     var repair =
         new LedgerRepair(store.content(), recorder, Optional.of(new RepairDesk()), () -> nowNs);
     storeFinalized(winner);
     LongStream.rangeClosed(101, 140).forEach(slot -> assertTrue(finalizeUnwritten(slot)));
+    for (int second = 0; second < 600; second++, nowNs += 1_000_000_000) {
+      repair.doWork();
+    }
+    assertEquals(0, repair.lost());
     for (int step = 0; step < 123 * 50; step++, nowNs += 20_000_000) {
+      if (step % 50 == 0) {
+        recorder.finalized(
+            new ChainEntry.Gap(141 + step, 190 + step, ChainEntry.Reason.UNAVAILABLE));
+        recorder.doWork();
+      }
       store.content().reportDamaged(101); // as a reader does
       repair.doWork();
     }
