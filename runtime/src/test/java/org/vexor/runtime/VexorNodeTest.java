@@ -185,8 +185,9 @@ final class VexorNodeTest {
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
       assertTrue(row.reason().contains("thread " + thread + " has been stalled"), row.reason());
-      assertEquals(
-          !thread.equals("epochs"), node.notReadyReason().orElseThrow().contains("stalled"));
+      boolean mayBlock =
+          Set.of("epochs", "ledger", "ledger-repair", "serve-repair").contains(thread);
+      assertEquals(!mayBlock, node.notReadyReason().orElseThrow().contains("stalled"));
 
       killed.countDown();
       var failure = assertThrows(ExecutionException.class, () -> node.termination().get());
