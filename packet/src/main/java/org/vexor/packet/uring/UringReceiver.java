@@ -136,11 +136,14 @@ final class UringReceiver {
     buffers.ledger().reclaim();
     int datagramCount = 0;
     boolean hasMoreWork = true;
-    while (hasMoreWork && datagramCount < MAX_PER_CYCLE) {
+    for (int pass = 0; hasMoreWork && datagramCount < MAX_PER_CYCLE; pass++) {
       prepare();
       int batchCount = handleCompletions();
       datagramCount += batchCount;
-      hasMoreWork = batchCount > 0 && !closed && (ring.needsEnter() || !allArmed);
+      // The only completion may be the end of a request that ran out of buffers. Its socket still
+      // has datagrams, so a result of 0 would be untrue.
+      boolean hasJustEnded = pass == 0 && !allArmed;
+      hasMoreWork = (batchCount > 0 || hasJustEnded) && !closed && (ring.needsEnter() || !allArmed);
     }
     return datagramCount;
   }

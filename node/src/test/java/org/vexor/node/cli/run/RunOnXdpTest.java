@@ -119,7 +119,9 @@ final class RunOnXdpTest {
       node.terminate();
       String summary = node.awaitErr(line -> line.startsWith("datagrams "));
       assertTrue(summary.endsWith("+ dropped 0"), summary);
-      assertEquals(OptionalLong.empty(), firstLoggedNumber("lost before that: (\\d+) .*", node));
+      assertEquals(
+          List.of(),
+          node.err().stream().filter(line -> line.startsWith("lost before that")).toList());
     }
   }
 
