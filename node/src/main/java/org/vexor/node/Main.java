@@ -13,6 +13,7 @@ import org.vexor.base.net.Connector;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.process.SystemTrust;
+import org.vexor.node.process.Systemd;
 import org.vexor.node.status.FailedStarts;
 
 /// The entry point of `vexor`.
@@ -72,7 +73,8 @@ public final class Main {
     preferLibraryPath();
     SystemTrust.install();
     Connector.install(new OutboundRouter(System.getenv()));
-    FailedStarts.install(() -> hasFailed);
+    // systemd ends a start that hangs with SIGTERM, which otherwise is an orderly exit.
+    FailedStarts.install(() -> hasFailed || Systemd.isStarting());
     int status = VexorCommand.commandLineFor(arguments).execute(arguments);
     if (status != 0) {
       hasFailed = true;

@@ -45,7 +45,7 @@ public final class FailedStarts implements LinkReset.Guard {
         .addShutdownHook(
             new Thread(
                 () -> {
-                  if (!hasFailed.getAsBoolean()) {
+                  if (!guard.files.isEmpty() && !hasFailed.getAsBoolean()) {
                     guard.clear();
                   }
                 }));

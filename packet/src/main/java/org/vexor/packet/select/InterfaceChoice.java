@@ -22,7 +22,12 @@ sealed interface InterfaceChoice {
   ///
   /// @param outcome the reason, for reports
   /// @param remedy a suggested fix, or empty
-  record None(String outcome, String remedy) implements InterfaceChoice {}
+  /// @param lacksEthernet whether the interface is known, but has no Ethernet headers
+  record None(String outcome, String remedy, boolean lacksEthernet) implements InterfaceChoice {
+    None(String outcome, String remedy) {
+      this(outcome, remedy, false);
+    }
+  }
 
   /// An IPv4 documentation address (RFC 5737). It normally has no specific route, so looking it up
   /// finds the default route.
@@ -133,7 +138,8 @@ sealed interface InterfaceChoice {
     if (!isEthernet(link)) {
       return new None(
           "interface " + link.name() + " (" + why + ") is not an Ethernet device",
-          "bind an address of an Ethernet interface");
+          "bind an address of an Ethernet interface",
+          /* lacksEthernet= */ true);
     }
     return new Chosen(link, why);
   }

@@ -200,7 +200,8 @@ final class XdpCandidate implements Candidate {
   static boolean defaultsToSockets(Selection selection) {
     try {
       return XdpTarget.isAutomatic(selection)
-          && (XdpTarget.of(selection).whyOnRequest().isPresent()
+          && (XdpTarget.lacksEthernet(selection)
+              || XdpTarget.of(selection).whyOnRequest().isPresent()
               || (selection.queues() instanceof QueueChoice.Auto
                   && plan(selection, 1).isEmpty())); // a validator needs the interface
     } catch (PortException | KernelException _) {

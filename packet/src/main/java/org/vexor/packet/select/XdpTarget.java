@@ -26,13 +26,9 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   ///
   /// @throws PortException if no interface can be chosen
   static XdpTarget of(Selection selection) {
-    NetworkSnapshot network;
-    try (NetworkReader reader = NetworkReader.open()) {
-      network = reader.read();
-    }
-    return switch (InterfaceChoice.of(network, selection.bind(), selection.networkInterface())) {
-      case InterfaceChoice.None(String outcome, String remedy) ->
-          throw new PortException(outcome, remedy);
+    NetworkSnapshot network = readNetwork();
+    return switch (choose(selection, network)) {
+      case InterfaceChoice.None none -> throw new PortException(none.outcome(), none.remedy());
       case InterfaceChoice.Chosen(Link link, String reason) ->
           of(selection, link, reason, network.links());
     };
@@ -57,6 +53,22 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
       }
     }
     return new XdpTarget(link, reason, List.of(DeviceFacts.read(link, files)), mode);
+  }
+
+  /// Whether the packets arrive on an interface without Ethernet headers, such as a VPN's.
+  static boolean lacksEthernet(Selection selection) {
+    return choose(selection, readNetwork()) instanceof InterfaceChoice.None none
+        && none.lacksEthernet();
+  }
+
+  private static InterfaceChoice choose(Selection selection, NetworkSnapshot network) {
+    return InterfaceChoice.of(network, selection.bind(), selection.networkInterface());
+  }
+
+  private static NetworkSnapshot readNetwork() {
+    try (NetworkReader reader = NetworkReader.open()) {
+      return reader.read();
+    }
   }
 
   /// Whether nothing requests AF_XDP, which rules out generic mode.

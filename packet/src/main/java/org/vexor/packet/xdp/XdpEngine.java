@@ -108,6 +108,7 @@ public final class XdpEngine implements PacketEngine {
     device = devices.getFirst().device;
     List<QueueDriver> all = new ArrayList<>();
     for (EngineDevice each : devices) {
+      each.device.startConfirmationTimeout();
       for (XdpQueue queue : each.queues) {
         int index = all.size();
         all.add(new QueueDriver(queue, each, counters, () -> newReceiver(index, each)));

@@ -1,19 +1,25 @@
 package org.vexor.packet.select;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.linux.ethtool.DriverInfo;
 import org.vexor.linux.netlink.Link;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
 
 @EnabledOnOs(OS.LINUX)
 final class XdpTargetTest {
@@ -33,6 +39,21 @@ final class XdpTargetTest {
         "",
         List.of(),
         -1);
+  }
+
+  @Test
+  @RequiresRoot
+  void socketsAreTheDefaultOnATunDevice() {
+    try (var hosts = VirtualHosts.create("xdp-target");
+        var _ = NetworkNamespace.enter(hosts.left().path())) {
+      hosts.left().ip("tuntap", "add", "dev", "tun0", "mode", "tun");
+      hosts.left().ip("address", "add", "10.97.0.2/24", "dev", "tun0");
+
+      assertTrue(
+          PacketEngines.defaultsToSockets(Selection.automatic(Endpoint.parse("10.97.0.2:9000"))));
+      assertFalse(
+          PacketEngines.defaultsToSockets(Selection.automatic(Endpoint.parse("10.97.0.3:9000"))));
+    }
   }
 
   /// Several drivers are those of a bond's members.

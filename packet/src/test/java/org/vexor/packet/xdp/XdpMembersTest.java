@@ -66,11 +66,13 @@ final class XdpMembersTest {
   }
 
   private XdpEngine open(int secondQueue) {
+    return open(XdpOptions.on("m0"), XdpOptions.on("m1").withQueues(List.of(secondQueue)));
+  }
+
+  private XdpEngine open(XdpOptions first, XdpOptions second) {
     Map<XdpOptions, EngineOptions> members = new LinkedHashMap<>();
-    members.put(XdpOptions.on("m0").withMode(DeviceMode.NATIVE), XdpLab.ENGINE_OPTIONS);
-    members.put(
-        XdpOptions.on("m1").withMode(DeviceMode.NATIVE).withQueues(List.of(secondQueue)),
-        XdpLab.ENGINE_OPTIONS);
+    members.put(first.withMode(DeviceMode.NATIVE), XdpLab.ENGINE_OPTIONS);
+    members.put(second.withMode(DeviceMode.NATIVE), XdpLab.ENGINE_OPTIONS);
     return lab.register(
         XdpLab.inNamespace(
             host,
@@ -137,6 +139,21 @@ final class XdpMembersTest {
     lab.await(() -> engine.report().backend() == Backend.UDP, "the fallback");
     host.ip("link", "set", "m1", "master", "br0");
     lab.await(() -> arrivesByXdp("m1", port), "the member's return");
+  }
+
+  @Test
+  void aLateConfirmationDoesNotResetAllMembers() {
+    XdpEngine engine = open(XdpOptions.on("m0").withConfirmation(1), XdpOptions.on("m1"));
+    awaitNote(engine, "not confirmed within 1 s");
+
+    engine.confirm();
+    peer.ip("link", "set", "m1", "down");
+    lab.await(() -> engine.report().backend() == Backend.UDP, "the fallback");
+    peer.ip("link", "set", "m1", "up");
+    awaitNote(engine, "member m1: AF_XDP");
+
+    assertFalse(host.ip("link", "show", "m0").contains("prog/xdp"));
+    assertFalse(engine.report().toText().contains("press Enter"));
   }
 
   @Test

@@ -48,7 +48,7 @@ public final class Confirmation {
       } while (nextByte >= 0 && nextByte != '\n');
       if (nextByte == '\n') {
         PacketEngines.confirm(engine);
-        messages.println("confirmed: keeping AF_XDP");
+        messages.println("confirmed");
         messages.flush();
       }
     } catch (IOException e) {

@@ -330,7 +330,7 @@ final class PrivilegedOptionsTest {
             "--backend=af_xdp",
             "--xdp-confirm=600")) {
       command.awaitErr(line -> line.startsWith("press Enter within 600 s"));
-      command.awaitErr("confirmed: keeping AF_XDP"::equals);
+      command.awaitErr("confirmed"::equals);
       int _ = command.terminate();
     }
   }

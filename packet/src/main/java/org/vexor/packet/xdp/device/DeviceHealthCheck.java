@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.vexor.base.text.ShellWord;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
@@ -10,7 +11,10 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 final class DeviceHealthCheck {
   private final String interfaceName;
   private final int confirmSeconds;
-  private final long confirmDeadlineNs;
+  private volatile OptionalLong confirmDeadlineNs = OptionalLong.empty();
+
+  /// A late confirmation is ignored on a bond, because it would reset all members at once.
+  private boolean hasExpiredOnBond;
 
   /// Whether [#confirm] was called, or no confirmation is required.
   private volatile boolean confirmed;
@@ -31,13 +35,25 @@ final class DeviceHealthCheck {
     this.interfaceName = interfaceName;
     this.confirmSeconds = confirmSeconds;
     confirmed = confirmSeconds == 0;
-    confirmDeadlineNs = System.nanoTime() + confirmSeconds * 1_000_000_000L;
+  }
+
+  /// Starts the confirmation timeout, unless it has started. Thread-safe.
+  void startConfirmationTimeout() {
+    if (confirmDeadlineNs.isEmpty()) {
+      confirmDeadlineNs = OptionalLong.of(System.nanoTime() + confirmSeconds * 1_000_000_000L);
+    }
   }
 
   /// Confirms that the host is still reachable, which cancels the confirmation timeout.
   /// Thread-safe.
   void confirm() {
     confirmed = true;
+  }
+
+  private boolean isConfirmationOverdue() {
+    return !confirmed
+        && confirmDeadlineNs.isPresent()
+        && System.nanoTime() - confirmDeadlineNs.getAsLong() >= 0;
   }
 
   /// Records that AF_XDP receives no packets, so that every later [#check] requests that AF_XDP be
@@ -59,11 +75,15 @@ final class DeviceHealthCheck {
   /// @param attachment the loaded XDP program, if any
   DeviceProblem check(
       NetworkSnapshot network, int activeQueueCount, Optional<Attachment> attachment) {
-    if (!confirmed && System.nanoTime() - confirmDeadlineNs >= 0) {
+    Optional<Link> foundLink = network.link(interfaceName);
+    if (hasExpiredOnBond || isConfirmationOverdue()) {
+      hasExpiredOnBond |= foundLink.filter(link -> link.master() != 0).isPresent();
       return new DeviceProblem(
           DeviceProblem.Kind.ENDED,
           "connectivity to this host was not confirmed within " + confirmSeconds + " s",
-          "if the host stayed reachable, press Enter to reattach the XDP program, or restart without --xdp-confirm");
+          "if the host stayed reachable, "
+              + (hasExpiredOnBond ? "" : "press Enter to reattach the XDP program, or ")
+              + "restart without --xdp-confirm");
     }
     if (!disableReason.isEmpty()) {
       return new DeviceProblem(
@@ -71,7 +91,6 @@ final class DeviceHealthCheck {
           "AF_XDP receives no packets on " + interfaceName + ": " + disableReason,
           "if they arrive on another interface, restart with --interface NAME");
     }
-    Optional<Link> foundLink = network.link(interfaceName);
     if (foundLink.isEmpty()) {
       return needsRebuild("interface " + interfaceName + " was removed");
     }

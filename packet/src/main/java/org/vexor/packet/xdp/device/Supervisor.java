@@ -116,6 +116,10 @@ final class Supervisor implements AutoCloseable {
     monitor.wakeup();
   }
 
+  void startConfirmationTimeout() {
+    healthCheck.startConfirmationTimeout();
+  }
+
   void confirm() {
     healthCheck.confirm();
     monitor.wakeup();

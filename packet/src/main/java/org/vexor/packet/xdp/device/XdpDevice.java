@@ -155,6 +155,12 @@ public final class XdpDevice {
     supervisor.redirectRules().requireShreds(port, shredVersion);
   }
 
+  /// Starts the timeout given to [#join]. Call it when all devices are attached, since nobody can
+  /// confirm while a link is being reset.
+  public void startConfirmationTimeout() {
+    supervisor.startConfirmationTimeout();
+  }
+
   /// Confirms that the host is still reachable, which cancels the timeout given to [#join].
   public void confirm() {
     supervisor.confirm();
