@@ -15,7 +15,7 @@ import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.runtime.io.FileFailure;
 
 /// Keeps a service that is restarted in a loop from resetting its NIC at every start. A file counts
-/// the resets by consecutive starts, and an orderly exit deletes it. Thread-safe.
+/// the resets by consecutive starts, and an orderly exit empties it. Thread-safe.
 public final class FailedStarts implements LinkReset.Guard {
   private static final System.Logger LOG = System.getLogger(FailedStarts.class.getName());
   private static final int MAX_RESETS = 3;
@@ -53,7 +53,7 @@ public final class FailedStarts implements LinkReset.Guard {
 
   @Override
   public void check(String name) {
-    if (Files.isRegularFile(file(name)) && addResets(name, 0) >= MAX_RESETS) {
+    if (hasReset(name) && addResets(name, 0) >= MAX_RESETS) {
       throw new PortException(
           "%s starts in a row have reset the link of %s and then failed"
               .formatted(MAX_RESETS, name),
@@ -64,6 +64,11 @@ public final class FailedStarts implements LinkReset.Guard {
   @Override
   public void onReset(String name) {
     long _ = addResets(name, 1);
+  }
+
+  @Override
+  public boolean hasReset(String name) {
+    return Files.isRegularFile(file(name));
   }
 
   private Path file(String name) {
@@ -94,9 +99,9 @@ public final class FailedStarts implements LinkReset.Guard {
   void clear() {
     for (Path file : files) {
       try {
-        Files.deleteIfExists(file);
+        Files.write(file, new byte[0]);
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "cannot delete " + file + ": " + FileFailure.reason(e));
+        LOG.log(Level.WARNING, "cannot empty " + file + ": " + FileFailure.reason(e));
       }
     }
   }

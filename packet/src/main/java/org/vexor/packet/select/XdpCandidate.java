@@ -15,6 +15,7 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
+import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
@@ -27,6 +28,7 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.NicLayout;
+import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on an [XdpTarget], layered on the
@@ -112,7 +114,13 @@ final class XdpCandidate implements Candidate {
             deviceProbe.queues(device, options.queues()),
             modeSupport)
         .flatMap(probe -> probe.obstacle().stream())
-        .findFirst();
+        .findFirst()
+        .or(() -> target.isBond() ? whySpared(device) : Optional.empty());
+  }
+
+  private static Optional<Probe.Unsupported> whySpared(DeviceFacts member) {
+    return LinkReset.whySpared(member.link().name())
+        .map(reason -> new Probe.Unsupported(Cause.LINK_DOWN, reason.outcome(), reason.remedy()));
   }
 
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.

@@ -6,15 +6,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
-import org.vexor.linux.netlink.LinkStatus;
-import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
+import org.vexor.packet.xdp.internal.LinkReset;
 
 /// The members of a bond on which an engine receives. The kernel socket receives for every other
 /// member, and sends everything, so the bonding driver alone chooses the outgoing link.
@@ -33,8 +31,11 @@ final class Bond {
 
     for (var member : options.entrySet()) {
       String name = member.getKey().networkInterface();
+      LinkReset.whySpared(name).ifPresent(reason -> failures.put(name, reason));
+      if (failures.containsKey(name)) {
+        continue;
+      }
       try {
-        requireAnotherMember(name);
         members.add(new EngineDevice(member.getKey(), member.getValue(), wake, Clock.systemUTC()));
       } catch (PortException e) {
         failures.put(name, e);
@@ -42,28 +43,6 @@ final class Bond {
     }
     if (members.isEmpty()) {
       throw failures.values().iterator().next();
-    }
-  }
-
-  /// Attaching can reset a link, so it spares the last working member of a redundant bond.
-  private void requireAnotherMember(String name) {
-    try (NetworkReader reader = NetworkReader.open()) {
-      List<Link> all =
-          reader.read().links().stream().filter(each -> each.master() == link.index()).toList();
-      List<Link> working =
-          all.stream()
-              .filter(each -> each.hasCarrier() && LinkStatus.of(each.index()).isInService())
-              .toList();
-      if (all.size() > 1
-          && working.size() == 1
-          && working.getFirst().hasName(name)
-          && working.getFirst().xdpProgramId() == 0) {
-        throw new PortException(
-            name + " was the only working member at the start",
-            "restore another member, and restart");
-      }
-    } catch (KernelException e) {
-      throw PortException.of("AF_XDP on " + name, e);
     }
   }
 

@@ -62,7 +62,13 @@ final class XdpReport {
     attempts.add(new Attempt(Backend.AF_XDP, state.outcome(), state.remedy()));
     attempts.addAll(socketReport.attempts());
     return new BackendReport(
-        socketReport.backend(), socketReport.mode(), nic, state.since(), attempts, kernelCounters);
+        socketReport.backend(),
+        socketReport.mode(),
+        nic,
+        state.since(),
+        attempts,
+        kernelCounters,
+        bond.map(Bond::notes).orElse(List.of()));
   }
 
   /// Sums `struct xdp_statistics` over the queues, under the kernel's field names, and the XDP

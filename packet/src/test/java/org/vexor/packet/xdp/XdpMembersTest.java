@@ -163,6 +163,7 @@ final class XdpMembersTest {
     XdpEngine engine = open(0);
     assertFalse(host.ip("link", "show", "m1").contains("prog/xdp"));
     assertFalse(arrivesByXdp("m1", openPort(engine)));
+    awaitNote(engine, "m1 is spared");
   }
 
   @Test

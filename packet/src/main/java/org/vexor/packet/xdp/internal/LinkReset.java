@@ -1,18 +1,23 @@
 package org.vexor.packet.xdp.internal;
 
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.LinkStatus;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.netlink.NetworkSnapshot;
-import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
 
 /// Waits for a link that its driver resets when XDP is attached or detached. A network manager may
 /// remove the addresses and routes meanwhile, and a bond takes the member out of service. Not
@@ -22,11 +27,16 @@ public final class LinkReset {
   public interface Guard {
     /// Called before XDP is attached.
     ///
-    /// @throws org.vexor.packet.PortException to forbid that
+    /// @throws PortException to forbid that
     default void check(String name) {}
 
     /// Called after an attach has reset the link.
     default void onReset(String name) {}
+
+    /// Returns whether an earlier process has reported a reset of this link.
+    default boolean hasReset(String name) {
+      return false;
+    }
   }
 
   private static final System.Logger LOG = System.getLogger(LinkReset.class.getName());
@@ -48,6 +58,8 @@ public final class LinkReset {
 
   private static volatile Guard guard = new Guard() {};
 
+  private static boolean hasAwaitedEarlierResets;
+
   /// @param features what works on the link, each named for a message
   private record State(int carrierChanges, Set<String> features) {}
 
@@ -61,8 +73,57 @@ public final class LinkReset {
   }
 
   /// Sets the guard of this process.
-  public static void install(Guard newGuard) {
+  public static synchronized void install(Guard newGuard) {
     guard = newGuard;
+    hasAwaitedEarlierResets = false;
+  }
+
+  /// Waits, once per process, for the links that the exit of the previous process has reset. An
+  /// attach to a link that is still down would escape the guard.
+  public static synchronized void awaitEarlierResets(Supplier<NetworkSnapshot> network) {
+    if (!hasAwaitedEarlierResets) {
+      hasAwaitedEarlierResets = true;
+      BooleanSupplier areBack = () -> areEarlierResetsOver(network.get());
+      if (!areBack.getAsBoolean()) {
+        LOG.log(Level.INFO, "waiting for the link that detaching XDP has reset");
+        boolean _ = await(ATTACH_TIMEOUT_NS, areBack);
+      }
+    }
+  }
+
+  private static boolean areEarlierResetsOver(NetworkSnapshot network) {
+    return network.links().stream()
+        .filter(link -> guard.hasReset(link.name()))
+        .allMatch(
+            link ->
+                isWorking(link)
+                    && addressesOf(link, network)
+                        .anyMatch(address -> !address.isLinkLocalAddress()));
+  }
+
+  /// Returns why a member of a bond gets no XDP, if a reset would take a redundant bond down.
+  public static Optional<PortException> whySpared(String name) {
+    try (NetworkReader reader = NetworkReader.open()) {
+      NetworkSnapshot network = reader.read();
+      Link member = network.link(name).orElse(null);
+      if (member == null || member.xdpProgramId() != 0 || !isWorking(member)) {
+        return Optional.empty();
+      }
+      List<Link> all =
+          network.links().stream().filter(each -> each.master() == member.master()).toList();
+      return all.size() > 1 && all.stream().filter(LinkReset::isWorking).count() == 1
+          ? Optional.of(
+              new PortException(
+                  name + " is spared as the only working member at the start",
+                  "restore another member, and restart"))
+          : Optional.empty();
+    } catch (KernelException e) {
+      return Optional.of(PortException.of("AF_XDP on " + name, e));
+    }
+  }
+
+  private static boolean isWorking(Link link) {
+    return link.hasCarrier() && LinkStatus.of(link.index()).isInService();
   }
 
   /// Runs an action that attaches XDP, and then waits for the link, also if the action has failed.
@@ -73,7 +134,7 @@ public final class LinkReset {
     } finally {
       if (wasReset()) {
         guard.onReset(name);
-        if (!await(ATTACH_TIMEOUT_NS)) {
+        if (!await(ATTACH_TIMEOUT_NS, () -> missing().isEmpty())) {
           LOG.log(
               Level.WARNING,
               "attaching XDP has reset %s, and it has not regained its %s; if this recurs, use --backend io_uring"
@@ -85,7 +146,7 @@ public final class LinkReset {
 
   /// Waits briefly for the link after XDP has been detached.
   public void awaitAfterDetach() {
-    boolean _ = wasReset() && await(DETACH_TIMEOUT_NS);
+    boolean _ = wasReset() && await(DETACH_TIMEOUT_NS, () -> missing().isEmpty());
   }
 
   /// Returns what the link has lost since this object was created.
@@ -99,16 +160,16 @@ public final class LinkReset {
     return read().carrierChanges() != before.carrierChanges();
   }
 
-  private boolean await(long timeoutNs) {
+  private static boolean await(long timeoutNs, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (System.nanoTime() - startNs < timeoutNs && !Thread.currentThread().isInterrupted()) {
-      boolean isBack = System.nanoTime() - startNs >= SETTLE_NS && missing().isEmpty();
+      boolean isBack = System.nanoTime() - startNs >= SETTLE_NS && condition.getAsBoolean();
       LockSupport.parkNanos(POLL_NS); // also lets the device's control thread see the link
       if (isBack) {
         return true;
       }
     }
-    return missing().isEmpty();
+    return condition.getAsBoolean();
   }
 
   private State read() {
@@ -123,7 +184,6 @@ public final class LinkReset {
 
   private static State stateOf(Link link, NetworkSnapshot network) {
     LinkStatus status = LinkStatus.of(link.index());
-    int owner = link.master() == 0 ? link.index() : link.master();
     Set<String> features = new TreeSet<>();
     if (link.hasCarrier()) {
       features.add("carrier");
@@ -131,14 +191,22 @@ public final class LinkReset {
     if (status.isInService()) {
       features.add("place in the bond");
     }
-    if (network.route(REMOTE.high(), REMOTE.low()).interfaceIndex() == owner) {
+    if (network.route(REMOTE.high(), REMOTE.low()).interfaceIndex() == ownerOf(link)) {
       features.add("default route");
     }
-    for (OwnAddress address : network.addresses()) {
-      if (address.interfaceIndex() == owner && address.isPreferred()) {
-        features.add("address " + Endpoint.address(address.high(), address.low()).getHostAddress());
-      }
-    }
+    addressesOf(link, network)
+        .forEach(address -> features.add("address " + address.getHostAddress()));
     return new State(status.carrierChanges(), features);
+  }
+
+  private static Stream<InetAddress> addressesOf(Link link, NetworkSnapshot network) {
+    return network.addresses().stream()
+        .filter(address -> address.interfaceIndex() == ownerOf(link) && address.isPreferred())
+        .map(address -> Endpoint.address(address.high(), address.low()));
+  }
+
+  /// Returns the index of the interface that has the link's addresses and routes.
+  private static int ownerOf(Link link) {
+    return link.master() == 0 ? link.index() : link.master();
   }
 }

@@ -7,11 +7,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 @RequiresRoot
 final class LinkResetTest {
+  @Test
+  void aStartWaitsForTheResetThatThePreviousExitCaused() {
+    LinkReset.install(
+        new LinkReset.Guard() {
+          @Override
+          public boolean hasReset(String name) {
+            return name.equals("v0");
+          }
+        });
+    try (var hosts = VirtualHosts.create("link-reset");
+        var _ = NetworkNamespace.enter(hosts.left().path())) {
+      hosts.left().ip("address", "flush", "dev", "v0");
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
+          .execute(() -> hosts.left().ip("address", "add", "10.77.0.1/24", "dev", "v0"));
+
+      Selection selection = Selection.automatic(Endpoint.parse("10.77.0.1:9000"));
+      assertEquals(1, PacketEngines.xdpOptions(selection, 1).size());
+    } finally {
+      LinkReset.install(new LinkReset.Guard() {});
+    }
+  }
+
   @Test
   void anAttachEndsWhenTheCarrierAndTheAddressAreBack() {
     try (var hosts = VirtualHosts.create("link-reset");
