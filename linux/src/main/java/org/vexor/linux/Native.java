@@ -11,11 +11,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 
-/// The one foreign downcall of Vexor: libc's `syscall(2)`, with errno captured.
+/// Calls libc's `syscall(2)`, with errno captured.
 ///
-/// A single variadic entry serves every system call, so there is one place where native code is
-/// entered. Arguments are longs, not segments: the linker then takes no lock on the session of a
-/// shared arena for each call.
+/// A single variadic entry serves every system call. Arguments are longs, not segments: the linker
+/// then takes no lock on the session of a shared arena for each call.
 final class Native {
   private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
   private static final long ERRNO_OFFSET =

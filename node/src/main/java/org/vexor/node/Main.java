@@ -11,6 +11,7 @@ import java.util.logging.Logger;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.gateway.outbound.OutboundRouter;
+import org.vexor.linux.internal.LibcMessages;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.process.SystemTrust;
 import org.vexor.node.process.Systemd;
@@ -87,7 +88,7 @@ public final class Main {
   private static void exitOnUncaughtException(Thread thread, Throwable failure) {
     hasFailed = true;
     try {
-      if (FileDescriptors.isCausedByLimit(failure)) {
+      if (LibcMessages.isCausedByFileLimit(failure)) {
         // Not logged, because the logger may have to open files.
         System.err.println(
             "vexor: out of file descriptors in thread "

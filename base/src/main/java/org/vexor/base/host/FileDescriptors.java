@@ -82,18 +82,6 @@ public final class FileDescriptors {
         : Optional.empty();
   }
 
-  /// Whether `failure` or a cause is EMFILE. The JDK reports the errno's text, and a
-  /// `KernelException` its name.
-  public static boolean isCausedByLimit(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      String message = String.valueOf(cause.getMessage());
-      if (message.contains("Too many open files") || message.contains("failed: EMFILE")) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /// Reads the soft RLIMIT_NOFILE, which the JVM raises to the hard limit at start. Empty if the
   /// host is not Linux, or no descriptor is free to read it.
   public static OptionalLong limit() {

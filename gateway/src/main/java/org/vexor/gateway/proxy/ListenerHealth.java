@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.vexor.base.host.FileDescriptors;
+import org.vexor.linux.internal.LibcMessages;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.inbound.StreamFront;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
@@ -81,7 +82,7 @@ final class ListenerHealth implements AutoCloseable {
   }
 
   private Problem explain(IOException failure) {
-    if (FileDescriptors.isCausedByLimit(failure)) {
+    if (LibcMessages.isCausedByFileLimit(failure)) {
       FileDescriptors.PROCESS.recordFailure("open a socket", failure);
     }
     if (listener.isFull()) {

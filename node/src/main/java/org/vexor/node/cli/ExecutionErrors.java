@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.text.Printable;
+import org.vexor.linux.internal.LibcMessages;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.cli.common.LogOptions;
@@ -28,7 +29,7 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       Exception error, CommandLine command, ParseResult parseResult) {
     PrintWriter err = command.getErr();
     // Exit with 1, so that a service is restarted: its clients may have held the descriptors.
-    if (FileDescriptors.isCausedByLimit(error)) {
+    if (LibcMessages.isCausedByFileLimit(error)) {
       ErrorLine.print(err, describeExhaustion(error));
       return CommandLine.ExitCode.SOFTWARE;
     }

@@ -24,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.vexor.linux.internal.LibcMessages;
 
 /// Finds and queries the status socket of a running Vexor process. That is a Unix socket which
 /// responds to each connection with a JSON status document.
@@ -162,7 +163,7 @@ public final class StatusClient {
               + socket
               + ": "
               + e.getMessage()
-              + (String.valueOf(e.getMessage()).contains("Permission denied")
+              + (LibcMessages.isCausedBy(e, "Permission denied")
                   ? "; run this command as root or as the user of the process"
                   : "; is the process running?"),
           e);

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import org.jspecify.annotations.Nullable;
+import org.vexor.linux.internal.LibcMessages;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
@@ -255,11 +257,11 @@ final class ChannelPort extends RingPort {
 
   /// Derives the drop reason from the exception's message, because the JDK does not expose errno.
   private static DropReason dropReason(IOException e) {
-    String message = String.valueOf(e.getMessage());
-    if (message.contains("too long")) {
+    if (LibcMessages.isCausedBy(e, "Message too long")) {
       return DropReason.SEND_TOO_LARGE;
     }
-    return message.contains("unreachable") || message.contains("No route")
+    return e instanceof NoRouteToHostException
+            || LibcMessages.isCausedBy(e, "Network is unreachable")
         ? DropReason.SEND_UNREACHABLE
         : DropReason.SEND_REFUSED;
   }

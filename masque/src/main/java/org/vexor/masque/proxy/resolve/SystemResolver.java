@@ -9,20 +9,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
+import org.vexor.linux.internal.LibcMessages;
 
 /// Resolves host names with the operating system's resolver, including its hosts file and cache.
 /// Each lookup runs on its own virtual thread.
 @API(status = API.Status.MAINTAINED)
 public final class SystemResolver implements HostResolver {
-  /// Substrings of the `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are
-  /// classified by message, because the JDK does not expose the error code.
+  /// The `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are classified by
+  /// message, because the JDK does not expose the error code.
   private static final List<String> FAILURE_MESSAGES =
-      List.of("Temporary failure", "Non-recoverable failure", "System error");
+      List.of(
+          "Temporary failure in name resolution",
+          "Non-recoverable failure in name resolution",
+          "System error");
 
-  /// Substrings of the messages for EAI_NODATA and EAI_ADDRFAMILY, which mean that the name exists
-  /// but has no address.
+  /// The messages for EAI_NODATA and EAI_ADDRFAMILY, which mean that the name exists but has no
+  /// address.
   private static final List<String> NO_ADDRESS_MESSAGES =
-      List.of("No address associated", "Address family for hostname");
+      List.of("No address associated with hostname", "Address family for hostname not supported");
 
   private final Semaphore permits;
   private final Duration timeout;
@@ -71,10 +75,11 @@ public final class SystemResolver implements HostResolver {
   ///
   /// @param message the message of the JDK's exception, which includes the C library's error text
   static Resolution classify(String message) {
-    if (FAILURE_MESSAGES.stream().anyMatch(message::contains)) {
+    if (FAILURE_MESSAGES.stream().anyMatch(text -> LibcMessages.contains(message, text))) {
       return new Resolution.Failed(message);
     }
-    boolean nameExists = NO_ADDRESS_MESSAGES.stream().anyMatch(message::contains);
+    boolean nameExists =
+        NO_ADDRESS_MESSAGES.stream().anyMatch(text -> LibcMessages.contains(message, text));
     return new Resolution.NotFound(nameExists ? "NOERROR" : "NXDOMAIN");
   }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.internal.LibcMessages;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.node.process.Systemd;
@@ -208,7 +209,7 @@ public final class AddressWait {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if ((cause instanceof KernelException kernel && kernel.errno() == Errno.EADDRNOTAVAIL)
           || (cause instanceof BindException
-              && String.valueOf(cause.getMessage()).contains("Cannot assign requested address"))) {
+              && LibcMessages.isCausedBy(cause, "Cannot assign requested address"))) {
         return true;
       }
     }
