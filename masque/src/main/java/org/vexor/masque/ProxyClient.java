@@ -21,6 +21,7 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.netty.PacketChannelConfig;
 import org.vexor.netty.internal.EventLoops;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.EngineThread;
 import org.vexor.packet.PacketEngine;
@@ -197,6 +198,13 @@ public final class ProxyClient implements AutoCloseable {
   /// Returns the packet engine's status: the backend in use and its traffic rates.
   public EngineStatus engine() {
     return EngineStatus.of(engine, rateSampler);
+  }
+
+  /// Returns how many datagrams from or for local programs have exceeded [#MAX_DATAGRAM_BYTES].
+  @API(status = API.Status.INTERNAL)
+  public long oversizedDatagrams() {
+    return engine.counters().dropped(DropReason.RECEIVE_TRUNCATED)
+        + engine.counters().dropped(DropReason.SEND_TOO_LARGE);
   }
 
   @Override

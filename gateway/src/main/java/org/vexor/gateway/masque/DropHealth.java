@@ -34,12 +34,13 @@ public final class DropHealth {
     job.idle();
   }
 
-  static DropHealth of(MasqueClient client) {
+  /// @param oversized counts the datagrams that are too large to reach the client
+  static DropHealth of(MasqueClient client, LongSupplier oversized) {
     FlowCounters flows = client.flowCounters();
     return new DropHealth(
         flows::sent,
         () -> flows.total(FlowDrop.SEND_QUEUE_FULL),
-        () -> flows.total(FlowDrop.SEND_TOO_LARGE),
+        () -> flows.total(FlowDrop.SEND_TOO_LARGE) + oversized.getAsLong(),
         System::nanoTime);
   }
 
@@ -65,7 +66,7 @@ public final class DropHealth {
                 "check the bandwidth and packet loss between the client and the proxy")
             : new Problem(
                 "%d %% exceed the path MTU".formatted(percent),
-                "send smaller datagrams, or connect the client over HTTP/2");
+                "send smaller datagrams, or connect the client over HTTP/2, which carries up to 2,048 bytes");
   }
 
   public synchronized Optional<Problem> problem() {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
@@ -60,7 +61,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     this.config = config;
     this.proxy = options.template().authority();
     client = ProxyClient.start(options, config.hasBoundPorts() ? PathMtu.BOUND_SOLANA_BYTES : 0);
-    drops = DropHealth.of(client.client());
+    drops = DropHealth.of(client.client(), () -> 0);
     healthCheck =
         new ProxyHealthCheck(
             client.client(),
@@ -238,7 +239,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
                 ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
                 : "",
             problem.map(Problem::action).orElse(action(now.kind())),
-            metrics(now)));
+            metrics()));
   }
 
   /// Reports a fault of the TVU's connection that the health check does not show.
@@ -266,12 +267,19 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     };
   }
 
-  private Metrics metrics(ProxyVerdict now) {
+  private Metrics metrics() {
+    List<Optional<HttpVersion>> versions =
+        Stream.concat(Stream.of(client.client()), tvuClient.stream())
+            .map(each -> each.status().version())
+            .toList();
     var metrics = new Metrics();
     metrics.gauge(
         "http_version",
-        "HTTP version of the connection to the proxy: 3, 2, 1, or 0 without one",
-        now.version().map(used -> 3 - used.ordinal()).orElse(0));
+        "Lowest HTTP version of the connections to the proxy: 3, 2, 1, or 0 if one is missing",
+        versions.stream()
+            .mapToInt(version -> version.map(used -> 3 - used.ordinal()).orElse(0))
+            .min()
+            .orElseThrow());
     metrics.counter(
         "echoes", "Responses to health checks through the proxy", healthCheck.responses());
     healthCheck
@@ -284,8 +292,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
                     TimeUnit.NANOSECONDS.toMicros(ns)));
     metrics.gauge(
         "connections",
-        "1 while connected to the proxy",
-        client.client().status().version().isPresent() ? 1 : 0);
+        "1 while all connections to the proxy are established",
+        versions.stream().allMatch(Optional::isPresent) ? 1 : 0);
     drops.addMetric(metrics);
     return metrics;
   }

@@ -31,12 +31,22 @@ public final class TunnelHealth {
   /// @param clockNs monotonic nanoseconds
   public TunnelHealth(
       MasqueClient client, ProxyProbe probe, String authOption, LongSupplier clockNs) {
+    this(client, () -> 0, probe, authOption, clockNs);
+  }
+
+  /// @param oversized counts the datagrams that are too large to reach the client
+  public TunnelHealth(
+      MasqueClient client,
+      LongSupplier oversized,
+      ProxyProbe probe,
+      String authOption,
+      LongSupplier clockNs) {
     this.client = client;
     this.probe = probe;
     this.authOption = authOption;
     this.clockNs = clockNs;
     job = new JobHealth("no tunnel through " + client.options().template().authority(), clockNs);
-    drops = DropHealth.of(client);
+    drops = DropHealth.of(client, oversized);
     idleFromNs = clockNs.getAsLong();
     sampleDueNs = idleFromNs;
   }

@@ -40,7 +40,9 @@ public final class TunnelRunner implements AutoCloseable {
     limits =
         new LimitMonitor(text -> events.emit(Level.WARNING, "limit", Map.of("state", text), text));
     MasqueClient client = proxy.client();
-    health = new TunnelHealth(client, mode.probe(client), "--auth", System::nanoTime);
+    health =
+        new TunnelHealth(
+            client, proxy::oversizedDatagrams, mode.probe(client), "--auth", System::nanoTime);
     certificate =
         client
             .options()
