@@ -8,17 +8,16 @@ import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
-import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 import org.vexor.masque.http1.Http1Connection;
+import org.vexor.masque.internal.LoopTasks;
 import org.vexor.masque.page.OriginHead;
 import org.vexor.masque.page.PageStream;
 import org.vexor.masque.page.PageUrl;
@@ -31,9 +30,6 @@ import org.vexor.masque.relay.StreamRelay;
 /// As in the MASQUE proxy, [Http1Connection] parses the client's request, and [PageStream]
 /// serializes it for the origin server and parses the response.
 final class HttpForwarding implements RequestHandler {
-  /// How long the tunnel to the origin server may stay open after the client's stream has closed.
-  /// The tunnel is then aborted, in case the origin server ignores `Connection: close`.
-  private static final long LINGER_SECONDS = 2;
 
   private final Channel channel;
   private final SocksServices services;
@@ -99,7 +95,7 @@ final class HttpForwarding implements RequestHandler {
     private final PageStream pageStream;
     private final Queue<ByteBuf> earlyData = new ArrayDeque<>();
     private StreamListener relayListener = Unheard.STREAM;
-    private @Nullable RequestStream tunnelStream;
+    private boolean isRelaying;
     private boolean isClosed;
 
     private Tunnel(PageStream pageStream) {
@@ -110,17 +106,16 @@ final class HttpForwarding implements RequestHandler {
     /// `originStream`.
     private StreamListener onGranted(RequestStream originStream) {
       var streamRelay = new StreamRelay(pageStream, originStream, (_, _, _, _) -> {});
-      SocksConnect.runOn(
-          channel.eventLoop(), () -> attach(originStream, streamRelay.clientListener()));
+      LoopTasks.run(channel.eventLoop(), () -> attach(streamRelay.clientListener()));
       return streamRelay.targetListener();
     }
 
-    private void attach(RequestStream originStream, StreamListener clientSideListener) {
+    private void attach(StreamListener clientSideListener) {
       if (isClosed) {
         clientSideListener.closed();
         return;
       }
-      tunnelStream = originStream;
+      isRelaying = true;
       relayListener = clientSideListener;
       while (!earlyData.isEmpty()) {
         ByteBuf bytes = earlyData.remove();
@@ -147,7 +142,7 @@ final class HttpForwarding implements RequestHandler {
 
     @Override
     public void data(ByteBuf bytes) {
-      if (tunnelStream != null) {
+      if (isRelaying) {
         relayListener.data(bytes);
       } else if (!isClosed) {
         earlyData.add(bytes.retainedSlice());
@@ -184,14 +179,6 @@ final class HttpForwarding implements RequestHandler {
     public void closed() {
       closeAndDiscard();
       relayListener.closed();
-      RequestStream stream = tunnelStream;
-      if (stream != null && !stream.eventLoop().isShuttingDown()) {
-        var _ =
-            stream
-                .eventLoop()
-                .schedule(
-                    () -> stream.abort(StreamError.CANCELLED), LINGER_SECONDS, TimeUnit.SECONDS);
-      }
     }
   }
 }

@@ -1,9 +1,7 @@
 package org.vexor.masque.front;
 
 import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.vexor.masque.client.TunnelState;
@@ -16,6 +14,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.internal.LoopTasks;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
@@ -79,20 +78,6 @@ final class SocksConnect implements ResponseHandler {
     this.onRefused = onRefused;
   }
 
-  /// Runs `task` on `loop`, immediately if the caller is already on that loop. The task is
-  /// discarded if the loop has shut down.
-  static void runOn(EventLoop loop, Runnable task) {
-    if (loop.inEventLoop()) {
-      task.run();
-      return;
-    }
-    try {
-      loop.execute(task);
-    } catch (RejectedExecutionException _) {
-      // The event loop has shut down, which closed its channels.
-    }
-  }
-
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
     listener.tcpResponse(target, head);
@@ -101,7 +86,7 @@ final class SocksConnect implements ResponseHandler {
       if (head.status() == UNAUTHORIZED || head.status() == PROXY_UNAUTHORIZED) {
         reportUnauthorized(head);
       }
-      runOn(channel.eventLoop(), () -> onRefused.accept(replyCode(head)));
+      LoopTasks.run(channel.eventLoop(), () -> onRefused.accept(replyCode(head)));
       return Unheard.STREAM;
     }
     return onGranted.apply(stream);
@@ -109,7 +94,6 @@ final class SocksConnect implements ResponseHandler {
 
   /// Creates the relay between a granted tunnel and a local application's connection.
   static TcpRelay newRelay(RequestStream stream, Channel channel, FrontListener listener) {
-    channel.pipeline().addFirst(new WriteFailureHandler());
     return new TcpRelay(
         stream,
         channel,
@@ -128,7 +112,7 @@ final class SocksConnect implements ResponseHandler {
   private static TcpRelay relay(
       RequestStream stream, Channel channel, FrontListener listener, Outcome outcome) {
     TcpRelay relay = newRelay(stream, channel, listener);
-    runOn(channel.eventLoop(), () -> outcome.granted(relay));
+    LoopTasks.run(channel.eventLoop(), () -> outcome.granted(relay));
     return relay;
   }
 
@@ -144,7 +128,7 @@ final class SocksConnect implements ResponseHandler {
   @Override
   public void failed(RequestFailure failure) {
     boolean isConnectionFailure = failure.kind() == RequestFailure.Kind.CONNECTION;
-    runOn(
+    LoopTasks.run(
         channel.eventLoop(),
         () ->
             onRefused.accept(

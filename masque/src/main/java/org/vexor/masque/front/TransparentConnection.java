@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,6 +16,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.internal.ResetOnClose;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
@@ -103,10 +103,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
 
   private void resetConnection() {
     counters.requestsFailed.increment();
-    if (connection.isOpen()) {
-      boolean _ = connection.config().setOption(ChannelOption.SO_LINGER, 0);
-      var _ = connection.close();
-    }
+    ResetOnClose.close(connection);
   }
 
   private void runOnConnectionLoop(Runnable task) {

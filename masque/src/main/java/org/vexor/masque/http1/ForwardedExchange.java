@@ -85,6 +85,7 @@ final class ForwardedExchange {
   /// Writes the head of the final response. The caller then writes the body to the stream.
   void respond(ResponseHead head) {
     responded = true;
+    stream.setUnfinished(true);
     HttpResponse response = Heads.of(head, Optional.empty());
     response.headers().set("connection", "close");
     boolean chunked =
@@ -112,7 +113,7 @@ final class ForwardedExchange {
   /// Closes the connection once `finalWrite` has completed and the request has ended. If the
   /// request has not ended after [#LINGER_SECONDS], the connection is closed anyway.
   void closeAfter(ChannelFuture finalWrite) {
-    finalWriteFuture = Optional.of(finalWrite);
+    finalWriteFuture = Optional.of(stream.finishAfter(finalWrite));
     if (isRequestEnded) {
       finalWrite.addListener(ChannelFutureListener.CLOSE);
     } else {

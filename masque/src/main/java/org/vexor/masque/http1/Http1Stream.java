@@ -4,9 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
@@ -15,6 +17,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.internal.ResetOnClose;
 
 /// Presents an HTTP/1.1 connection as a request stream. A TCP tunnel (plain CONNECT) can be
 /// half-closed with TLS `close_notify` (RFC 8446 §6.1). A tunnel that carries capsules cannot be
@@ -25,6 +28,7 @@ class Http1Stream implements RequestStream {
   private boolean isOutputOpen = true;
   private boolean isInputOpen = true;
   private boolean allowsHalfClosure;
+  private boolean isUnfinished;
 
   Http1Stream(Channel channel) {
     this.channel = channel;
@@ -45,9 +49,33 @@ class Http1Stream implements RequestStream {
   /// Marks the stream as a TCP tunnel, whose two directions can be closed independently.
   final void becomeTcpTunnel() {
     allowsHalfClosure = true;
+    setUnfinished(true);
     // Without this option, Netty closes the channel when it receives the TCP FIN that follows the
     // peer's close_notify.
     boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+  }
+
+  /// Sets whether a clean close would make truncated data look complete. If so, any close is a
+  /// reset.
+  final void setUnfinished(boolean unfinished) {
+    isUnfinished = unfinished;
+    ResetOnClose.set(channel, unfinished);
+  }
+
+  /// Closes the connection on behalf of the last handler, without close_notify if it is unfinished.
+  final void close(ChannelHandlerContext context, ChannelPromise promise) {
+    ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+    var _ = (isUnfinished && tls != null ? tls : context).close(promise);
+  }
+
+  /// Allows a clean close once this write has succeeded.
+  final ChannelFuture finishAfter(ChannelFuture lastWrite) {
+    return lastWrite.addListener(
+        write -> {
+          if (write.isSuccess() && isUnfinished) {
+            setUnfinished(false);
+          }
+        });
   }
 
   /// Called when the peer has closed its sending direction cleanly. Closes the connection if this
@@ -61,7 +89,8 @@ class Http1Stream implements RequestStream {
 
   /// Flushes pending writes, and closes the connection when they have completed.
   void closeWhenSent() {
-    channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    finishAfter(channel.writeAndFlush(Unpooled.EMPTY_BUFFER))
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   @Override
@@ -127,11 +156,10 @@ class Http1Stream implements RequestStream {
       return;
     }
     // Flush first: close_notify would overtake data that is not encrypted yet.
-    channel
-        .writeAndFlush(Unpooled.EMPTY_BUFFER)
+    finishAfter(channel.writeAndFlush(Unpooled.EMPTY_BUFFER))
         .addListener(
             _ -> {
-              if (isInputOpen) {
+              if (isInputOpen && !isUnfinished) {
                 var _ = tls.closeOutbound();
               } else {
                 var _ = channel.close();
@@ -142,13 +170,8 @@ class Http1Stream implements RequestStream {
   @Override
   public final void abort(StreamError error) {
     isOutputOpen = false;
-    ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
-    if (channel.isOpen()) {
-      // Close with a TCP reset, so that a truncated message does not look complete.
-      boolean _ = channel.config().setOption(ChannelOption.SO_LINGER, 0);
-    }
-    // Closing from the TLS handler's context skips close_notify.
-    var _ = tls == null || !channel.isOpen() ? channel.close() : tls.close();
+    setUnfinished(true);
+    var _ = channel.close();
   }
 
   /// Closes the connection after the pending writes, without waiting for the peer's `close_notify`.

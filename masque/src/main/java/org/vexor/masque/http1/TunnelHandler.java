@@ -1,8 +1,9 @@
 package org.vexor.masque.http1;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
@@ -10,7 +11,7 @@ import org.vexor.masque.http.StreamListener;
 
 /// The base class for the last handler in an HTTP/1.1 connection's pipeline. The handler receives
 /// decoded HTTP messages until a tunnel is established, and raw tunnel data afterwards.
-abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
+abstract class TunnelHandler extends ChannelDuplexHandler {
   private static final System.Logger LOG = System.getLogger(TunnelHandler.class.getName());
 
   private final Http1Stream stream;
@@ -73,7 +74,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
       stream.onInputClosed();
       stream.listener().ifPresentOrElse(this::finished, this::onClosedWithoutListener);
     } else if (event instanceof ChannelInputShutdownEvent && !isInputClosed) {
-      var _ = context.close();
+      var _ = context.channel().close();
     }
     context.fireUserEventTriggered(event);
   }
@@ -87,9 +88,14 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   }
 
   @Override
+  public void close(ChannelHandlerContext context, ChannelPromise promise) {
+    stream.close(context, promise);
+  }
+
+  @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     LOG.log(System.Logger.Level.DEBUG, () -> "exception on " + context.channel(), cause);
-    var _ = context.close();
+    var _ = context.channel().close();
   }
 
   @Override

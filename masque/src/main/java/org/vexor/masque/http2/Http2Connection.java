@@ -110,6 +110,7 @@ public final class Http2Connection {
     connection.installHandlers(
         Http2FrameCodecBuilder.forServer()
             .initialSettings(localSettings)
+            .encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
             .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS),
         streamHandler,
         options);

@@ -1,6 +1,7 @@
 package org.vexor.masque.http2;
 
 import org.apiguardian.api.API;
+import org.vexor.base.MemoryBudget;
 
 /// The local HTTP/2 settings.
 ///
@@ -26,7 +27,11 @@ public record Http2Options(
   /// The most that a TCP tunnel with a slow receiver holds in memory.
   private static final int STREAM_WINDOW_BYTES = 1 << 20;
 
-  private static final int CONNECTION_WINDOW_BYTES = 2 * DATAGRAM_WINDOW_BYTES;
+  /// As large as memory allows, so that paused streams do not block the others. Netty refills a
+  /// window when half is consumed, which leaves the other half for up to 1,000 paused streams.
+  private static final int CONNECTION_WINDOW_BYTES =
+      Math.clamp(
+          MemoryBudget.HEAP_BYTES / 2, 2 * DATAGRAM_WINDOW_BYTES, 2_000 * STREAM_WINDOW_BYTES);
 
   /// The client's defaults.
   public static final Http2Options CLIENT =

@@ -26,9 +26,6 @@ final class Http3Stream implements ServerStream {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_FRAME_BYTES = 2;
 
-  /// The pause between paced data and a reset. A peer discards data that arrives with the reset.
-  private static final long RESET_DELAY_MS = 20;
-
   private final Http3Connection connection;
   private final QuicStreamChannel channel;
 
@@ -44,8 +41,8 @@ final class Http3Stream implements ServerStream {
   /// Present if the link's capacity is stated.
   private final Optional<PacedOutput> pacedOutput;
 
-  /// Sends the FIN or the reset that must follow the paced output.
-  private Optional<Runnable> pendingEnd = Optional.empty();
+  /// Whether the FIN waits for the paced output.
+  private boolean isFinPending;
 
   private Optional<StreamListener> listener = Optional.empty();
   private boolean isOutputOpen = true;
@@ -144,10 +141,9 @@ final class Http3Stream implements ServerStream {
   }
 
   private void onPacedOutputDrained() {
-    Optional<Runnable> end = pendingEnd;
-    pendingEnd = Optional.empty();
-    if (end.isPresent()) {
-      end.get().run();
+    if (isFinPending) {
+      isFinPending = false;
+      sendFin();
     } else if (isWritable()) {
       listener.ifPresent(StreamListener::writable);
     }
@@ -167,7 +163,7 @@ final class Http3Stream implements ServerStream {
     if (isOutputOpen) {
       isOutputOpen = false;
       if (hasPacedOutput()) {
-        pendingEnd = Optional.of(this::sendFin);
+        isFinPending = true;
       } else {
         sendFin();
       }
@@ -196,27 +192,11 @@ final class Http3Stream implements ServerStream {
     if (channel.isOpen() && (isOutputOpen || isInputOpen)) {
       isOutputOpen = false;
       onInputClosed();
-      if (error == StreamError.CONNECT && hasPacedOutput()) {
-        // The target may have explained why it reset the connection.
-        pendingEnd = Optional.of(this::resetLater);
-      } else {
-        reset(error);
-      }
+      isFinPending = false;
+      pacedOutput.ifPresent(PacedOutput::discard);
+      var _ = channel.shutdown(error.http3(), channel.newPromise());
+      channel.eventLoop().execute(this::reapIfClosed);
     }
-  }
-
-  private void resetLater() {
-    var _ =
-        channel
-            .eventLoop()
-            .schedule(() -> reset(StreamError.CONNECT), RESET_DELAY_MS, TimeUnit.MILLISECONDS);
-  }
-
-  private void reset(StreamError error) {
-    pendingEnd = Optional.empty();
-    pacedOutput.ifPresent(PacedOutput::discard);
-    var _ = channel.shutdown(error.http3(), channel.newPromise());
-    channel.eventLoop().execute(this::reapIfClosed);
   }
 
   @Override
@@ -255,7 +235,7 @@ final class Http3Stream implements ServerStream {
 
   /// Hands the channel to the [StreamReaper] for closing, once both directions are closed.
   private void reapIfClosed() {
-    if (!isOutputOpen && pendingEnd.isEmpty() && !isInputOpen && !isHandedToReaper) {
+    if (!isOutputOpen && !isFinPending && !isInputOpen && !isHandedToReaper) {
       isHandedToReaper = true;
       connection.reaper().add(channel);
     }

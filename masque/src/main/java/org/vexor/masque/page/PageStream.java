@@ -275,7 +275,7 @@ public final class PageStream implements ServerStream {
 
   @Override
   public void setReading(boolean reading) {
-    client.setReading(reading);
+    client.setReading(reading || isDone);
   }
 
   @Override

@@ -2,9 +2,8 @@
 /// [TcpRelay], which connects a request stream to a TCP connection and runs on the stream's event
 /// loop.
 ///
-/// The end of a stream maps to a TCP FIN and an abort to a TCP RST, in both directions. All data is
-/// delivered before a clean close, and neither side is read faster than the other side accepts the
-/// data.
+/// `RelaySide` decides how every tunnel ends, and reads neither side faster than the other accepts
+/// the data.
 @NullMarked
 package org.vexor.masque.relay;
 

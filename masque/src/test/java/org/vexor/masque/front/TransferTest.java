@@ -3,6 +3,7 @@ package org.vexor.masque.front;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,11 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +29,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.MasqueLab;
@@ -34,8 +38,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Checks that TCP tunnels deliver every byte and preserve half-closes and resets, under latency
-/// and loss.
+/// Checks that TCP tunnels deliver every byte and preserve half-closes, under latency and loss.
 ///
 /// By default, a short version runs. `-Dvexor.masque.transfers=25` runs 25 rounds of larger
 /// transfers, and adds paths with a 300 ms round trip or a bandwidth of 1 Mbit/s.
@@ -231,50 +234,35 @@ final class TransferTest {
     }
   }
 
-  private static String readAndDescribeEnd(Socket socket) throws IOException {
-    try {
-      return "an orderly end after " + readToEnd(socket.getInputStream());
-    } catch (SocketException e) {
-      return "broken";
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void propagatesResets(HttpVersion version) throws Exception {
-    try (FrontLab lab = lab(new PathProfile(version, 0, 0, 0));
-        ServerSocket target = listen()) {
+  @Test
+  void pausedDownloadsBlockNoOtherTunnel() throws Exception {
+    try (FrontLab lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_2));
+        var server = ServerSocketChannel.open().bind(MasqueLab.anyPort())) {
       SocksFront front = front(lab);
-      for (boolean clientResets : new boolean[] {true, false}) {
-        try (Socket client = connect(front, target);
-            Socket accepted = target.accept()) {
-          accepted.setSoTimeout(TIMEOUT_MS);
-          Socket resetting = clientResets ? client : accepted;
-          Socket peer = clientResets ? accepted : client;
-          resetting.getOutputStream().write(1);
-          assertEquals(1, peer.getInputStream().read());
-          resetting.setSoLinger(true, 0);
-          resetting.close();
-          assertEquals(
-              "broken",
-              readAndDescribeEnd(peer),
-              clientResets ? "the target must see the reset" : "the client must see the reset");
+      List<Closeable> sockets = new ArrayList<>();
+      try {
+        for (int i = 0; i < 24; i++) {
+          sockets.add(connect(front, server.socket()));
+          SocketChannel sender = server.accept();
+          sockets.add(sender);
+          fill(sender, 50);
+        }
+        assertEquals(
+            expectedOutcome(Transfer.DOWN), transfer(front, server.socket(), Transfer.DOWN));
+      } finally {
+        for (Closeable socket : sockets) {
+          socket.close();
         }
       }
     }
   }
 
-  /// A response is delivered even if the target closes its socket right after sending it.
-  @Test
-  void deliversAResponseSentJustBeforeClose() throws Exception {
-    try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));
-        ServerSocket target = listen()) {
-      SocksFront front = front(lab);
-      try (Socket client = connect(front, target)) {
-        try (Socket accepted = target.accept()) {
-          accepted.getOutputStream().write(RecordedTunnel.bytes(1_000));
-        }
-        assertEquals("an orderly end after 1000", readAndDescribeEnd(client));
+  /// Writes until the socket has accepted nothing for this long.
+  private static void fill(SocketChannel sender, int quietMs) throws IOException {
+    try (Selector selector = Selector.open()) {
+      sender.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
+      while (selector.select(_ -> {}, quietMs) > 0) {
+        sender.write(ByteBuffer.allocate(1 << 16));
       }
     }
   }

@@ -39,7 +39,7 @@ final class UpstreamTest {
   /// proxy, which uses the fixture's own proxy as its upstream proxy.
   ///
   /// @param upstreamVersion the HTTP version between the two proxies
-  private static FrontLab lab(HttpVersion upstreamVersion) throws IOException {
+  static FrontLab lab(HttpVersion upstreamVersion) throws IOException {
     return new FrontLab(
         options -> options,
         (lab, port) -> {

@@ -22,6 +22,7 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.internal.LoopTasks;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
@@ -87,11 +88,7 @@ final class TcpTunnel implements StreamListener {
   /// Handles the upstream proxy's response, on the upstream stream's event loop.
   private final class UpstreamResponse implements ResponseHandler {
     private void runOnStreamLoop(Runnable task) {
-      if (stream.eventLoop().inEventLoop()) {
-        task.run();
-      } else {
-        stream.eventLoop().execute(task);
-      }
+      LoopTasks.run(stream.eventLoop(), task);
     }
 
     @Override
