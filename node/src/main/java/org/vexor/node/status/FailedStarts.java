@@ -1,6 +1,7 @@
 package org.vexor.node.status;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +31,12 @@ public final class FailedStarts implements LinkReset.Guard {
     this.directory = directory;
   }
 
-  /// Guards this process, with files in the runtime directory of its systemd unit or its user.
+  /// Guards this process, with files in the state directory of its systemd unit, or else in its
+  /// user's runtime directory.
   ///
   /// @param hasFailed whether the process exits because of a failure
   public static void install(BooleanSupplier hasFailed) {
-    String unitDirectory = System.getenv().getOrDefault("RUNTIME_DIRECTORY", "");
+    String unitDirectory = System.getenv().getOrDefault("STATE_DIRECTORY", "").split(":", -1)[0];
     var guard =
         new FailedStarts(
             unitDirectory.isEmpty()
@@ -87,7 +89,10 @@ public final class FailedStarts implements LinkReset.Guard {
                   .plus(MAX_INTERVAL)
                   .isAfter(Instant.now());
       int resets = Math.clamp(isConsecutive ? Files.size(file) + count : count, 0, MAX_RESETS);
-      files.add(Files.write(file, new byte[resets]));
+      try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
+        sparse.setLength(resets); // also works on a full disk
+      }
+      files.add(file);
       return resets;
     } catch (IOException | StatusException e) {
       LOG.log(Level.WARNING, "cannot count link resets in " + file + ": " + e.getMessage());

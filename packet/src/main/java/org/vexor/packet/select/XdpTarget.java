@@ -27,7 +27,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   ///
   /// @throws PortException if no interface can be chosen
   static XdpTarget of(Selection selection) {
-    LinkReset.awaitEarlierResets(XdpTarget::readNetwork);
+    LinkReset.awaitEarlierResets(XdpTarget::readNetwork, selection.bind().isIpv4());
     NetworkSnapshot network = readNetwork();
     return switch (choose(selection, network)) {
       case InterfaceChoice.None none -> throw new PortException(none.outcome(), none.remedy());

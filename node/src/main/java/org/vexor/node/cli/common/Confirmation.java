@@ -25,7 +25,7 @@ public final class Confirmation {
     messages.println(
         "press Enter within "
             + timeoutSeconds
-            + " s to keep AF_XDP; otherwise the XDP program is detached");
+            + " s of the attach to keep AF_XDP; otherwise the XDP program is detached");
     messages.flush();
     Thread.ofPlatform()
         .daemon()

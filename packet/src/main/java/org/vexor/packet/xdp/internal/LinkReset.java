@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp.internal;
 
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.linux.KernelException;
@@ -80,25 +82,24 @@ public final class LinkReset {
 
   /// Waits, once per process, for the links that the exit of the previous process has reset. An
   /// attach to a link that is still down would escape the guard.
-  public static synchronized void awaitEarlierResets(Supplier<NetworkSnapshot> network) {
+  public static synchronized void awaitEarlierResets(
+      Supplier<NetworkSnapshot> network, boolean needsIpv4) {
     if (!hasAwaitedEarlierResets) {
       hasAwaitedEarlierResets = true;
-      BooleanSupplier areBack = () -> areEarlierResetsOver(network.get());
+      BooleanSupplier areBack = () -> areEarlierResetsOver(network.get(), needsIpv4);
       if (!areBack.getAsBoolean()) {
-        LOG.log(Level.INFO, "waiting for the link that detaching XDP has reset");
+        LOG.log(Level.WARNING, "waiting up to 30 s for the link that detaching XDP has reset");
         boolean _ = await(ATTACH_TIMEOUT_NS, areBack);
       }
     }
   }
 
-  private static boolean areEarlierResetsOver(NetworkSnapshot network) {
+  private static boolean areEarlierResetsOver(NetworkSnapshot network, boolean needsIpv4) {
+    Predicate<InetAddress> isUsable =
+        address -> !address.isLinkLocalAddress() && (address instanceof Inet4Address) == needsIpv4;
     return network.links().stream()
         .filter(link -> guard.hasReset(link.name()))
-        .allMatch(
-            link ->
-                isWorking(link)
-                    && addressesOf(link, network)
-                        .anyMatch(address -> !address.isLinkLocalAddress()));
+        .allMatch(link -> isWorking(link) && addressesOf(link, network).anyMatch(isUsable));
   }
 
   /// Returns why a member of a bond gets no XDP, if a reset would take a redundant bond down.

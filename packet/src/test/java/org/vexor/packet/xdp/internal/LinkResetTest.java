@@ -27,6 +27,7 @@ final class LinkResetTest {
     try (var hosts = VirtualHosts.create("link-reset");
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.left().ip("address", "flush", "dev", "v0");
+      hosts.left().ip("address", "add", "fd77::9/64", "dev", "v0", "nodad");
       CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
           .execute(() -> hosts.left().ip("address", "add", "10.77.0.1/24", "dev", "v0"));
 
