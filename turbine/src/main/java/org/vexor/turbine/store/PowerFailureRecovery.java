@@ -24,7 +24,13 @@ final class PowerFailureRecovery {
       entry =
           log.read(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
     }
-    if (firstDropped >= 0) {
+    // Without the checkpoint, purged blocks look lost. An empty log would lose the chain's
+    // position.
+    boolean mayAllBePurged =
+        entry == null
+            && log.purgedSlot() < 0
+            && content.table().all().stream().limit(1).anyMatch(oldest -> oldest.sequence > 1);
+    if (firstDropped >= 0 && !mayAllBePurged) {
       log.truncate(firstDropped);
     }
   }
