@@ -169,6 +169,9 @@ async def long_timeouts(node):
     return "all timed out"
 
 
+long_timeouts.expected_reasons = ["cannot subscribe at the upstream RPC node"]
+
+
 @row
 async def rpc_sizes(node):
     expect(await send_transaction([(2, b"", b"")] * 64), "result")
