@@ -41,12 +41,8 @@ public final class LibcMessages {
   ///
   /// @param english the whole text of strerror(3) or gai_strerror(3)
   public static boolean contains(String message, String english) {
-    return message.contains(english) || message.contains(localized(english));
-  }
-
-  /// Returns an error text in the language of this process.
-  public static String localized(String english) {
-    return TRANSLATIONS.computeIfAbsent(english, LibcMessages::translate);
+    return message.contains(english)
+        || message.contains(TRANSLATIONS.computeIfAbsent(english, LibcMessages::translate));
   }
 
   private static String translate(String english) {

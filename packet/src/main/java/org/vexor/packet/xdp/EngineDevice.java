@@ -10,6 +10,7 @@ import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.FrameParser;
 import org.vexor.packet.xdp.internal.LinkReset;
+import org.vexor.packet.xdp.internal.OverflowBalance;
 
 /// An engine's queues on one device: its interface, or one member of its bond. Confined to the
 /// engine's thread, except for the final fields.
@@ -46,6 +47,20 @@ final class EngineDevice {
     }
     state = latest;
     return true;
+  }
+
+  /// Credits the packets of the engine's kernel sockets to the ring overflow of each device.
+  static OverflowBalance.Settlement settleOverflow(
+      EngineDevice[] devices, long socketPackets, boolean wereSocketsDrained) {
+    long arrived = 0;
+    long lost = 0;
+    for (EngineDevice each : devices) {
+      var settled =
+          each.device.overflow().report(each.queues, socketPackets - arrived, wereSocketsDrained);
+      arrived += settled.arrived();
+      lost += settled.lost();
+    }
+    return new OverflowBalance.Settlement(arrived, lost);
   }
 
   /// Leaves the devices one at a time, so that brief resets of a bond's members do not overlap.

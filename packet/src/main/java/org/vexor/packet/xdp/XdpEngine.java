@@ -336,15 +336,7 @@ public final class XdpEngine implements PacketEngine {
   }
 
   private OverflowBalance.Settlement settleOverflow(long socketPackets) {
-    long arrived = 0;
-    long lost = 0;
-    for (EngineDevice each : devices) {
-      var settled =
-          each.device.overflow().report(each.queues, socketPackets - arrived, wereSocketsDrained);
-      arrived += settled.arrived();
-      lost += settled.lost();
-    }
-    return new OverflowBalance.Settlement(arrived, lost);
+    return EngineDevice.settleOverflow(devices, socketPackets, wereSocketsDrained);
   }
 
   @Override

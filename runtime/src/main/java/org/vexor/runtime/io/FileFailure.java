@@ -5,7 +5,6 @@ import java.nio.file.FileSystemException;
 import java.util.Locale;
 import org.apiguardian.api.API;
 import org.vexor.base.text.UserFile;
-import org.vexor.linux.internal.LibcMessages;
 
 /// Describes file errors, for which the JDK's message is often only the path.
 @API(status = API.Status.INTERNAL)
@@ -27,12 +26,11 @@ public final class FileFailure {
   /// causes, the reason replaces that path.
   public static String explain(Throwable failure) {
     String message = withCause(failure);
-    if (message.toLowerCase(Locale.ROOT).endsWith("permission denied")
-        || message.endsWith(LibcMessages.localized("Permission denied"))) {
+    if (message.toLowerCase(Locale.ROOT).endsWith("permission denied")) {
       // With --user, this is not the user who typed the command.
       return message + " for user " + System.getProperty("user.name");
     }
-    return LibcMessages.contains(message, "Read-only file system")
+    return message.contains("Read-only file system")
         ? message + "; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'"
         : message;
   }
