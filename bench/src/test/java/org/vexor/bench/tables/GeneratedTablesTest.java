@@ -70,7 +70,7 @@ final class GeneratedTablesTest {
     String before = Files.readString(ROOT.resolve(MANUAL));
     assertContains(MANUAL, before.substring(before.indexOf("<!-- bench/all: tvu -->")));
     for (String line : Files.readAllLines(ROOT.resolve(README))) {
-      if (!line.startsWith("| CPU for a simulated mainnet")) {
+      if (!line.endsWith("`bench/all mainnet` |")) {
         assertContains(README, line);
       }
     }
@@ -80,7 +80,11 @@ final class GeneratedTablesTest {
     return record(
         "mainnet",
         "aaaa",
-        "\"samples\": [[\"CPU, cores\", \"Vexor\", %s], [\"RSS, MB\", \"Vexor\", 300]]"
+        """
+        "samples": [["CPU, cores", "Vexor", %s], ["Latency, p50 ms", "Vexor", 1], \
+        ["Latency, p99.9 ms", "Vexor", 3], \
+        ["Latency without the machine's stalls, p99.9 ms", "Vexor", 2]]\
+        """
             .formatted(cores));
   }
 
