@@ -34,7 +34,7 @@ final class EngineDevice {
       throw PortException.of("AF_XDP on " + xdp.networkInterface(), e);
     }
     device =
-        XdpDevice.join(
+        XdpDevice.joinWithDeferredTimeout(
             xdp.networkInterface(), xdp.mode(), xdp.confirmSeconds(), queues, wake, clock);
     state = device.state();
   }

@@ -58,6 +58,20 @@ public final class XdpDevice {
       List<XdpQueue> queues,
       Runnable wake,
       Clock clock) {
+    XdpDevice device = joinWithDeferredTimeout(name, mode, confirmSeconds, queues, wake, clock);
+    device.startConfirmationTimeout();
+    return device;
+  }
+
+  /// Like [#join], but the timeout begins at [#startConfirmationTimeout]. An engine with several
+  /// devices attaches all of them first, since nobody can confirm while a link is being reset.
+  public static XdpDevice joinWithDeferredTimeout(
+      String name,
+      DeviceMode mode,
+      int confirmSeconds,
+      List<XdpQueue> queues,
+      Runnable wake,
+      Clock clock) {
     synchronized (OPEN_DEVICES) {
       Key key = new Key(namespace(), name);
       boolean isFirstEngine = !OPEN_DEVICES.containsKey(key);
@@ -155,8 +169,7 @@ public final class XdpDevice {
     supervisor.redirectRules().requireShreds(port, shredVersion);
   }
 
-  /// Starts the timeout given to [#join]. Call it when all devices are attached, since nobody can
-  /// confirm while a link is being reset.
+  /// Starts the timeout given to [#joinWithDeferredTimeout], unless it has started.
   public void startConfirmationTimeout() {
     supervisor.startConfirmationTimeout();
   }
