@@ -40,6 +40,9 @@ final class Coverage {
   /// Whether missing slots from `nextSlot` on are reported by [#gapBefore].
   private boolean isChecking;
 
+  /// The first finalized slot that a consumer with a named slot has received.
+  private long chainStartSlot;
+
   private boolean hasStartedBlock;
   private boolean hasLinkedBlock;
 
@@ -61,6 +64,12 @@ final class Coverage {
   /// that, the slot at which it started; negative if that is unknown.
   long firstUnsettledSlot() {
     return firstUnsettledSlot;
+  }
+
+  /// Whether the consumer's finalized chain has begun after this slot. The node may still complete
+  /// such a block, although the consumer has had a gap in its place.
+  boolean isBeforeChain(long slot) {
+    return slot < chainStartSlot;
   }
 
   /// See [Feed#resumeSlot].
@@ -134,6 +143,7 @@ final class Coverage {
       }
       case StreamEvent.Finalized _ -> {
         settle(event.slot());
+        chainStartSlot = isChecking ? event.slot() : chainStartSlot;
         isChecking = false;
       }
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder -> settle(gap.lastSlot());

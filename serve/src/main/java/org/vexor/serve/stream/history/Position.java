@@ -182,7 +182,9 @@ final class Position<S> {
           when isOrdered ? batch.firstEntry() < 0 : !batch.isFirstEvent() ->
           false;
       case StreamEvent.Completed block when incompleteBankIds.contains(block.bankId()) -> false;
-      default -> withheldSlots.isEmpty() || !withheldSlots.contains(event.slot());
+      default ->
+          !coverage.isBeforeChain(event.slot())
+              && (withheldSlots.isEmpty() || !withheldSlots.contains(event.slot()));
     };
   }
 
