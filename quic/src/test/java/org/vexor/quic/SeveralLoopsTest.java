@@ -224,8 +224,7 @@ final class SeveralLoopsTest {
     return connection;
   }
 
-  /// Completes when the peer's new address is validated. `remoteAddress()` changes earlier, with
-  /// the first packet from there.
+  /// Completes when the peer's new address is validated.
   private static CompletableFuture<Void> migration(QuicConnection connection) {
     var migrated = new CompletableFuture<Void>();
     connection
@@ -235,7 +234,7 @@ final class SeveralLoopsTest {
             new ChannelInboundHandlerAdapter() {
               @Override
               public void userEventTriggered(ChannelHandlerContext context, Object event) {
-                if (event instanceof QuicPathEvent.PeerMigrated) {
+                if (event instanceof QuicPathEvent.Validated) {
                   migrated.complete(null);
                 }
               }

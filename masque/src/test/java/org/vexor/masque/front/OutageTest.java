@@ -16,6 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.TcpRelay;
@@ -139,11 +140,14 @@ final class OutageTest {
     }
   }
 
-  @Test
-  void aDownloadSurvivesNatRebinding() throws Exception {
-    int downloadBytes = 8_000_000;
+  /// The slow link's queue is shorter than the initial window, so it drops the end of a burst.
+  @ParameterizedTest
+  @CsvSource({"1000000, 10000000000", "60000, 1500000"})
+  void aDownloadSurvivesNatRebinding(int stepBytes, long bitsPerSecond) throws Exception {
+    int downloadBytes = 8 * stepBytes;
     try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimeouts.DEFAULT);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      Objects.requireNonNull(udpRelay).limitBandwidth(bitsPerSecond);
       SocksFront front = TransferTest.front(lab);
       try (Socket applicationSocket = TransferTest.connect(front, target);
           Socket targetSocket = target.accept()) {
@@ -159,10 +163,10 @@ final class OutageTest {
                 });
         InputStream in = applicationSocket.getInputStream();
         for (int rebinds = 0; rebinds < 3; rebinds++) {
-          assertEquals(1_000_000, in.readNBytes(1_000_000).length);
+          assertEquals(stepBytes, in.readNBytes(stepBytes).length);
           Objects.requireNonNull(udpRelay).rebind();
         }
-        assertEquals(downloadBytes - 3_000_000, in.transferTo(OutputStream.nullOutputStream()));
+        assertEquals(downloadBytes - 3 * stepBytes, in.transferTo(OutputStream.nullOutputStream()));
         sender.join();
       }
     }
