@@ -3,6 +3,7 @@ package org.vexor.gateway.masque;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.vexor.base.internal.Metrics;
+import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowDrop;
@@ -35,13 +36,13 @@ public final class DropHealth {
   }
 
   /// @param oversized counts the datagrams that are too large to reach the client
-  static DropHealth of(MasqueClient client, LongSupplier oversized) {
+  static DropHealth of(MasqueClient client, LongSupplier oversized, LongSupplier clockNs) {
     FlowCounters flows = client.flowCounters();
     return new DropHealth(
         flows::sent,
         () -> flows.total(FlowDrop.SEND_QUEUE_FULL),
         () -> flows.total(FlowDrop.SEND_TOO_LARGE) + oversized.getAsLong(),
-        System::nanoTime);
+        clockNs);
   }
 
   /// Judges the datagrams since the last call. Call it once a second.
@@ -66,7 +67,8 @@ public final class DropHealth {
                 "check the bandwidth and packet loss between the client and the proxy")
             : new Problem(
                 "%d %% exceed the path MTU".formatted(percent),
-                "send smaller datagrams, or connect the client over HTTP/2, which carries up to 2,048 bytes");
+                "send smaller datagrams, or connect the client over HTTP/2, which carries up to %s bytes"
+                    .formatted(ProxyClient.MAX_DATAGRAM_BYTES));
   }
 
   public synchronized Optional<Problem> problem() {

@@ -61,7 +61,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     this.config = config;
     this.proxy = options.template().authority();
     client = ProxyClient.start(options, config.hasBoundPorts() ? PathMtu.BOUND_SOLANA_BYTES : 0);
-    drops = DropHealth.of(client.client(), () -> 0);
+    drops = DropHealth.of(client.client(), () -> 0, System::nanoTime);
     healthCheck =
         new ProxyHealthCheck(
             client.client(),

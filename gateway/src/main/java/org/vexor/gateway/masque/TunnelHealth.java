@@ -46,7 +46,7 @@ public final class TunnelHealth {
     this.authOption = authOption;
     this.clockNs = clockNs;
     job = new JobHealth("no tunnel through " + client.options().template().authority(), clockNs);
-    drops = DropHealth.of(client, oversized);
+    drops = DropHealth.of(client, oversized, clockNs);
     idleFromNs = clockNs.getAsLong();
     sampleDueNs = idleFromNs;
   }

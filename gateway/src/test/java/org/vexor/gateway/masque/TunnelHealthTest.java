@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +36,9 @@ import org.vexor.gateway.tunnel.TunnelRunner;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.front.FrontListener;
+import org.vexor.masque.front.UdpFront;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
@@ -144,6 +151,31 @@ final class TunnelHealthTest {
           passTimeout();
         });
     return health.problem().orElseThrow();
+  }
+
+  @Test
+  void oversizedDatagramsOverTcpCountAsDrops() throws Exception {
+    ProxyClient proxy = proxyClient(proxy("").localAddress().getPort(), "2");
+    DropHealth drops = DropHealth.of(proxy.client(), proxy::oversizedDatagrams, nowNs::get);
+    var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (UdpFront front =
+            UdpFront.start(
+                proxy.transport(),
+                proxy.client(),
+                ALLOWED,
+                anyPort,
+                FrontLimits.DEFAULT,
+                FrontListener.NONE);
+        var application = new DatagramSocket(anyPort)) {
+      for (int second = 0; second <= JobHealth.TIMEOUT.toSeconds() + 1; second++) {
+        long before = proxy.oversizedDatagrams();
+        application.send(new DatagramPacket(new byte[3_000], 3_000, front.address()));
+        Await.until(() -> proxy.oversizedDatagrams() > before);
+        nowNs.addAndGet(Duration.ofSeconds(1).toNanos());
+        drops.sample();
+      }
+    }
+    assertTrue(drops.problem().orElseThrow().reason().contains("100 % exceed the path MTU"));
   }
 
   @ParameterizedTest

@@ -41,9 +41,9 @@ public final class Http2Connection {
   /// (RFC 9113 §6.9.2).
   private static final int INITIAL_CONNECTION_WINDOW_BYTES = 65_535;
 
-  /// The number of RST_STREAM frames that a client may send per [#RESET_WINDOW_SECONDS] before its
-  /// connection is closed. Browsers and crawlers reset hundreds of refused requests at once, and
-  /// would exceed Netty's default of 200 per 30 s.
+  /// The number of RST_STREAM frames that either side may send per [#RESET_WINDOW_SECONDS] before
+  /// the connection is closed. Browsers and crawlers reset hundreds of refused requests at once,
+  /// and would exceed Netty's default of 200 per 30 s.
   private static final int MAX_RESETS = 2_000;
 
   private static final int RESET_WINDOW_SECONDS = 10;

@@ -147,9 +147,13 @@ final class RelaySide implements StreamListener {
   /// The other side's bytes are discarded from now on, since a blocked writer might never read.
   @Override
   public void stopped() {
+    stopSending("stopped");
+  }
+
+  private void stopSending(String reason) {
     isStopped = true;
     writable();
-    endIfDone("stopped");
+    endIfDone(reason);
   }
 
   @Override
@@ -161,7 +165,7 @@ final class RelaySide implements StreamListener {
   @Override
   public void closed() {
     if (isFinReceived) {
-      stopped();
+      stopSending("closed");
     } else {
       fail("closed");
     }
@@ -201,7 +205,7 @@ final class RelaySide implements StreamListener {
             });
   }
 
-  private static long lingerSeconds(long bytesWritten) {
+  static long lingerSeconds(long bytesWritten) {
     return Math.min(
         MAX_LINGER_SECONDS, MIN_LINGER_SECONDS + bytesWritten / SLOWEST_READER_BYTES_PER_SECOND);
   }
