@@ -14,6 +14,15 @@ final class SendBacklog {
   /// Long enough for BBR's periodic measurement of the round trip, and shorter than a Solana slot.
   static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /// A backlog that has not been empty for this long is overload rather than a burst. As in CoDel
+  /// (RFC 8289), payloads then wait only briefly.
+  private static final long OVERLOAD_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final long OVERLOAD_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /// Expiry also empties the backlog, so overload lasts until nothing has expired for this long.
+  private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /// More than mainnet's shreds of [#MAX_WAIT_NS].
   static final int MAX_BYTES = 2 << 20;
 
@@ -24,14 +33,17 @@ final class SendBacklog {
   private final Runnable onExpired;
   private final Queue<Entry> entries = new ArrayDeque<>(0);
   private int bytes;
+  private long congestedSinceNs;
+  private long lastExpiryNs;
   private boolean isExpiryScheduled;
 
-  private record Entry(long contextId, ByteBuf payload, long deadlineNs) {}
+  private record Entry(long contextId, ByteBuf payload, long queuedNs) {}
 
   /// @param onExpired called for each payload that has waited too long
   SendBacklog(RequestStream stream, Runnable onExpired) {
     this.stream = stream;
     this.onExpired = onExpired;
+    lastExpiryNs = nowNs() - RECOVERY_NS;
   }
 
   boolean isEmpty() {
@@ -41,6 +53,9 @@ final class SendBacklog {
   /// Copies and consumes a payload, unless the backlog is full.
   boolean offer(long contextId, ByteBuf payload) {
     long nowNs = nowNs();
+    if (entries.isEmpty() && nowNs - lastExpiryNs >= RECOVERY_NS) {
+      congestedSinceNs = nowNs;
+    }
     expire(nowNs);
     int length = payload.readableBytes();
     if (bytes + ENTRY_BYTES + length > MAX_BYTES) {
@@ -48,7 +63,7 @@ final class SendBacklog {
     }
     bytes += ENTRY_BYTES + length;
     ByteBuf copy = stream.allocator().directBuffer(length).writeBytes(payload);
-    entries.add(new Entry(contextId, copy, nowNs + MAX_WAIT_NS));
+    entries.add(new Entry(contextId, copy, nowNs));
     scheduleExpiry();
     return true;
   }
@@ -83,8 +98,10 @@ final class SendBacklog {
   }
 
   private void expire(long nowNs) {
-    while (!entries.isEmpty() && nowNs - entries.element().deadlineNs() >= 0) {
+    long maxWaitNs = nowNs - congestedSinceNs < OVERLOAD_NS ? MAX_WAIT_NS : OVERLOAD_WAIT_NS;
+    while (!entries.isEmpty() && nowNs - entries.element().queuedNs() >= maxWaitNs) {
       remove().payload().release();
+      lastExpiryNs = nowNs;
       onExpired.run();
     }
   }

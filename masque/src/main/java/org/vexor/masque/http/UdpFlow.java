@@ -39,7 +39,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   /// The result of sending a payload.
   public enum Sent {
-    /// Queued for sending. If congestion delays the payload for 250 ms, it is still dropped, as
+    /// Queued for sending. If congestion delays the payload too long, it is still dropped, as
     /// [FlowDrop#SEND_QUEUE_FULL].
     QUEUED,
     /// Dropped, as [FlowDrop#SEND_TOO_LARGE].

@@ -57,6 +57,26 @@ final class UdpFlowTest {
   }
 
   @Test
+  void lastingOverloadKeepsOnlyTheLast20Milliseconds() {
+    UdpFlow flow = congestedFlow();
+    for (int i = 1; i <= 60; i++) {
+      loop.advanceTimeBy(10, TimeUnit.MILLISECONDS);
+      send(flow, i);
+    }
+    stream.isWritable = true;
+    flow.writable();
+
+    assertEquals(List.of(59, 60), stream.lastBytes);
+
+    stream.isWritable = false;
+    send(flow, 61);
+    loop.advanceTimeBy(30, TimeUnit.MILLISECONDS);
+    stream.isWritable = true;
+    flow.writable();
+    assertEquals(List.of(59, 60), stream.lastBytes, "a short gap does not end the overload");
+  }
+
+  @Test
   void aStalledFlowHoldsBoundedMemoryForABoundedTime() {
     UdpFlow flow = congestedFlow();
     int offered = 1;

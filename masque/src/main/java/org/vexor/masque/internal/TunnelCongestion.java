@@ -1,0 +1,19 @@
+package org.vexor.masque.internal;
+
+import org.vexor.quic.EndpointOptions;
+
+/// The congestion control of the client's and the proxy's QUIC connections.
+public final class TunnelCongestion {
+  /// quiche's BBR never shrinks below its initial window. On a LAN, twice the bandwidth-delay
+  /// product does not cover the delays of the event loops.
+  private static final int MIN_WINDOW_PACKETS = 64;
+
+  private TunnelCongestion() {}
+
+  public static EndpointOptions applyTo(EndpointOptions options) {
+    return options
+        .withCongestionControl(EndpointOptions.CongestionControl.BBR)
+        .withInitialWindow(MIN_WINDOW_PACKETS)
+        .withHystart(false);
+  }
+}
