@@ -289,6 +289,7 @@ final class Cursor<S> {
     return hasAdvanced
         && live.complete().containsKey(lastSlot())
         && nextSlot > live.finalizedSlot()
+        && (history.hasFinality() ? nextSlot - 1 : lastSlot()) >= live.lastGapSlot()
         && !mayBeRepairedAgain
         && live.open().tailMap(nextSlot).values().stream()
             .allMatch(

@@ -67,6 +67,7 @@ public final class LiveBlocks implements EntryListener {
   private final NavigableSet<Long> invalidSlots = new ConcurrentSkipListSet<>();
   private long completeBytes;
   private long nextWarningSlot;
+  private long lastGapSlot = -1;
   private volatile long highestSlot = -1;
   private volatile long finalizedSlot = -1;
 
@@ -287,6 +288,8 @@ public final class LiveBlocks implements EntryListener {
             && gap.reason() != ChainEntry.Reason.UNREADABLE;
     if (isFinalizedChainGap) {
       finalizedSlot = gap.lastSlot();
+    } else {
+      lastGapSlot = Math.max(lastGapSlot, Math.min(gap.lastSlot(), newestSlot()));
     }
     // Unreadable blocks are counted here rather than when `marker` receives a batch that cannot be
     // parsed (`Refused`), because such a batch can also result from mixing the shreds of two valid
@@ -348,6 +351,12 @@ public final class LiveBlocks implements EntryListener {
     return block == null || !block.blockhash().equals(completed.blockhash())
         ? List.of()
         : block.batches().stream().map(batch -> batchEvent(block, batch, true)).toList();
+  }
+
+  /// The highest slot whose block was unreadable or dropped by overload; negative if there is none.
+  /// The live events do not repeat such a gap when the block is finalized.
+  long lastGapSlot() {
+    return lastGapSlot;
   }
 
   /// The number of unreadable blocks and unknown block markers. Thread-safe.
