@@ -40,7 +40,8 @@ final class Coverage {
   /// Whether missing slots from `nextSlot` on are reported by [#gapBefore].
   private boolean isChecking;
 
-  /// The first finalized slot that a consumer with a named slot has received.
+  /// For a consumer that has named a slot, the slot after the gaps before its first finalized
+  /// block.
   private long chainStartSlot;
 
   private boolean hasStartedBlock;
@@ -142,8 +143,8 @@ final class Coverage {
         hasLinkedBlock |= block.slot() < nextSlot;
       }
       case StreamEvent.Finalized _ -> {
+        chainStartSlot = isChecking ? firstUnsettledSlot : chainStartSlot;
         settle(event.slot());
-        chainStartSlot = isChecking ? event.slot() : chainStartSlot;
         isChecking = false;
       }
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder -> settle(gap.lastSlot());
