@@ -68,6 +68,19 @@ public final class FailedStarts implements LinkReset.Guard {
     long _ = addResets(name, 1);
   }
 
+  /// Forgets a link without recent failures, so that an unplugged one delays only one start.
+  @Override
+  public void onStillDown(String name) {
+    Path file = file(name);
+    try {
+      if (addResets(name, 0) == 0 && files.remove(file)) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "cannot delete " + file + ": " + FileFailure.reason(e));
+    }
+  }
+
   @Override
   public boolean hasReset(String name) {
     return Files.isRegularFile(file(name));

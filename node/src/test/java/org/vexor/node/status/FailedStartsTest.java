@@ -1,6 +1,7 @@
 package org.vexor.node.status;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,6 +36,17 @@ final class FailedStartsTest {
 
     Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofMinutes(11))));
     assertDoesNotThrow(this::start);
+  }
+
+  @Test
+  void aLinkThatStaysDownIsForgottenUnlessStartsHaveFailed() {
+    FailedStarts guard = start();
+    guard.onStillDown("eth0");
+    assertTrue(guard.hasReset("eth0"));
+    guard.clear();
+    guard.onStillDown("eth0");
+    guard.clear();
+    assertFalse(guard.hasReset("eth0"));
   }
 
   @Test

@@ -35,6 +35,9 @@ public final class LinkReset {
     /// Called after an attach has reset the link.
     default void onReset(String name) {}
 
+    /// Called if a link that an earlier process has reset has not come back in time.
+    default void onStillDown(String name) {}
+
     /// Returns whether an earlier process has reported a reset of this link.
     default boolean hasReset(String name) {
       return false;
@@ -86,20 +89,33 @@ public final class LinkReset {
       Supplier<NetworkSnapshot> network, boolean needsIpv4) {
     if (!hasAwaitedEarlierResets) {
       hasAwaitedEarlierResets = true;
-      BooleanSupplier areBack = () -> areEarlierResetsOver(network.get(), needsIpv4);
+      BooleanSupplier areBack = () -> linksStillDown(network.get(), needsIpv4).isEmpty();
       if (!areBack.getAsBoolean()) {
-        LOG.log(Level.WARNING, "waiting up to 30 s for the link that detaching XDP has reset");
-        boolean _ = await(ATTACH_TIMEOUT_NS, areBack);
+        LOG.log(Level.WARNING, "waiting up to 30 s for the link that detaching XDP may have reset");
+        if (!await(ATTACH_TIMEOUT_NS, areBack)) {
+          linksStillDown(network.get(), needsIpv4).forEach(guard::onStillDown);
+        }
       }
     }
   }
 
-  private static boolean areEarlierResetsOver(NetworkSnapshot network, boolean needsIpv4) {
+  /// A member of a bond is not awaited while another member works.
+  private static List<String> linksStillDown(NetworkSnapshot network, boolean needsIpv4) {
     Predicate<InetAddress> isUsable =
         address -> !address.isLinkLocalAddress() && (address instanceof Inet4Address) == needsIpv4;
+    Predicate<Link> hasWorkingPort =
+        link ->
+            network.links().stream()
+                .anyMatch(
+                    port ->
+                        (port.index() == link.index() || port.master() == ownerOf(link))
+                            && isWorking(port));
     return network.links().stream()
         .filter(link -> guard.hasReset(link.name()))
-        .allMatch(link -> isWorking(link) && addressesOf(link, network).anyMatch(isUsable));
+        .filter(
+            link -> !hasWorkingPort.test(link) || addressesOf(link, network).noneMatch(isUsable))
+        .map(Link::name)
+        .toList();
   }
 
   /// Returns why a member of a bond gets no XDP, if a reset would take a redundant bond down.
