@@ -142,7 +142,7 @@ final class OutageTest {
 
   /// The slow link's queue is shorter than the initial window, so it drops the end of a burst.
   @ParameterizedTest
-  @CsvSource({"1000000, 10000000000", "60000, 1500000"})
+  @CsvSource({"1000000, 10000000000", "30000, 700000"})
   void aDownloadSurvivesNatRebinding(int stepBytes, long bitsPerSecond) throws Exception {
     int downloadBytes = 8 * stepBytes;
     try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimeouts.DEFAULT);
