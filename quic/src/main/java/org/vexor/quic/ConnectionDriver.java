@@ -12,7 +12,6 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
 import io.netty.handler.codec.quic.SslEarlyDataReadyEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -125,8 +124,14 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       case QuicStreamLimitChangedEvent _ ->
           handler.ifPresent(connectionHandler -> connectionHandler.streamCreditChanged(connection));
       case QuicConnection.PathChanged _ -> pathChanged();
-      case QuicPathEvent.PeerMigrated migration -> migrate(migration.remote());
-      case QuicPathEvent.Validated path when directIoHandler().directIo() -> migrate(path.remote());
+      case QuicPathEvent.PeerMigrated migration -> {
+        QuicChannel channel = connection.channel();
+        DirectIoHandler directIoHandler = channel.parent().pipeline().get(DirectIoHandler.class);
+        if (directIoHandler.directIo()) {
+          directIoHandler.movedPeers().onMigration(channel, migration.remote());
+        }
+        pathChanged();
+      }
       default -> {
         // Other events need no handling here, and are passed on below.
       }
@@ -137,17 +142,6 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       // §10.2.2). Late packets then match no connection and are dropped.
       var _ = context.channel().close();
     }
-  }
-
-  private DirectIoHandler directIoHandler() {
-    return connection.channel().parent().pipeline().get(DirectIoHandler.class);
-  }
-
-  private void migrate(InetSocketAddress validated) {
-    if (directIoHandler().directIo()) {
-      directIoHandler().movedPeers().onMigration(connection.channel(), validated);
-    }
-    pathChanged();
   }
 
   private void pathChanged() {

@@ -224,7 +224,8 @@ final class SeveralLoopsTest {
     return connection;
   }
 
-  /// Completes when the peer's new address is validated.
+  /// Completes when the peer's new address is validated. `remoteAddress()` changes earlier, with
+  /// the first packet from there.
   private static CompletableFuture<Void> migration(QuicConnection connection) {
     var migrated = new CompletableFuture<Void>();
     connection
@@ -234,7 +235,7 @@ final class SeveralLoopsTest {
             new ChannelInboundHandlerAdapter() {
               @Override
               public void userEventTriggered(ChannelHandlerContext context, Object event) {
-                if (event instanceof QuicPathEvent.Validated) {
+                if (event instanceof QuicPathEvent.PeerMigrated) {
                   migrated.complete(null);
                 }
               }

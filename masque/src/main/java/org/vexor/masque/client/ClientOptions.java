@@ -4,7 +4,6 @@ import java.util.List;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http3.Http3Options;
-import org.vexor.masque.internal.TunnelCongestion;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.tls.TlsOptions;
@@ -66,10 +65,12 @@ public record ClientOptions(
         tls,
         new Credentials.None(),
         List.of(HttpVersion.values()),
-        TunnelCongestion.applyTo(EndpointOptions.DEFAULT)
+        EndpointOptions.DEFAULT
             .withStreams(0, UNIDIRECTIONAL_STREAMS)
             .withWindows(
-                EndpointOptions.UNBOUNDED_BYTES, EndpointOptions.DEFAULT.streamWindowBytes()),
+                EndpointOptions.UNBOUNDED_BYTES, EndpointOptions.DEFAULT.streamWindowBytes())
+            .withCongestionControl(EndpointOptions.CongestionControl.BBR)
+            .withHystart(false),
         Http3Options.CLIENT,
         ClientTimeouts.DEFAULT,
         DEFAULT_MAX_CONNECTIONS,

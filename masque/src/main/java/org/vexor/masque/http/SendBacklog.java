@@ -14,13 +14,13 @@ final class SendBacklog {
   /// Long enough for BBR's periodic measurement of the round trip, and shorter than a Solana slot.
   static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// A backlog that has not been empty for this long is overload rather than a burst. As in CoDel
-  /// (RFC 8289), payloads then wait only briefly.
-  private static final long OVERLOAD_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /// Drops that last this long mean overload, rather than a slowdown of BBR after random loss. As
+  /// in CoDel (RFC 8289), payloads then wait only briefly.
+  private static final long OVERLOAD_NS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long OVERLOAD_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// Expiry also empties the backlog, so overload lasts until nothing has expired for this long.
+  /// The drops have ended when nothing has expired for this long.
   private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// More than mainnet's shreds of [#MAX_WAIT_NS].
@@ -53,9 +53,7 @@ final class SendBacklog {
   /// Copies and consumes a payload, unless the backlog is full.
   boolean offer(long contextId, ByteBuf payload) {
     long nowNs = nowNs();
-    if (entries.isEmpty() && nowNs - lastExpiryNs >= RECOVERY_NS) {
-      congestedSinceNs = nowNs;
-    }
+
     expire(nowNs);
     int length = payload.readableBytes();
     if (bytes + ENTRY_BYTES + length > MAX_BYTES) {
@@ -98,6 +96,9 @@ final class SendBacklog {
   }
 
   private void expire(long nowNs) {
+    if (nowNs - lastExpiryNs >= RECOVERY_NS) {
+      congestedSinceNs = nowNs;
+    }
     long maxWaitNs = nowNs - congestedSinceNs < OVERLOAD_NS ? MAX_WAIT_NS : OVERLOAD_WAIT_NS;
     while (!entries.isEmpty() && nowNs - entries.element().queuedNs() >= maxWaitNs) {
       remove().payload().release();

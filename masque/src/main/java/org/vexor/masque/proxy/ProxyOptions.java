@@ -3,7 +3,6 @@ package org.vexor.masque.proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.apiguardian.api.API;
-import org.vexor.masque.internal.TunnelCongestion;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.BackendPreference;
@@ -117,11 +116,13 @@ public record ProxyOptions(
   /// Returns the default QUIC options for connections from clients. They use BBR, because 0.5 %
   /// random loss reduces CUBIC to a fraction of a shred feed.
   public static EndpointOptions quic(int streamsPerConnection) {
-    return TunnelCongestion.applyTo(EndpointOptions.DEFAULT)
+    return EndpointOptions.DEFAULT
         .withIdleTimeout(IDLE_TIMEOUT)
         .withPathMtu(PACKET_BYTES, true)
         .withStreams(streamsPerConnection, UNIDIRECTIONAL_STREAMS)
         .withDatagramQueue(DATAGRAM_QUEUE_LENGTH)
-        .withWindows(EndpointOptions.UNBOUNDED_BYTES, STREAM_WINDOW_BYTES);
+        .withWindows(EndpointOptions.UNBOUNDED_BYTES, STREAM_WINDOW_BYTES)
+        .withCongestionControl(EndpointOptions.CongestionControl.BBR)
+        .withHystart(false);
   }
 }

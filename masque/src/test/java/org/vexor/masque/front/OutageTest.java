@@ -16,7 +16,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.TcpRelay;
@@ -140,14 +139,11 @@ final class OutageTest {
     }
   }
 
-  /// The slow link's queue is shorter than the initial window, so it drops the end of a burst.
-  @ParameterizedTest
-  @CsvSource({"1000000, 10000000000", "30000, 700000"})
-  void aDownloadSurvivesNatRebinding(int stepBytes, long bitsPerSecond) throws Exception {
-    int downloadBytes = 8 * stepBytes;
+  @Test
+  void aDownloadSurvivesNatRebinding() throws Exception {
+    int downloadBytes = 8_000_000;
     try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimeouts.DEFAULT);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-      Objects.requireNonNull(udpRelay).limitBandwidth(bitsPerSecond);
       SocksFront front = TransferTest.front(lab);
       try (Socket applicationSocket = TransferTest.connect(front, target);
           Socket targetSocket = target.accept()) {
@@ -163,10 +159,10 @@ final class OutageTest {
                 });
         InputStream in = applicationSocket.getInputStream();
         for (int rebinds = 0; rebinds < 3; rebinds++) {
-          assertEquals(stepBytes, in.readNBytes(stepBytes).length);
+          assertEquals(1_000_000, in.readNBytes(1_000_000).length);
           Objects.requireNonNull(udpRelay).rebind();
         }
-        assertEquals(downloadBytes - 3 * stepBytes, in.transferTo(OutputStream.nullOutputStream()));
+        assertEquals(downloadBytes - 3_000_000, in.transferTo(OutputStream.nullOutputStream()));
         sender.join();
       }
     }

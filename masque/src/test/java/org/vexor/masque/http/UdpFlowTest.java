@@ -60,7 +60,7 @@ final class UdpFlowTest {
   void lastingOverloadKeepsOnlyTheLast20Milliseconds() {
     UdpFlow flow = congestedFlow();
     for (int i = 1; i <= 60; i++) {
-      loop.advanceTimeBy(10, TimeUnit.MILLISECONDS);
+      loop.advanceTimeBy(i < 60 ? 50 : 10, TimeUnit.MILLISECONDS);
       send(flow, i);
     }
     stream.isWritable = true;

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
@@ -22,10 +21,6 @@ public final class DirectConnection {
   /// complete.
   public static final AttributeKey<DirectConnection> KEY =
       AttributeKey.valueOf(DirectConnection.class, "direct");
-
-  /// Longer than quiche's probe timeout on a new path, and doubled like it. quiche repeats a lost
-  /// PATH_CHALLENGE only after that timeout, which other traffic on the path would cancel.
-  private static final long FIRST_VALIDATION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(1_300);
 
   private final QuicChannel channel;
   private final Object connection;
@@ -63,12 +58,6 @@ public final class DirectConnection {
   /// The peer's address after a migration, or null.
   private volatile @Nullable InetSocketAddress migratedAddress;
 
-  /// The source of the latest packet, before translation.
-  private InetSocketAddress latestSender;
-
-  private long validationStartNs;
-  private long validationTimeoutNs;
-
   /// Creates the state without attaching it to the channel; see [#establish].
   ///
   /// @param channel a channel whose quiche connection exists
@@ -78,7 +67,6 @@ public final class DirectConnection {
     this.connection = QuicheCalls.connection(channel);
     this.initialAddress = (InetSocketAddress) channel.remoteSocketAddress();
     this.sink = sink;
-    latestSender = initialAddress;
   }
 
   /// Creates the state, and stores it in the channel's [#KEY] attribute.
@@ -112,30 +100,19 @@ public final class DirectConnection {
     return Optional.ofNullable(migratedAddress);
   }
 
-  InetSocketAddress latestSender() {
-    return latestSender;
-  }
-
-  /// Maps a packet's source to the initial address, by which quiche knows the peer. The exception
-  /// is an occasional packet from a new address, which makes quiche validate that address.
+  /// Maps a packet's source to the address by which quiche knows the peer. For a migrated peer,
+  /// that is still the initial address. A packet from the initial address also clears the recorded
+  /// migration.
   InetSocketAddress quicheAddress(InetSocketAddress sender) {
-    InetSocketAddress previous = latestSender;
-    latestSender = sender;
-    if (sender.equals(initialAddress)) {
-      if (migratedAddress != null) {
-        setMigratedAddress(null);
-      }
+    InetSocketAddress wireAddress = migratedAddress;
+    if (wireAddress == null) {
       return sender;
     }
-    if (sender.equals(migratedAddress)
-        || (sender.equals(previous)
-            && System.nanoTime() - validationStartNs < validationTimeoutNs)) {
-      return initialAddress;
+    if (sender.equals(initialAddress)) {
+      // The peer has migrated back.
+      setMigratedAddress(null);
     }
-    validationStartNs = System.nanoTime();
-    validationTimeoutNs =
-        sender.equals(previous) ? 2 * validationTimeoutNs : FIRST_VALIDATION_TIMEOUT_NS;
-    return sender;
+    return sender.equals(wireAddress) ? initialAddress : sender;
   }
 
   /// Maps a destination chosen by quiche to the peer's actual address.

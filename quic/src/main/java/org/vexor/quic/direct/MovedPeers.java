@@ -15,13 +15,13 @@ import org.apiguardian.api.API;
 ///
 /// When a peer migrates, the packets in flight to its old address are lost. The QUIC library,
 /// quiche, detects a loss only when a later packet on the same path is acknowledged, but it sends
-/// no more packets on the old path. It retransmits only the two oldest, which stalls a download.
+/// no more packets on the old path. It would retransmit only one or two packets per timeout, with
+/// exponentially growing timeouts, which stalls a download.
 ///
-/// This class therefore makes the two paths look like one. The new address is replaced by the
-/// initial address in received packets. The reverse is done in sent packets, once quiche has
-/// validated the new address (RFC 9000 §9.3). For that, quiche sees the true source of a single
-/// packet, so its amplification limit keeps bulk data off a path that it is about to leave.
-/// Contrary to RFC 9000 §9.4, the congestion window is not reset, but the lost packets reduce it.
+/// This class therefore makes the two paths look like one, once quiche has validated the new
+/// address (RFC 9000 §9.3). The new address is replaced by the initial address in received packets,
+/// and the reverse is done in sent packets. Contrary to RFC 9000 §9.4, the congestion window is not
+/// reset, but the lost packets reduce it.
 @API(status = API.Status.INTERNAL)
 public final class MovedPeers {
   /// Maps the initial address of each migrated peer to its open connections, in order of migration.
@@ -30,20 +30,16 @@ public final class MovedPeers {
   private final Map<InetSocketAddress, SequencedSet<DirectConnection>> redirects = new HashMap<>();
 
   /// Records a migration to the address that quiche has validated, if the connection's latest
-  /// packet came from there. Otherwise that packet was late or forged, or the peer has moved again.
+  /// packet came from there. Otherwise that packet was late or forged, or the peer has moved again,
+  /// and quiche alone chooses the path.
   ///
   /// @param validated the address in Netty's event, whose port is byte-swapped before Netty 4.2.22
   public void onMigration(QuicChannel channel, InetSocketAddress validated) {
-    DirectConnection direct = channel.attr(DirectConnection.KEY).get();
-    if (direct == null) {
-      return;
-    }
-    InetSocketAddress latest = direct.latestSender();
-    if (!latest.equals(direct.initialAddress())
+    if (channel.remoteSocketAddress() instanceof InetSocketAddress latest
         && latest.getAddress().equals(validated.getAddress())
         && (latest.getPort() == validated.getPort()
             || latest.getPort() == Character.reverseBytes((char) validated.getPort()))) {
-      redirect(direct, latest);
+      redirect(channel, latest);
     }
   }
 
@@ -55,14 +51,17 @@ public final class MovedPeers {
     }
   }
 
-  private void redirect(DirectConnection direct, InetSocketAddress currentAddress) {
-    direct.setMigratedAddress(currentAddress);
-    SequencedSet<DirectConnection> connections =
-        redirects.computeIfAbsent(direct.initialAddress(), _ -> new LinkedHashSet<>());
-    boolean isNew = !connections.contains(direct);
-    connections.addLast(direct);
-    if (isNew) {
-      var _ = direct.channel().closeFuture().addListener(_ -> remove(direct));
+  private void redirect(QuicChannel channel, InetSocketAddress currentAddress) {
+    DirectConnection direct = channel.attr(DirectConnection.KEY).get();
+    if (direct != null && !currentAddress.equals(direct.initialAddress())) {
+      direct.setMigratedAddress(currentAddress);
+      SequencedSet<DirectConnection> connections =
+          redirects.computeIfAbsent(direct.initialAddress(), _ -> new LinkedHashSet<>());
+      boolean isNew = !connections.contains(direct);
+      connections.addLast(direct);
+      if (isNew) {
+        var _ = channel.closeFuture().addListener(_ -> remove(direct));
+      }
     }
   }
 
