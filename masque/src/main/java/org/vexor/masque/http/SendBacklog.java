@@ -96,14 +96,14 @@ final class SendBacklog {
   }
 
   private void expire(long nowNs) {
-    if (nowNs - lastExpiryNs >= RECOVERY_NS) {
-      congestedSinceNs = nowNs;
-    }
     long maxWaitNs = nowNs - congestedSinceNs < OVERLOAD_NS ? MAX_WAIT_NS : OVERLOAD_WAIT_NS;
     while (!entries.isEmpty() && nowNs - entries.element().queuedNs() >= maxWaitNs) {
       remove().payload().release();
       lastExpiryNs = nowNs;
       onExpired.run();
+    }
+    if (nowNs - lastExpiryNs >= RECOVERY_NS) {
+      congestedSinceNs = nowNs;
     }
   }
 
