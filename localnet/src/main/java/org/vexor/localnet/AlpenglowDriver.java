@@ -96,7 +96,7 @@ final class AlpenglowDriver implements ConsensusDriver {
       context.events().accept(new SlotEvent.Finalized(slot, node, nowNs, finality.isFast()));
       validators.ifPresent(all -> all.get(node).node().context().finality().finalized(finality));
       if (node == 0) {
-        pace.inTime();
+        pace.finalized(slot, nowNs);
         context.view().finalized(slot);
       }
     }

@@ -14,6 +14,8 @@ public final class Pace {
 
   private final long slotNs;
   private final AtomicLong timeoutNs;
+  private long lastFinalizedSlot = -1;
+  private long lastFinalizedNs;
 
   /// @param slotNs the leaders' slot duration, which is the minimum timeout
   public Pace(long slotNs) {
@@ -26,12 +28,25 @@ public final class Pace {
     return timeoutNs.get();
   }
 
-  /// Shortens the timeout after a block was finalized.
+  /// Adapts the timeout to a finalized block. While blocks follow each other more slowly than
+  /// slots, the timeout tends towards three times their interval.
+  public synchronized void finalized(long slot, long nowNs) {
+    long intervalNs = slot == lastFinalizedSlot + 1 ? nowNs - lastFinalizedNs : 0;
+    lastFinalizedSlot = slot;
+    lastFinalizedNs = nowNs;
+    if (intervalNs > Math.max(slotNs + slotNs / 2, timeoutNs.get() / 3)) {
+      late();
+    } else {
+      inTime();
+    }
+  }
+
+  /// Shortens the timeout.
   public void inTime() {
     long _ = timeoutNs.updateAndGet(current -> Math.max(slotNs, current - current / 16));
   }
 
-  /// Lengthens the timeout after the slot of a reachable leader was skipped.
+  /// Lengthens the timeout, as after the slot of a reachable leader was skipped.
   public void late() {
     long _ =
         timeoutNs.updateAndGet(current -> Math.min(MAX_FACTOR * slotNs, current + current / 4));
