@@ -20,7 +20,7 @@ final class SendBacklog {
 
   private static final long OVERLOAD_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// The drops have ended when nothing has expired for this long.
+  /// The overload has ended when nothing has been dropped for this long.
   private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// More than mainnet's shreds of [#MAX_WAIT_NS].
@@ -34,7 +34,7 @@ final class SendBacklog {
   private final Queue<Entry> entries = new ArrayDeque<>(0);
   private int bytes;
   private long congestedSinceNs;
-  private long lastExpiryNs;
+  private long lastDropNs;
   private boolean isExpiryScheduled;
 
   private record Entry(long contextId, ByteBuf payload, long queuedNs) {}
@@ -43,7 +43,7 @@ final class SendBacklog {
   SendBacklog(RequestStream stream, Runnable onExpired) {
     this.stream = stream;
     this.onExpired = onExpired;
-    lastExpiryNs = nowNs() - RECOVERY_NS;
+    lastDropNs = nowNs() - RECOVERY_NS;
   }
 
   boolean isEmpty() {
@@ -53,10 +53,10 @@ final class SendBacklog {
   /// Copies and consumes a payload, unless the backlog is full.
   boolean offer(long contextId, ByteBuf payload) {
     long nowNs = nowNs();
-
     expire(nowNs);
     int length = payload.readableBytes();
     if (bytes + ENTRY_BYTES + length > MAX_BYTES) {
+      lastDropNs = nowNs;
       return false;
     }
     bytes += ENTRY_BYTES + length;
@@ -99,10 +99,10 @@ final class SendBacklog {
     long maxWaitNs = nowNs - congestedSinceNs < OVERLOAD_NS ? MAX_WAIT_NS : OVERLOAD_WAIT_NS;
     while (!entries.isEmpty() && nowNs - entries.element().queuedNs() >= maxWaitNs) {
       remove().payload().release();
-      lastExpiryNs = nowNs;
+      lastDropNs = nowNs;
       onExpired.run();
     }
-    if (nowNs - lastExpiryNs >= RECOVERY_NS) {
+    if (nowNs - lastDropNs >= RECOVERY_NS) {
       congestedSinceNs = nowNs;
     }
   }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +75,25 @@ final class UdpFlowTest {
     stream.isWritable = true;
     flow.writable();
     assertEquals(List.of(59, 60), stream.lastBytes, "a short gap does not end the overload");
+  }
+
+  @Test
+  void aFeedThatFillsTheBacklogBeforeAnythingExpiresGetsTheShortQueue() {
+    loop.freezeTime();
+    var backlog = new SendBacklog(stream, () -> {});
+    var waitMs = new AtomicLong();
+    for (int ms = 0; ms < 3_000; ms++) {
+      loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+      for (int i = 0; i < 20; i++) {
+        boolean _ = backlog.offer(ms, Unpooled.wrappedBuffer(new byte[1_228]));
+      }
+      var credit = new AtomicLong(10);
+      long nowMs = ms;
+      backlog.drain(
+          () -> credit.getAndDecrement() > 0, (_, queuedMs) -> waitMs.set(nowMs - queuedMs));
+    }
+    assertEquals(19, waitMs.get());
+    backlog.drain(() -> true, (_, _) -> {});
   }
 
   @Test
