@@ -24,7 +24,7 @@ sealed interface InterfaceChoice {
   /// @param remedy a suggested fix, or empty
   /// @param lacksEthernet whether the interface is known, but has no Ethernet headers
   record None(String outcome, String remedy, boolean lacksEthernet) implements InterfaceChoice {
-    None(String outcome, String remedy) {
+    public None(String outcome, String remedy) {
       this(outcome, remedy, false);
     }
   }

@@ -21,7 +21,7 @@ public record NicLayout(int queues, int ringEntries) {
 
   /// Queries the driver in the calling thread's network namespace. If the query fails, this returns
   /// a layout with one queue and the assumed ring size. A missing interface is reported later, by
-  /// [XdpDevice#join].
+  /// [XdpDevice#joinWithDeferredTimeout].
   public static NicLayout read(String interfaceName) {
     try (Ethtool ethtool = Ethtool.open()) {
       Optional<Channels> channels = ethtool.channels(interfaceName);

@@ -42,15 +42,11 @@ public final class XdpDevice {
     overflow = new OverflowBalance(supervisor::overflowed);
   }
 
-  /// Registers an engine with an interface of the calling thread's network namespace. Opens an
-  /// AF_XDP socket ([QueueSession]) on each of its active queues, and attaches the XDP program if
-  /// this is the first engine. If that resets the link, it waits until the link is back.
+  /// Registers an engine, and starts the confirmation timeout.
   ///
-  /// @param confirmSeconds the program is detached after this timeout unless [#confirm] is called;
-  ///   0 disables the timeout. Only the first engine's value is used
-  /// @param wake wakes the engine's thread when the device's state changes
-  /// @throws PortException if the interface cannot be used, with a fix if one is known; nothing
-  ///   stays open then
+  /// @deprecated use [#joinWithDeferredTimeout], and [#startConfirmationTimeout] once all devices
+  ///   are attached, since nobody can confirm while a link is being reset
+  @Deprecated(since = "0.6.0")
   public static XdpDevice join(
       String name,
       DeviceMode mode,
@@ -63,8 +59,15 @@ public final class XdpDevice {
     return device;
   }
 
-  /// Like [#join], but the timeout begins at [#startConfirmationTimeout]. An engine with several
-  /// devices attaches all of them first, since nobody can confirm while a link is being reset.
+  /// Registers an engine with an interface of the calling thread's network namespace. Opens an
+  /// AF_XDP socket ([QueueSession]) on each of its active queues, and attaches the XDP program if
+  /// this is the first engine. If that resets the link, it waits until the link is back.
+  ///
+  /// @param confirmSeconds the program is detached this long after [#startConfirmationTimeout],
+  ///   unless [#confirm] is called; 0 disables the timeout. Only the first engine's value is used
+  /// @param wake wakes the engine's thread when the device's state changes
+  /// @throws PortException if the interface cannot be used, with a fix if one is known; nothing
+  ///   stays open then
   public static XdpDevice joinWithDeferredTimeout(
       String name,
       DeviceMode mode,
@@ -174,7 +177,7 @@ public final class XdpDevice {
     supervisor.startConfirmationTimeout();
   }
 
-  /// Confirms that the host is still reachable, which cancels the timeout given to [#join].
+  /// Confirms that the host is still reachable, which cancels the confirmation timeout.
   public void confirm() {
     supervisor.confirm();
   }
@@ -229,7 +232,7 @@ public final class XdpDevice {
     return supervisor.notes();
   }
 
-  /// Returns the XDP mode that was requested in [#join].
+  /// Returns the XDP mode that the engines have requested.
   public DeviceMode requestedMode() {
     return requestedMode;
   }

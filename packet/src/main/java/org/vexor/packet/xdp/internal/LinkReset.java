@@ -103,17 +103,12 @@ public final class LinkReset {
   private static List<String> linksStillDown(NetworkSnapshot network, boolean needsIpv4) {
     Predicate<InetAddress> isUsable =
         address -> !address.isLinkLocalAddress() && (address instanceof Inet4Address) == needsIpv4;
-    Predicate<Link> hasWorkingPort =
-        link ->
-            network.links().stream()
-                .anyMatch(
-                    port ->
-                        (port.index() == link.index() || port.master() == ownerOf(link))
-                            && isWorking(port));
     return network.links().stream()
         .filter(link -> guard.hasReset(link.name()))
         .filter(
-            link -> !hasWorkingPort.test(link) || addressesOf(link, network).noneMatch(isUsable))
+            link ->
+                membersWith(link, network).noneMatch(LinkReset::isWorking)
+                    || addressesOf(link, network).noneMatch(isUsable))
         .map(Link::name)
         .toList();
   }
@@ -126,8 +121,7 @@ public final class LinkReset {
       if (member == null || member.xdpProgramId() != 0 || !isWorking(member)) {
         return Optional.empty();
       }
-      List<Link> all =
-          network.links().stream().filter(each -> each.master() == member.master()).toList();
+      List<Link> all = membersWith(member, network).toList();
       return all.size() > 1 && all.stream().filter(LinkReset::isWorking).count() == 1
           ? Optional.of(
               new PortException(
@@ -137,6 +131,13 @@ public final class LinkReset {
     } catch (KernelException e) {
       return Optional.of(PortException.of("AF_XDP on " + name, e));
     }
+  }
+
+  /// Returns the members of a link's bond, or only the link if it is in none.
+  private static Stream<Link> membersWith(Link link, NetworkSnapshot network) {
+    return link.master() == 0
+        ? Stream.of(link)
+        : network.links().stream().filter(each -> each.master() == link.master());
   }
 
   private static boolean isWorking(Link link) {
