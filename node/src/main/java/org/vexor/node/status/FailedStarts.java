@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.internal.StoredFiles;
@@ -25,7 +25,9 @@ public final class FailedStarts implements LinkReset.Guard {
   private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
 
   private final StatusDirectory directory;
-  private final Set<Path> files = ConcurrentHashMap.newKeySet();
+
+  /// The files that this process has used, each with a test of whether its link is dead.
+  private final Map<Path, BooleanSupplier> files = new ConcurrentHashMap<>();
 
   FailedStarts(StatusDirectory directory) {
     this.directory = directory;
@@ -68,17 +70,9 @@ public final class FailedStarts implements LinkReset.Guard {
     long _ = addResets(name, 1);
   }
 
-  /// Forgets a link without recent failures, so that an unplugged one delays only one start.
   @Override
-  public void onStillDown(String name) {
-    Path file = file(name);
-    try {
-      if (addResets(name, 0) == 0 && files.remove(file)) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      LOG.log(Level.WARNING, "cannot delete " + file + ": " + FileFailure.reason(e));
-    }
+  public void onDown(String name, BooleanSupplier hasStayedDown) {
+    files.put(file(name), hasStayedDown);
   }
 
   @Override
@@ -105,7 +99,7 @@ public final class FailedStarts implements LinkReset.Guard {
       try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
         sparse.setLength(resets); // also works on a full disk
       }
-      files.add(file);
+      files.putIfAbsent(file, () -> false);
       return resets;
     } catch (IOException | StatusException e) {
       LOG.log(Level.WARNING, "cannot count link resets in " + file + ": " + e.getMessage());
@@ -113,13 +107,19 @@ public final class FailedStarts implements LinkReset.Guard {
     }
   }
 
-  /// Records that this start has not failed.
+  /// Records that this start has not failed. A dead link is forgotten, so that it delays only one
+  /// start.
   void clear() {
-    for (Path file : files) {
+    for (Map.Entry<Path, BooleanSupplier> entry : files.entrySet()) {
+      Path file = entry.getKey();
       try {
-        Files.write(file, new byte[0]);
+        if (entry.getValue().getAsBoolean()) {
+          Files.deleteIfExists(file);
+        } else {
+          Files.write(file, new byte[0]);
+        }
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "cannot empty " + file + ": " + FileFailure.reason(e));
+        LOG.log(Level.WARNING, "cannot clear " + file + ": " + FileFailure.reason(e));
       }
     }
   }

@@ -39,12 +39,13 @@ final class FailedStartsTest {
   }
 
   @Test
-  void aLinkThatStaysDownIsForgottenUnlessStartsHaveFailed() {
+  void aLinkIsForgottenOnlyIfItStaysDownUntilAnOrderlyExit() {
     FailedStarts guard = start();
-    guard.onStillDown("eth0");
-    assertTrue(guard.hasReset("eth0"));
+    guard.onDown("eth0", () -> false);
     guard.clear();
-    guard.onStillDown("eth0");
+    assertTrue(guard.hasReset("eth0"));
+    guard.onDown("eth0", () -> true);
+    assertTrue(guard.hasReset("eth0"));
     guard.clear();
     assertFalse(guard.hasReset("eth0"));
   }

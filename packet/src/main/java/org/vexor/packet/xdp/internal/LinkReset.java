@@ -32,11 +32,14 @@ public final class LinkReset {
     /// @throws PortException to forbid that
     default void check(String name) {}
 
-    /// Called after an attach has reset the link.
+    /// Called after an attach that has reset the link, or has found it without a carrier and so may
+    /// have restarted its negotiation.
     default void onReset(String name) {}
 
-    /// Called if a link that an earlier process has reset has not come back in time.
-    default void onStillDown(String name) {}
+    /// Called for a link that has not come back in time, or is attached without a carrier.
+    ///
+    /// @param hasStayedDown whether its carrier has not changed since
+    default void onDown(String name, BooleanSupplier hasStayedDown) {}
 
     /// Returns whether an earlier process has reported a reset of this link.
     default boolean hasReset(String name) {
@@ -84,7 +87,7 @@ public final class LinkReset {
   }
 
   /// Waits, once per process, for the links that the exit of the previous process has reset. An
-  /// attach to a link that is still down would escape the guard.
+  /// attach to a link that is still down would restart its negotiation.
   public static synchronized void awaitEarlierResets(
       Supplier<NetworkSnapshot> network, boolean needsIpv4) {
     if (!hasAwaitedEarlierResets) {
@@ -93,22 +96,25 @@ public final class LinkReset {
       if (!areBack.getAsBoolean()) {
         LOG.log(Level.WARNING, "waiting up to 30 s for the link that detaching XDP may have reset");
         if (!await(ATTACH_TIMEOUT_NS, areBack)) {
-          linksStillDown(network.get(), needsIpv4).forEach(guard::onStillDown);
+          linksStillDown(network.get(), needsIpv4)
+              .forEach(name -> new LinkReset(name).reportDown());
         }
       }
     }
   }
 
-  /// A member of a bond is not awaited while another member works.
+  private void reportDown() {
+    guard.onDown(name, () -> read().carrierChanges() == before.carrierChanges());
+  }
+
   private static List<String> linksStillDown(NetworkSnapshot network, boolean needsIpv4) {
     Predicate<InetAddress> isUsable =
         address -> !address.isLinkLocalAddress() && (address instanceof Inet4Address) == needsIpv4;
+    Predicate<Link> isConfigured =
+        link -> hasDefaultRoute(link, network) || addressesOf(link, network).anyMatch(isUsable);
     return network.links().stream()
         .filter(link -> guard.hasReset(link.name()))
-        .filter(
-            link ->
-                membersWith(link, network).noneMatch(LinkReset::isWorking)
-                    || addressesOf(link, network).noneMatch(isUsable))
+        .filter(link -> !isWorking(link) || !isConfigured.test(link))
         .map(Link::name)
         .toList();
   }
@@ -121,7 +127,8 @@ public final class LinkReset {
       if (member == null || member.xdpProgramId() != 0 || !isWorking(member)) {
         return Optional.empty();
       }
-      List<Link> all = membersWith(member, network).toList();
+      List<Link> all =
+          network.links().stream().filter(each -> each.master() == member.master()).toList();
       return all.size() > 1 && all.stream().filter(LinkReset::isWorking).count() == 1
           ? Optional.of(
               new PortException(
@@ -131,13 +138,6 @@ public final class LinkReset {
     } catch (KernelException e) {
       return Optional.of(PortException.of("AF_XDP on " + name, e));
     }
-  }
-
-  /// Returns the members of a link's bond, or only the link if it is in none.
-  private static Stream<Link> membersWith(Link link, NetworkSnapshot network) {
-    return link.master() == 0
-        ? Stream.of(link)
-        : network.links().stream().filter(each -> each.master() == link.master());
   }
 
   private static boolean isWorking(Link link) {
@@ -150,7 +150,10 @@ public final class LinkReset {
     try {
       action.run();
     } finally {
-      if (wasReset()) {
+      if (!before.features().contains("carrier")) {
+        guard.onReset(name);
+        reportDown();
+      } else if (wasReset()) {
         guard.onReset(name);
         if (!await(ATTACH_TIMEOUT_NS, () -> missing().isEmpty())) {
           LOG.log(
@@ -209,12 +212,16 @@ public final class LinkReset {
     if (status.isInService()) {
       features.add("place in the bond");
     }
-    if (network.route(REMOTE.high(), REMOTE.low()).interfaceIndex() == ownerOf(link)) {
+    if (hasDefaultRoute(link, network)) {
       features.add("default route");
     }
     addressesOf(link, network)
         .forEach(address -> features.add("address " + address.getHostAddress()));
     return new State(status.carrierChanges(), features);
+  }
+
+  private static boolean hasDefaultRoute(Link link, NetworkSnapshot network) {
+    return network.route(REMOTE.high(), REMOTE.low()).interfaceIndex() == ownerOf(link);
   }
 
   private static Stream<InetAddress> addressesOf(Link link, NetworkSnapshot network) {

@@ -1,11 +1,16 @@
 package org.vexor.packet.xdp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.process.NetworkNamespace;
@@ -17,15 +22,38 @@ import org.vexor.testkit.net.VirtualHosts;
 
 @RequiresRoot
 final class LinkResetTest {
-  @Test
-  void aStartWaitsForTheResetThatThePreviousExitCaused() {
+  private final List<String> resets = new ArrayList<>();
+  private final List<BooleanSupplier> downLinks = new ArrayList<>();
+
+  /// Installs a guard by which the previous process has reset `v0`.
+  @BeforeEach
+  void installGuard() {
     LinkReset.install(
         new LinkReset.Guard() {
           @Override
           public boolean hasReset(String name) {
             return name.equals("v0");
           }
+
+          @Override
+          public void onReset(String name) {
+            resets.add(name);
+          }
+
+          @Override
+          public void onDown(String name, BooleanSupplier hasStayedDown) {
+            downLinks.add(hasStayedDown);
+          }
         });
+  }
+
+  @AfterEach
+  void removeGuard() {
+    LinkReset.install(new LinkReset.Guard() {});
+  }
+
+  @Test
+  void aStartWaitsForTheResetThatThePreviousExitCaused() {
     try (var hosts = VirtualHosts.create("link-reset");
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.left().ip("address", "flush", "dev", "v0");
@@ -35,39 +63,55 @@ final class LinkResetTest {
 
       Selection selection = Selection.automatic(Endpoint.parse("10.77.0.1:9000"));
       assertEquals(1, PacketEngines.xdpOptions(selection, 1).size());
-    } finally {
-      LinkReset.install(new LinkReset.Guard() {});
     }
   }
 
   /// A bridge stands in for the bond.
   @Test
-  void aStartDoesNotWaitForADeadMemberWhileAnotherWorks() {
-    var stillDown = new ArrayList<String>();
-    LinkReset.install(
-        new LinkReset.Guard() {
-          @Override
-          public boolean hasReset(String name) {
-            return name.equals("dead");
-          }
-
-          @Override
-          public void onStillDown(String name) {
-            stillDown.add(name);
-          }
-        });
+  void aStartWaitsForAMemberAlthoughAnotherWorks() {
     try (var hosts = VirtualHosts.create("link-reset");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open()) {
       hosts.left().ip("link", "add", "br0", "up", "type", "bridge");
       hosts.left().ip("address", "add", "10.78.0.1/24", "dev", "br0");
+      hosts
+          .left()
+          .ip("link", "add", "m0", "up", "master", "br0", "type", "veth", "peer", "name", "p0");
+      hosts.left().ip("link", "set", "p0", "up");
       hosts.left().ip("link", "set", "v0", "master", "br0");
-      hosts.left().ip("link", "add", "dead", "up", "master", "br0", "type", "veth");
+      hosts.right().ip("link", "set", "v0", "down");
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
+          .execute(() -> hosts.right().ip("link", "set", "v0", "up"));
 
       LinkReset.awaitEarlierResets(reader::read, true);
-      assertEquals(List.of(), stillDown);
-    } finally {
-      LinkReset.install(new LinkReset.Guard() {});
+      assertTrue(reader.read().link("v0").orElseThrow().hasCarrier());
+    }
+  }
+
+  @Test
+  void aLinkWithTheDefaultRouteNeedsNoAddress() {
+    try (var hosts = VirtualHosts.create("link-reset");
+        var _ = NetworkNamespace.enter(hosts.left().path());
+        NetworkReader reader = NetworkReader.open()) {
+      hosts.left().ip("address", "flush", "dev", "v0");
+      hosts.left().ip("route", "add", "default", "dev", "v0");
+
+      LinkReset.awaitEarlierResets(reader::read, true);
+      assertEquals(List.of(), downLinks);
+    }
+  }
+
+  @Test
+  void anAttachWithoutACarrierCountsAsAReset() {
+    try (var hosts = VirtualHosts.create("link-reset");
+        var _ = NetworkNamespace.enter(hosts.left().path())) {
+      hosts.right().ip("link", "set", "v0", "down");
+      new LinkReset("v0").attach(() -> {});
+      assertEquals(List.of("v0"), resets);
+      assertTrue(downLinks.getFirst().getAsBoolean());
+
+      hosts.right().ip("link", "set", "v0", "up");
+      assertFalse(downLinks.getFirst().getAsBoolean());
     }
   }
 
