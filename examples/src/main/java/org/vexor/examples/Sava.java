@@ -37,7 +37,10 @@ public final class Sava {
 
       @Override
       public Signature sign(byte[] message) {
-        return Signature.of(signer.sign(message));
+        // sava's signer is not thread-safe, and may have several adapters.
+        synchronized (signer) {
+          return Signature.of(signer.sign(message));
+        }
       }
     };
   }

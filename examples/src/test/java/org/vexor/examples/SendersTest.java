@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,15 @@ final class SendersTest {
     try (var sender = ChildProcess.start(OpenAndClose.class, "ClusterSender", url)) {
       LeavesNothingTest.assertNoLeaks(sender, "landing", "landing-rpc", "tpu-client");
     }
+  }
+
+  @Test
+  void threadsMayShareASavaSigner() {
+    var shared = Sava.signer(Sava.signer(payer));
+    List<byte[]> messages = IntStream.range(0, 200).mapToObj(byte[]::new).toList();
+    assertEquals(
+        messages.stream().map(TransactionSigner.of(payer)::sign).toList(),
+        messages.parallelStream().map(shared::sign).toList());
   }
 
   @Test
