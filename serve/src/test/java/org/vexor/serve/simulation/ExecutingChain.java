@@ -56,6 +56,9 @@ final class ExecutingChain {
   /// The number of blocks for which a blockhash stays valid.
   static final int MAX_BLOCKHASH_AGE = 150;
 
+  /// The number of blocks whose statuses an RPC node has without searching its history.
+  private static final int STATUS_CACHE_BLOCKS = 300;
+
   static final Epochs EPOCHS = new Epochs(128, false);
   static final List<Keypair> LEADERS =
       List.of(ScriptedChain.key(1), ScriptedChain.key(2), ScriptedChain.key(3));
@@ -97,7 +100,7 @@ final class ExecutingChain {
 
     boolean isBlockhashValid(Hash recentBlockhash) {
       return ancestry()
-          .limit(MAX_BLOCKHASH_AGE + 1)
+          .takeWhile(block -> height - block.height <= MAX_BLOCKHASH_AGE)
           .anyMatch(block -> block.blockhash.equals(recentBlockhash));
     }
   }
@@ -117,13 +120,25 @@ final class ExecutingChain {
   /// @param cancelSlot the slot from which another transaction has used the nonce
   private record NonceUse(Signature signature, long cancelSlot) {}
 
+  /// The block of the transactions that landed long before the simulation.
+  final Block oldBlock =
+      new Block(
+          new BlockRef(FIRST_SLOT - 1_000, Hash.ZERO),
+          null,
+          -1_000,
+          false,
+          Hash.of(ScriptedChain.key(6).publicKey().bytes()),
+          Hash.ZERO,
+          new HashMap<>(),
+          List.of());
+
   private final LongSupplier unixSeconds;
   private final RandomGenerator random;
   private final boolean hasShreds;
   private Block tip =
       new Block(
           new BlockRef(FIRST_SLOT - 9, Hash.ZERO),
-          null,
+          oldBlock,
           0,
           false,
           Hash.ZERO,
@@ -221,9 +236,7 @@ final class ExecutingChain {
       shredder.entries(records, output);
     }
     Optional<FinalCertificate> parentCertificate =
-        slot % 3 == 0 && tip.parent() != null
-            ? Optional.of(certificate(tip.ref()))
-            : Optional.empty();
+        slot % 3 == 0 && tip.height() > 0 ? Optional.of(certificate(tip.ref())) : Optional.empty();
     return shredder.end(
         new BlockComponent.Footer(
             Hash.ZERO, 0, "simulation", parentCertificate, Optional.empty(), Optional.empty()),
@@ -312,6 +325,10 @@ final class ExecutingChain {
               statuses.add(
                   processed
                       .findBlockWith(signature)
+                      .filter(
+                          block ->
+                              params.path(1).path("searchTransactionHistory").asBoolean()
+                                  || processed.height() - block.height() <= STATUS_CACHE_BLOCKS)
                       .map(containingBlock -> status(signature, containingBlock, replayedSlot))
                       .orElse(JSON.nullNode()));
             }

@@ -1,6 +1,7 @@
 package org.vexor.serve.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -32,6 +33,9 @@ final class Provider {
     /// A search of the history for many signatures times out.
     SLOW_HISTORY,
     NO_HISTORY,
+
+    /// The history has holes and storage errors, for which a search returns null.
+    BROKEN_HISTORY,
     MISSING_METHODS,
 
     /// The node is [#FAR_BEHIND_SLOTS] behind, and its `getHealth` says `ok`.
@@ -75,6 +79,9 @@ final class Provider {
     }
     if (isActive.test(Limit.SLOW_HISTORY) && searchesHistory && size > MAX_SEARCHED_SIGNATURES) {
       throw new RpcException("response timeout", RpcException.NO_RESPONSE);
+    }
+    if (isActive.test(Limit.BROKEN_HISTORY) && searchesHistory && random.nextInt(4) > 0) {
+      return node.call(method, JsonNodeFactory.instance.arrayNode().add(params.get(0)), lagSlots());
     }
     return method.equals("getHealth")
         ? TextNode.valueOf("ok")

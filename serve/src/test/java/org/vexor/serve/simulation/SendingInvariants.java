@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,9 @@ final class SendingInvariants {
   /// For how many blocks an expired transaction may be resent if only a faulty RPC node can tell.
   /// That node may be stuck instead of stalled, so its word counts only after another lifetime.
   private static final int MAX_LATE_BLOCKS = 400;
+
+  /// A blockhash with this many blocks left is still valid after an outage of the RPC node.
+  private static final int MIN_OBSERVED_BLOCKS = 50;
 
   private final ExecutingChain chain;
   private final SendingFaults faults;
@@ -99,9 +103,15 @@ final class SendingInvariants {
   }
 
   void onSubmitting(Transaction transaction, boolean isIgnored, ExecutingChain.Block origin) {
-    submitted.put(
-        transaction.signatures().getFirst(),
-        new Submitted(transaction, isIgnored, origin, chain.tip().height(), faults.nowNs()));
+    Signature signature = transaction.signatures().getFirst();
+    var request =
+        new Submitted(transaction, isIgnored, origin, chain.tip().height(), faults.nowNs());
+    request.hasLanded = isOld(signature);
+    submitted.put(signature, request);
+  }
+
+  private boolean isOld(Signature signature) {
+    return chain.oldBlock.errors().containsKey(signature);
   }
 
   void onSubmitted(Signature signature, CompletableFuture<TransactionOutcome> outcome) {
@@ -141,6 +151,7 @@ final class SendingInvariants {
         boolean isAgeKnown =
             lastMissedSlot < request.origin.slot()
                 && !request.origin.isDead()
+                && !isOld(signature)
                 && !request.usesNonce();
         assertTrue(
             lateBlocks <= (isAgeKnown ? FORK_BLOCKS : MAX_LATE_BLOCKS + maxLagSlots()),
@@ -233,7 +244,7 @@ final class SendingInvariants {
               status ->
                   assertEquals(
                       expectedError(
-                          Objects.requireNonNull(chain.blocks.get(status.slot())), signature),
+                          chain.blocks.getOrDefault(status.slot(), chain.oldBlock), signature),
                       status.error()));
     }
   }
@@ -259,6 +270,33 @@ final class SendingInvariants {
         "every ending must be counted");
   }
 
+  /// An ordinary transaction must get a definite outcome from a provider that keeps up.
+  private boolean mayBeUnknown(Signature signature, Submitted request) {
+    if (everHasAny(
+        Provider.Limit.RATE, Provider.Limit.MISSING_METHODS, Provider.Limit.FAR_BEHIND)) {
+      return true;
+    }
+    if (request.hasLanded) {
+      return isOld(signature)
+          && everHasAny(Provider.Limit.NO_HISTORY, Provider.Limit.BROKEN_HISTORY);
+    }
+    return request.usesNonce()
+        ? chain.isCancelled(signature, faults.slot())
+        : request.origin.isDead()
+            || request.lastValidHeight() - request.submittedHeight < MIN_OBSERVED_BLOCKS;
+  }
+
+  /// A node that is far behind reaches a nonce transaction's block only after its 150 blocks. Old
+  /// bytes are searched for only once their nonce has been checked.
+  private boolean mayMissNonce(Signature signature) {
+    return maxLagSlots() > 0
+        || (isOld(signature) && everHasAny(Provider.Limit.RATE, Provider.Limit.MISSING_METHODS));
+  }
+
+  private boolean everHasAny(Provider.Limit... limits) {
+    return Arrays.stream(limits).anyMatch(faults::everHas);
+  }
+
   private void checkOutcome(Signature signature, Submitted request, TransactionOutcome outcome) {
     String commitment =
         switch (outcome) {
@@ -267,14 +305,10 @@ final class SendingInvariants {
           default -> "";
         };
     if (outcome instanceof TransactionOutcome.Unknown(String reason)
-        && reason.contains("no transaction history")) {
-      assertTrue(faults.everHas(Provider.Limit.NO_HISTORY) && !request.hasLanded, reason);
-    } else if (outcome instanceof TransactionOutcome.Unknown(String reason)
-        && reason.endsWith("its history may be pruned")) {
-      assertTrue(faults.everHas(Provider.Limit.RATE) && !request.hasLanded, reason);
+        && reason.endsWith("before you sign again")) {
+      assertTrue(mayBeUnknown(signature, request), reason);
     } else if (request.hasLanded
-        && !(request.usesNonce() && maxLagSlots() > 0 && commitment.isEmpty())) {
-      // A node that is far behind reaches a nonce transaction's block only after its 150 blocks.
+        && !(request.usesNonce() && mayMissNonce(signature) && commitment.isEmpty())) {
       ExecutingChain.Block block = chain.tip().findBlockWith(signature).orElseThrow();
       var status =
           new SignatureStatus(block.slot(), expectedError(block, signature), commitment, 0);

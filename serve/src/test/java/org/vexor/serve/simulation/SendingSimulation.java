@@ -277,15 +277,19 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   }
 
   /// Submits a transaction that uses a durable nonce, an old blockhash, or the newest blockhash.
-  /// Either blockhash may belong to a dead block.
+  /// Either blockhash may belong to a dead block. Some are old bytes, which landed long ago.
   private void submit(SendTransactionService service) {
     var message = new MessageBuilder(PAYER);
     boolean usesNonce = random.nextInt(8) == 0;
     int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(blocks.size(), 170));
-    ExecutingChain.Block block = blocks.get(blocks.size() - 1 - blockAge);
+    boolean isOld = random.nextInt(12) == 0;
+    ExecutingChain.Block block = isOld ? chain.oldBlock : blocks.get(blocks.size() - 1 - blockAge);
     byte[] bytes = new byte[Signature.LENGTH];
     random.nextBytes(bytes);
     Signature signature = Signature.of(bytes);
+    if (isOld) {
+      block.errors().put(signature, "");
+    }
     // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
     if (usesNonce) {
       chain.addNonce(

@@ -28,7 +28,7 @@ final class SendingSimulationTest {
     // Such a provider lacks the leader schedule that a node needs to verify its shreds.
     limits.remove(Limit.FAR_BEHIND);
     List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.NODE, limits);
-    assertReaches(trace, "FINALIZED", limits.contains(Limit.NO_HISTORY) ? "ENDED" : "EXPIRED");
+    assertReaches(trace, "FINALIZED", "EXPIRED");
     if (trace.stream().anyMatch(line -> line.endsWith(SendingSimulation.IN_DEAD_BLOCK))) {
       assertReaches(trace, "DROPPED");
     }
@@ -48,7 +48,8 @@ final class SendingSimulationTest {
 
   private static void runClient(long seed, Set<Limit> limits) throws Exception {
     List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.CLIENT, limits);
-    assertReaches(trace, "FINALIZED", limits.contains(Limit.NO_HISTORY) ? "ENDED" : "EXPIRED");
+    boolean isBlind = limits.contains(Limit.MISSING_METHODS) || limits.contains(Limit.FAR_BEHIND);
+    assertReaches(trace, "FINALIZED", isBlind ? "ENDED" : "EXPIRED");
   }
 
   /// An even seed has a third of the limits, on average.

@@ -367,7 +367,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
       case RATE -> hasFault(FaultSchedule.Kind.PROVIDER_RATE);
       case KEYS -> hasFault(FaultSchedule.Kind.PROVIDER_KEYS);
       case FAR_BEHIND -> hasFault(FaultSchedule.Kind.PROVIDER_FAR_BEHIND);
-      case SLOW_HISTORY, NO_HISTORY, MISSING_METHODS -> true; // a follower needs none of them
+      // A follower needs none of these.
+      case SLOW_HISTORY, NO_HISTORY, BROKEN_HISTORY, MISSING_METHODS -> true;
     };
   }
 

@@ -212,7 +212,10 @@ public final class RpcClient implements AutoCloseable {
 
   /// Whether every node says that its history begins at genesis. Any of them may answer a search,
   /// so a node that fails to tell counts as pruned.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @deprecated such a history can still have holes, so it proves no absence
+  @Deprecated(since = "0.6.0")
+  @API(status = API.Status.DEPRECATED)
   public boolean hasWholeHistory() {
     String method = "getFirstAvailableBlock";
     ObjectNode request = request(method, new Object[0]);
@@ -326,7 +329,10 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /// Returns the Unix time by the local clock or by the RPC server's, whichever is later.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @deprecated use [#clockOffset]
+  @Deprecated(since = "0.6.0")
+  @API(status = API.Status.DEPRECATED)
   public long latestUnixSeconds() {
     return clock
         .instant()

@@ -96,6 +96,7 @@ final class FailoverTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void theHistoryIsWholeOnlyIfEveryNodeSaysSo() {
     first.slot = 0;
     assertFalse(rpc.client().hasWholeHistory());

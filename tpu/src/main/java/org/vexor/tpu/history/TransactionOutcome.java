@@ -25,8 +25,7 @@ public sealed interface TransactionOutcome {
   /// @param error the RPC node's `TransactionError`, as JSON
   record Failed(long slot, String commitment, String error) implements TransactionOutcome {}
 
-  /// An RPC node with transaction history has shown that the transaction is in no block and can no
-  /// longer land.
+  /// The transaction was observed in no block throughout its lifetime, and can no longer land.
   record Expired(String reason) implements TransactionOutcome {}
 
   /// The submission was refused, and nothing was sent.

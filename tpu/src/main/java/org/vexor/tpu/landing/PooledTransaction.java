@@ -100,6 +100,15 @@ final class PooledTransaction {
   /// transaction.
   String commitment = "";
 
+  /// Whether the RPC node's transaction history was searched for it.
+  boolean wasSearched;
+
+  /// The highest slot at which its status was null.
+  private long nullSlot = ExpiryProof.NO_SLOT;
+
+  /// The slot up to which the null statuses cover every block that can include it.
+  private long observedSlot = ExpiryProof.NO_SLOT;
+
   private boolean isVerified;
 
   /// Parses a request. Call [#onSubmitted] next.
@@ -139,10 +148,12 @@ final class PooledTransaction {
     if (!isHorizonAssumed) {
       proof.onHorizon(horizonSlot);
     }
-    startSlot =
+    OptionalLong originSlot =
         lifetime instanceof Lifetime.OfBlockhash(Hash blockhash)
-            ? blocks.slotOf(blockhash).orElse(horizonSlot)
-            : horizonSlot;
+            ? blocks.slotOf(blockhash)
+            : OptionalLong.empty();
+    originSlot.ifPresent(proof::onOrigin);
+    startSlot = originSlot.orElse(horizonSlot);
   }
 
   /// Records a first or repeated submission. Each restarts the 150 blocks of a durable nonce.
@@ -182,9 +193,32 @@ final class PooledTransaction {
     return commitment.equals("confirmed") || commitment.equals("finalized");
   }
 
+  void onNullStatus(long slot) {
+    nullSlot = Math.max(nullSlot, slot);
+    if (proof.continuesObservation(observedSlot, slot)) {
+      observedSlot = Math.max(observedSlot, slot);
+    }
+  }
+
+  /// Whether it was observed in no block throughout its lifetime.
+  boolean isExpired() {
+    return proof.isCompleteAt(observedSlot);
+  }
+
+  /// Whether it can no longer land, but may have landed unobserved.
+  boolean hasEndedUnobserved() {
+    return proof.isCompleteAt(nullSlot) && !isExpired();
+  }
+
+  /// A nonce that the RPC node does not recognize would otherwise be resent for days.
+  private boolean hasBlockLimit() {
+    return isLimited || (proof.isUnrecognized() && !proof.hasHorizon());
+  }
+
   /// Applies the height of the confirmed block at `slot`.
   void onBlockHeight(long slot, long blockHeight) {
-    if (isLimited && slot >= (lifetime instanceof Lifetime.OfNonce ? startSlot : horizonSlot)) {
+    if (hasBlockLimit()
+        && slot >= (lifetime instanceof Lifetime.OfNonce ? startSlot : horizonSlot)) {
       lastBlockHeight = Math.min(lastBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
     }
   }
@@ -212,7 +246,7 @@ final class PooledTransaction {
   ///
   /// @param blockHeight the highest confirmed block height that the RPC node has reported
   long blocksLeft(ChainView chain, long blockHeight) {
-    return isLimited
+    return hasBlockLimit()
         ? Math.min(
             lastBlockHeight - blockHeight,
             Lifetime.MAX_PROCESSING_AGE - chain.blocksAfter(startSlot))

@@ -59,6 +59,18 @@ final class StatusCache {
   /// @param searchHistory whether a signature without a recent status is looked up in the RPC
   ///   node's transaction history
   ClusterRpc.Statuses get(List<Signature> signatures, boolean searchHistory) throws RpcException {
+    return get(signatures, searchHistory, /* reusesNulls= */ !searchHistory);
+  }
+
+  /// Like [#get], but all null statuses come from one new response. An older null may be from a
+  /// node that is further ahead, whose status cache no longer covers the result's slot.
+  ClusterRpc.Statuses refresh(List<Signature> signatures, boolean searchHistory)
+      throws RpcException {
+    return get(signatures, searchHistory, /* reusesNulls= */ false);
+  }
+
+  private ClusterRpc.Statuses get(
+      List<Signature> signatures, boolean searchHistory, boolean reusesNulls) throws RpcException {
     // The maximum age is less than a slot, so that polling once per slot always refreshes the
     // entries.
     long maxAgeNs = slotDurationNs.getAsLong() * 3 / 4;
@@ -66,7 +78,7 @@ final class StatusCache {
     List<Signature> signaturesToFetch = new ArrayList<>();
     for (Signature signature : new LinkedHashSet<>(signatures)) {
       lookUp(signature, maxAgeNs)
-          .filter(entry -> !searchHistory || entry.status().isPresent())
+          .filter(entry -> reusesNulls || entry.status().isPresent())
           .ifPresentOrElse(
               entry -> entriesBySignature.put(signature, entry),
               () -> signaturesToFetch.add(signature));

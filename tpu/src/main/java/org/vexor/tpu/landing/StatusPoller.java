@@ -1,25 +1,25 @@
 package org.vexor.tpu.landing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
-import org.vexor.tpu.landing.internal.EndReason;
 
 /// Makes the RPC requests that a [TransactionPool] needs: signature statuses, the block height, and
 /// the validity of blockhashes and durable nonces. Not thread-safe.
 final class StatusPoller {
-  /// The maximum number of batches of signatures that one poll checks for statuses, and separately
-  /// for expiry. Later polls handle the remaining transactions.
+  /// The maximum number of batches of signatures in one poll. Later polls handle the others.
   private static final int MAX_BATCHES = 4;
 
-  private static final int MIN_SEARCH_SIZE = 16;
+  /// The signatures in one search of the history. Agave queries its long-term storage for each in
+  /// turn, so a larger search can time out.
+  private static final int SEARCH_SIZE = 16;
+
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
 
   private final ClusterRpc rpc;
@@ -28,12 +28,11 @@ final class StatusPoller {
   private final LifetimeChecker lifetimeChecker;
   private long heightDueNs;
 
-  /// The number of signatures in one search of the history. Agave queries its long-term storage for
-  /// each in turn, so a search that has failed is repeated with fewer, and once per poll.
-  private int searchSize = StatusCache.MAX_SIGNATURES;
-
   /// The slot and the block height of one block.
   private record Height(long slot, long blockHeight) {}
+
+  /// The transactions whose statuses were null at a slot.
+  private record Absent(long slot, List<PooledTransaction> transactions) {}
 
   @FunctionalInterface
   private interface PollStep {
@@ -48,8 +47,7 @@ final class StatusPoller {
     heightDueNs = nowNs;
   }
 
-  /// Polls the signature statuses, and then runs three steps: it checks blockhashes and nonces,
-  /// polls the block height, and reports expired transactions. If one of the three fails, for
+  /// Polls the signature statuses, and then runs the other steps. If one of those fails, for
   /// example because the provider does not offer its RPC method, the others still run.
   ///
   /// @throws RpcException the first failure
@@ -65,7 +63,8 @@ final class StatusPoller {
         List.<PollStep>of(
             atNs -> lifetimeChecker.poll(pool.awaitedLifetimes(), atNs, pool),
             this::pollBlockHeight,
-            this::reportExpired)) {
+            this::reportExpired,
+            this::searchHistory)) {
       try {
         step.run(nowNs);
       } catch (RpcException e) {
@@ -86,7 +85,7 @@ final class StatusPoller {
       if (signatures.isEmpty()) {
         return;
       }
-      pool.onStatuses(signatures, statusCache.get(signatures, false), nowNs);
+      pool.onStatuses(signatures, statusCache.refresh(signatures, false), nowNs);
     }
   }
 
@@ -107,82 +106,55 @@ final class StatusPoller {
                         Long.parseLong(info.path("blockHeight").asText())),
                 Map.of("commitment", "confirmed"));
     pool.onBlockHeight(height.slot(), height.blockHeight());
-    if (pool.needsBlockTime(nowNs)) {
-      rpc.client()
-          .query("getBlockTime", this::blockAge, height.slot())
-          .filter(ageNs -> ageNs > -ExpiryProof.CLOCK_MARGIN_NS) // otherwise a clock is wrong
-          .ifPresent(ageNs -> pool.onBlockTime(height.slot(), nowNs - ageNs));
-    }
   }
 
-  /// Converts a block's Unix time to its age in nanoseconds; empty if the node has no time for it.
-  private Optional<Long> blockAge(JsonNode time) {
-    return Optional.of(time)
-        .filter(value -> !value.isNull())
-        .map(value -> Long.parseLong(value.asText()))
-        .map(seconds -> TimeUnit.SECONDS.toNanos(rpc.client().latestUnixSeconds() - seconds));
-  }
-
-  /// Searches the RPC node's transaction history for the transactions that can no longer land, and
-  /// reports those that are not found as expired. If the node has no transaction history, only its
-  /// recent statuses are searched.
+  /// Reports the transactions whose [ExpiryProof] is complete, if their statuses are still null
+  /// after its end has been finalized.
   private void reportExpired(long nowNs) throws RpcException {
-    for (int batch = 0; batch < MAX_BATCHES; batch++) {
-      List<PooledTransaction> candidates = pool.expiryCandidates(searchSize);
-      if (candidates.isEmpty()) {
-        searchSize = StatusCache.MAX_SIGNATURES;
-        return;
-      }
-      long finalizedSlot = rpc.slot("finalized");
-      if (candidates.stream().noneMatch(candidate -> candidate.proof.isCompleteAt(finalizedSlot))) {
-        return;
-      }
-      List<Signature> signatures =
-          candidates.stream().map(transaction -> transaction.signature).toList();
-      String lookupDescription = "the RPC node found it in no block";
-      EndReason reason = EndReason.EXPIRED;
-      ClusterRpc.Statuses response;
-      try {
-        response = statusCache.get(signatures, true);
-      } catch (RpcException e) {
-        if (!e.lacksHistory()) {
-          searchSize = Math.max(MIN_SEARCH_SIZE, candidates.size() / 8);
-          throw e;
-        }
-        lookupDescription =
-            "the RPC node has no transaction history, and found it in no recent block";
-        reason = EndReason.NO_HISTORY;
-        response = statusCache.get(signatures, false);
-      }
-      pool.onStatuses(signatures, response, nowNs);
-      List<PooledTransaction> notFound = new ArrayList<>();
-      for (int i = 0; i < candidates.size(); i++) {
-        if (response.values().get(i).isEmpty()) {
-          notFound.add(candidates.get(i));
-        }
-      }
-      lookupDescription += unfundedFeePayerHint(notFound);
-      boolean isIncomplete =
-          reason == EndReason.EXPIRED
-              && notFound.stream().anyMatch(each -> each.proof.needsWholeHistory())
-              && !rpc.client().hasWholeHistory();
-      int expiredCount = 0;
-      for (PooledTransaction transaction : notFound) {
-        boolean mayBePruned = isIncomplete && transaction.proof.needsWholeHistory();
-        boolean hasEnded =
-            pool.expire(
-                transaction,
-                Math.min(finalizedSlot, response.slot()),
-                mayBePruned ? EndReason.NO_HISTORY : reason,
-                mayBePruned
-                    ? "the RPC node found it in no block, but its history may be pruned"
-                    : lookupDescription);
-        expiredCount += hasEnded ? 1 : 0;
-      }
-      if (expiredCount == 0 || searchSize < StatusCache.MAX_SIGNATURES) {
-        return;
-      }
+    List<PooledTransaction> candidates = pool.expiryCandidates();
+    if (candidates.isEmpty()) {
+      return;
     }
+    long finalizedSlot = rpc.slot("finalized");
+    for (List<PooledTransaction> batch :
+        candidates.stream()
+            .filter(each -> each.proof.isCompleteAt(finalizedSlot))
+            .gather(Gatherers.windowFixed(StatusCache.MAX_SIGNATURES))
+            .limit(MAX_BATCHES)
+            .toList()) {
+      Absent absent = lookUp(batch, false, nowNs);
+      List<PooledTransaction> expired =
+          absent.transactions().stream()
+              .filter(each -> each.proof.isCompleteAt(absent.slot()))
+              .toList();
+      pool.expire(expired, "the RPC node found it in no block" + unfundedFeePayerHint(expired));
+    }
+  }
+
+  /// Searches the RPC node's transaction history for transactions that may have landed unobserved.
+  private void searchHistory(long nowNs) throws RpcException {
+    List<PooledTransaction> batch = pool.nextToSearch(SEARCH_SIZE);
+    try {
+      pool.onNotFound(lookUp(batch, true, nowNs).transactions());
+    } catch (RpcException e) {
+      if (!e.lacksHistory()) {
+        throw e;
+      }
+      pool.onNotFound(batch);
+    }
+  }
+
+  private Absent lookUp(List<PooledTransaction> batch, boolean searchesHistory, long nowNs)
+      throws RpcException {
+    List<Signature> signatures = batch.stream().map(each -> each.signature).toList();
+    ClusterRpc.Statuses response = statusCache.refresh(signatures, searchesHistory);
+    pool.onStatuses(signatures, response, nowNs);
+    return new Absent(
+        response.slot(),
+        IntStream.range(0, batch.size())
+            .filter(i -> response.values().get(i).isEmpty())
+            .mapToObj(batch::get)
+            .toList());
   }
 
   /// Returns a suffix for the expiry reason if the fee payer has no lamports, or else an empty

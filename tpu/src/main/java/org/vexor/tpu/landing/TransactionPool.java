@@ -63,6 +63,9 @@ final class TransactionPool {
   /// be proved.
   private static final int LINGER_BLOCKS = 16;
 
+  private static final String ADVICE =
+      "; look up its signature at another RPC node before you sign again";
+
   private final Lifecycle lifecycle;
   private final RecentBlocks blocks;
   private final SendOptions sendOptions;
@@ -122,7 +125,7 @@ final class TransactionPool {
     Submission submission = lifecycle.begin(request);
     if (submission == Submission.ACCEPTED) {
       lastResponseNs = entries.isEmpty() ? nowNs : lastResponseNs;
-      add(request, estimate, isAwaited, new CompletableFuture<>(), nowNs)
+      add(request, estimate, isAwaited, new CompletableFuture<>())
           .onSubmitted(request, estimate.slot(), nowNs);
     }
     return submission;
@@ -132,15 +135,14 @@ final class TransactionPool {
       SendRequest request,
       SlotEstimate estimate,
       boolean isAwaited,
-      CompletableFuture<TransactionOutcome> outcome,
-      long nowNs) {
+      CompletableFuture<TransactionOutcome> outcome) {
     var entry =
         new PooledTransaction(
             request,
             estimate,
             blocks,
             sendOptions,
-            lifetime -> proofs.computeIfAbsent(lifetime, _ -> new ExpiryProof(lifetime, nowNs)),
+            lifetime -> proofs.computeIfAbsent(lifetime, ExpiryProof::new),
             isAwaited,
             outcome);
     PooledTransaction replaced = entries.putLast(entry.signature, entry);
@@ -152,7 +154,7 @@ final class TransactionPool {
       PooledTransaction previous, SendRequest request, SlotEstimate estimate, long nowNs) {
     PooledTransaction entry = previous;
     if (previous.inclusion.isEmpty() && previous.yieldsTo(request.transaction())) {
-      entry = add(request, estimate, previous.isAwaited, previous.outcome, nowNs);
+      entry = add(request, estimate, previous.isAwaited, previous.outcome);
       entry.isPaused = previous.isPaused;
     }
     entry.onSubmitted(request, estimate.slot(), nowNs);
@@ -176,7 +178,7 @@ final class TransactionPool {
   /// Ends a transaction that the caller knows to have expired, unless it is in a block.
   synchronized boolean expire(Signature signature) {
     PooledTransaction entry = entries.get(signature);
-    return entry != null && endExpired(entry, EndReason.EXPIRED, "reported by the caller");
+    return entry != null && endExpired(entry, "reported by the caller");
   }
 
   synchronized void close() {
@@ -257,28 +259,30 @@ final class TransactionPool {
   private boolean endIfFinished(PooledTransaction entry, ChainView chain, long nowNs) {
     boolean isIncluded = entry.inclusion.isPresent();
     long blocksLeft = entry.blocksLeft(chain, confirmedHeight);
+    boolean isExhausted = !isIncluded && blocksLeft < -LINGER_BLOCKS;
     entry.lastValidNs = entry.hasBlocksLeft(chain, confirmedHeight) ? nowNs : entry.lastValidNs;
     if (evidence == Evidence.BLOCKS
         && isIncluded
         && chain.isSettled(entry.inclusion.get().slot())) {
       end(entry, EndReason.INCLUDED, "it is in a block, but only an RPC node knows its result");
-    } else if (!isIncluded
-        && blocksLeft < -LINGER_BLOCKS
-        && entry.lifetime instanceof Lifetime.OfNonce) {
+    } else if (isExhausted && entry.proof.isUnrecognized() && !entry.proof.hasHorizon()) {
+      end(
+          entry,
+          EndReason.RETRIES_EXHAUSTED,
+          "the RPC node knows neither it nor its blockhash or nonce, so it is old or that node is behind"
+              + ADVICE);
+    } else if (isExhausted && entry.lifetime instanceof Lifetime.OfNonce) {
       end(
           entry,
           EndReason.RETRIES_EXHAUSTED,
           "not resent after 150 blocks; it can land until its nonce is advanced");
     } else if (blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
       end(entry, EndReason.RETRIES_EXHAUSTED, "its blockhash expired, and no settled block has it");
-    } else if (!isIncluded
-        && blocksLeft < -LINGER_BLOCKS
-        && !entry.isAwaited
-        && !entry.proof.hasHorizon()) {
+    } else if (isExhausted && !entry.proof.hasHorizon()) {
       end(
           entry,
           EndReason.RETRIES_EXHAUSTED,
-          "not resent after 150 blocks, and in no recent block");
+          "not resent after 150 blocks, and in no recent block" + ADVICE);
     } else if (nowNs - entry.lastValidNs > OUTCOME_TIMEOUT_NS
         || nowNs - entry.submittedNs > MAX_AGE.toNanos()) {
       end(
@@ -298,12 +302,6 @@ final class TransactionPool {
     }
     if (silenceNs >= OUTAGE_TIMEOUT_NS && entry.expectedLastSlot < earliestSlot) {
       return Optional.of("its last valid slot has passed, and no RPC node reports its status");
-    }
-    if (entry.isAwaited
-        && entry.inclusion.isEmpty()
-        && entry.proof.needsBlockAt(nowNs - OUTAGE_TIMEOUT_NS)
-        && entry.expectedLastSlot < earliestSlot) {
-      return Optional.of("the RPC node does not know its blockhash or nonce, and may be behind");
     }
     return nowNs - entry.submittedNs > OUTCOME_TIMEOUT_NS
             && entry.blocksLeft(chain, confirmedHeight) != PooledTransaction.UNKNOWN
@@ -347,8 +345,13 @@ final class TransactionPool {
         onStatus(entry, status.get(), nowNs);
       } else if (entry != null && entry.inclusion.isPresent()) {
         onMissingStatus(entry, entry.inclusion.get(), statuses.slot(), nowNs);
-      } else if (entry != null && !entry.isAwaited) {
-        boolean _ = expire(entry, statuses.slot(), EndReason.EXPIRED, "no recent block has it");
+      } else if (entry != null) {
+        entry.onNullStatus(statuses.slot());
+        if (!entry.isAwaited && entry.isExpired()) {
+          boolean _ = endExpired(entry, "no recent block has it");
+        } else if (!entry.isAwaited) {
+          endIfUnobserved(entry);
+        }
       }
     }
   }
@@ -390,22 +393,14 @@ final class TransactionPool {
   /// The blockhashes and nonces of the pending transactions whose outcome a caller receives.
   synchronized Set<Lifetime> awaitedLifetimes() {
     return awaited()
+        .filter(PooledTransaction::isPending)
         .map(entry -> entry.lifetime)
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
+  /// The transactions that are in no block, and whose outcome a caller receives.
   private Stream<PooledTransaction> awaited() {
-    return entries.values().stream().filter(entry -> entry.isAwaited && entry.isPending());
-  }
-
-  /// Whether the time of a current block would supply a horizon that is still missing.
-  synchronized boolean needsBlockTime(long nowNs) {
-    return awaited().anyMatch(entry -> entry.proof.needsBlockAt(nowNs));
-  }
-
-  /// Applies the monotonic time at which the confirmed block at `slot` was produced.
-  synchronized void onBlockTime(long slot, long producedNs) {
-    proofs.values().forEach(proof -> proof.onBlockTime(slot, producedNs));
+    return entries.values().stream().filter(entry -> entry.isAwaited && entry.inclusion.isEmpty());
   }
 
   /// Applies the height of the confirmed block at `slot`.
@@ -427,31 +422,57 @@ final class TransactionPool {
     }
   }
 
-  /// Returns the next batch of awaited transactions that can no longer land. The caller must still
-  /// check whether they landed earlier.
-  synchronized List<PooledTransaction> expiryCandidates(int limit) {
-    return entries.values().stream()
-        .filter(entry -> entry.isAwaited && entry.inclusion.isEmpty() && entry.proof.hasEnded())
+  /// Returns the awaited transactions whose [ExpiryProof] is complete.
+  synchronized List<PooledTransaction> expiryCandidates() {
+    return awaited().filter(PooledTransaction::isExpired).toList();
+  }
+
+  /// Reports [#expiryCandidates] as expired.
+  ///
+  /// @param lookup describes the lookup, for the history
+  synchronized void expire(List<PooledTransaction> candidates, String lookup) {
+    candidates.forEach(entry -> endExpired(entry, lookup));
+  }
+
+  /// Returns awaited transactions that may have landed unobserved, or before their submission.
+  synchronized List<PooledTransaction> nextToSearch(int limit) {
+    return awaited()
+        .filter(
+            entry ->
+                entry.hasEndedUnobserved() || (entry.proof.isUnrecognized() && !entry.wasSearched))
         .limit(limit)
         .toList();
   }
 
-  /// Reports a transaction as expired after the RPC node did not find it, if that completes its
-  /// proof.
-  ///
-  /// @param contextSlot the slot up to which the node has searched
-  /// @param lookup describes the failed lookup, for the history
-  /// @return whether the transaction was reported
-  synchronized boolean expire(
-      PooledTransaction entry, long contextSlot, EndReason reason, String lookup) {
-    return entry.proof.isCompleteAt(contextSlot) && endExpired(entry, reason, lookup);
+  /// Records that a search of the history has not found these transactions.
+  synchronized void onNotFound(List<PooledTransaction> searched) {
+    for (PooledTransaction entry : searched) {
+      entry.wasSearched = true;
+      endIfUnobserved(entry);
+    }
   }
 
-  private boolean endExpired(PooledTransaction entry, EndReason reason, String lookup) {
-    if (entry.inclusion.isPresent() || !entry.equals(entries.get(entry.signature))) {
+  private void endIfUnobserved(PooledTransaction entry) {
+    if (entry.hasEndedUnobserved() && isInNoBlock(entry)) {
+      end(
+          entry,
+          EndReason.NO_HISTORY,
+          entry.lifetime.expiryReason()
+              + ", so it can no longer land, but it may have landed earlier"
+              + ADVICE);
+    }
+  }
+
+  /// Also false if the entry has been removed or replaced since the poller selected it.
+  private boolean isInNoBlock(PooledTransaction entry) {
+    return entry.inclusion.isEmpty() && entry.equals(entries.get(entry.signature));
+  }
+
+  private boolean endExpired(PooledTransaction entry, String lookup) {
+    if (!isInNoBlock(entry)) {
       return false;
     }
-    end(entry, reason, entry.lifetime.expiryReason() + "; " + lookup);
+    end(entry, EndReason.EXPIRED, entry.lifetime.expiryReason() + "; " + lookup);
     return true;
   }
 }

@@ -1,6 +1,5 @@
 package org.vexor.tpu.landing;
 
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -122,6 +121,7 @@ final class OutcomeTest extends SendTransactionFixture {
   @Test
   void aCallerMaySubmitAReplacementFromItsCallback() {
     isBlockhashValid = hash(3)::equals;
+    service.onBlockhash(slot - 140, hash(1));
     List<Signature> replacements = new ArrayList<>();
     Signature signature = submit(newRequest());
     submit(newRequest());
@@ -163,18 +163,44 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, '', true", "2500, '', false", "-2500, '', false", "0, getBlockTime, false"})
-  void aBlockhashThatTheRpcNodeNeverKnewExpiresOnlyAfterABlockThatIsNewerThanItsSubmission(
-      long lagSlots, String missingMethod, boolean expires) {
-    slotSource = SlotSource.RPC;
+  @CsvSource({"SHREDS, false", "SHREDS, true", "RPC, false", "RPC, true"})
+  void oldBytesThatTheHistoryLacksAreUnknown(SlotSource source, boolean usesNonce) {
+    slotSource = source;
     advanceSlots(100);
-    hiddenLagSlots = lagSlots;
-    failingMethod = missingMethod;
     isBlockhashValid = _ -> false;
+    isNonceUsed = true;
+    Signature signature = submit(usesNonce ? newNonceRequest() : newRequest());
+    advanceSlots(320);
+    Unknown unknown = assertInstanceOf(Unknown.class, outcome(signature));
+    assertTrue(unknown.reason().endsWith("before you sign again"), unknown.reason());
+    assertEquals(source == SlotSource.SHREDS, unknown.reason().contains("can no longer land"));
+    assertFalse(service.isTracked(signature));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"139, EXPIRED", "141, NO_HISTORY"})
+  void aNonceExpiresOnlyIfItsObservationWasUnbroken(int outageSlots, EndReason reason) {
+    submit(newNonceRequest());
+    advanceSlots(1_000);
+    isRpcDown = true;
+    isNonceUsed = true;
+    advanceSlots(outageSlots);
+    isRpcDown = false;
+    advanceSlots(20);
+    assertEquals(Map.of(reason, 1L), endings());
+  }
+
+  @Test
+  void aTransactionThatLandedDuringALongOutageIsFoundInTheHistory() {
     Signature signature = submit(newRequest());
+    advanceSlots(10);
+    isRpcDown = true;
+    archivedStatuses.put(signature, status(slot + 1, "finalized"));
     advanceSlots(400);
-    assertEquals(
-        expires ? Expired.class : Unknown.class, requireNonNull(outcome(signature)).getClass());
+    isRpcDown = false;
+    isBlockhashValid = _ -> false;
+    advanceSlots(20);
+    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
   }
 
   @Test
@@ -257,7 +283,7 @@ final class OutcomeTest extends SendTransactionFixture {
     finalityLagSlots = 32;
     advanceSlots(40);
     assertNull(outcome(signature));
-    archivedStatuses.put(signature, status(1_041, "finalized"));
+    recentStatuses.put(signature, status(1_041, "finalized"));
     advanceSlots(32);
     assertEquals(new Succeeded(1_041, "finalized"), outcome(signature));
   }
@@ -271,17 +297,6 @@ final class OutcomeTest extends SendTransactionFixture {
     assertNull(outcome(signature));
     isBlockhashValid = _ -> false;
     advanceSlots(40);
-    assertInstanceOf(Expired.class, outcome(signature));
-  }
-
-  @Test
-  void theClockOfTheClusterMayBe30SecondsAhead() {
-    stall(Duration.ofSeconds(3));
-    isBlockhashValid = _ -> false;
-    Signature signature = submit(newRequest());
-    advanceSlots((int) (Duration.ofSeconds(30).toNanos() / SLOT_NS));
-    assertNull(outcome(signature));
-    advanceSlots(25);
     assertInstanceOf(Expired.class, outcome(signature));
   }
 
@@ -304,9 +319,9 @@ final class OutcomeTest extends SendTransactionFixture {
     isNonceUsed = true;
     rpcHasHistory = false;
     historyErrorCode = -32603;
-    advanceSlots(250);
+    advanceSlots(240);
     assertNull(outcome(signature));
-    advanceSlots(50);
+    advanceSlots(10);
     assertInstanceOf(Unknown.class, outcome(signature));
     stall(Duration.ofMinutes(30));
     assertEquals(Map.of(EndReason.TIMED_OUT, 1L), endings());

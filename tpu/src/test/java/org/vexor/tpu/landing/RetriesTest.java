@@ -227,6 +227,7 @@ final class RetriesTest extends SendTransactionFixture {
     Transaction valid = signedTransfer();
     Signature signature = valid.signatures().getFirst();
     isBlockhashValid = _ -> false;
+    service.onBlockhash(slot - 140, hash(1));
     submit(SendRequest.of(signature, newRequest().transaction(), SendRequest.NO_LIMIT));
     advanceSlots(60);
     assertEquals(Stage.EXPIRED, story(signature).stage());

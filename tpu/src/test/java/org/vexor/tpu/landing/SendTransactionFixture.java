@@ -92,14 +92,10 @@ abstract class SendTransactionFixture {
   int maxSearchSize = Integer.MAX_VALUE;
 
   long payerBalance = 1;
-  long firstAvailableSlot;
   long rpcLagSlots;
 
   /// A method that the provider routes to a node without [#rpcLagSlots].
   String currentMethod = "";
-
-  /// How far the real cluster is ahead of [#slot], which only the times of blocks reveal.
-  long hiddenLagSlots;
 
   SlotSource slotSource = SlotSource.SHREDS;
 
@@ -227,16 +223,9 @@ abstract class SendTransactionFixture {
     if (method.equals(failingMethod)) {
       throw new RpcException("failed", historyErrorCode);
     }
-    if (method.equals("getFirstAvailableBlock")) {
-      return JSON.valueToTree(firstAvailableSlot);
-    }
     if (method.equals("getEpochInfo")) {
       return JSON.valueToTree(
           Map.of("absoluteSlot", rpcSlot, "blockHeight", rpcSlot - skippedSlots));
-    }
-    if (method.equals("getBlockTime")) {
-      return JSON.valueToTree(
-          Duration.ofNanos(nowNs - (rpcLagSlots + hiddenLagSlots) * SLOT_NS).toSeconds());
     }
     if (params.path(0).path("commitment").asText().equals("finalized")) {
       return JSON.valueToTree(rpcSlot - finalityLagSlots);

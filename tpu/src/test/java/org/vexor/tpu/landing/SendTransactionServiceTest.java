@@ -162,6 +162,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aLaggingNodeCannotExpireABlockhashThatItHasNotReached() {
     rpcLagSlots = 60;
+    service.onBlockhash(slot, hash(1));
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
     advanceSlots(92 + ExpiryProof.FORK_MARGIN_SLOTS);
@@ -180,15 +181,14 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   }
 
   @Test
-  void theExpiryReasonMentionsAnUnfundedPayerAndAMissingHistory() {
+  void theExpiryReasonMentionsAnUnfundedPayer() {
+    service.onBlockhash(slot - 140, hash(1));
     isBlockhashValid = _ -> false;
     payerBalance = 0;
-    rpcHasHistory = false;
     Signature signature = submit(newRequest());
     advanceSlots(48);
     assertEquals(
-        "UNKNOWN: its blockhash expired; the RPC node has no transaction history, and found it in"
-            + " no recent block; its fee payer "
+        "EXPIRED: its blockhash expired; the RPC node found it in no block; its fee payer "
             + PAYER
             + " has no lamports",
         story(signature).reason());

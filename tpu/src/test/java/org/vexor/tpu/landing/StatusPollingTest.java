@@ -80,14 +80,14 @@ final class StatusPollingTest extends SendTransactionFixture {
   }
 
   @Test
-  void aSearchOfTheHistoryThatTimesOutIsRepeatedWithFewerSignatures() {
-    maxSearchSize = 100;
-    historyErrorCode = RpcException.NO_RESPONSE;
+  void theHistoryIsSearchedForFewSignaturesAtATime() {
+    maxSearchSize = 16;
+    isBlockhashValid = _ -> false;
     for (int i = 0; i < POOL_SIZE; i++) {
       submit(newRequest());
     }
     advanceSlots(220);
-    assertEquals(Map.of(EndReason.EXPIRED, (long) POOL_SIZE), endings());
+    assertEquals(Map.of(EndReason.NO_HISTORY, (long) POOL_SIZE), endings());
   }
 
   @Test
@@ -126,6 +126,7 @@ final class StatusPollingTest extends SendTransactionFixture {
     advanceSlots(100);
     isBlockhashValid = _ -> false;
     for (int i = 0; i < 40; i++) {
+      service.onBlockhash(slot, hash(i + 1));
       assertEquals(Submission.ACCEPTED, service.submitUnawaited(newRequest()));
       advanceSlots(1);
     }
@@ -155,19 +156,11 @@ final class StatusPollingTest extends SendTransactionFixture {
     assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
   }
 
-  @Test
-  void aNonceThatWasNeverSeenValidNeedsTheWholeHistory() {
-    firstAvailableSlot = 1;
-    isNonceUsed = true;
-    submit(newNonceRequest());
-    advanceSlots(200);
-    assertEquals(Map.of(EndReason.NO_HISTORY, 1L), endings());
-  }
-
   @ParameterizedTest
   @CsvSource({"0, NO_HISTORY", "20, EXPIRED"})
-  void aPrunedHistorySufficesOnlyForABlockhashThatWasSeenValid(int validSlots, EndReason reason) {
-    firstAvailableSlot = 1;
+  void onlyABlockhashThatWasSeenValidExpiresAndThatNeedsNoHistory(
+      int validSlots, EndReason reason) {
+    rpcHasHistory = false;
     long lastValidSlot = slot + validSlots;
     isBlockhashValid = _ -> slot < lastValidSlot;
     submit(newRequest());

@@ -157,9 +157,8 @@ final class DroppedForkTest {
         assertEquals(
             List.of(story.inclusion().orElseThrow().slot()), containingSlots, story.toString());
       } else {
-        // A dead fork's blockhash is never valid at confirmed commitment, so only the whole
-        // history could prove an expiry, and a localnet keeps only recent statuses.
-        boolean isUnprovable = i % 2 == 1 && story.reason().endsWith("its history may be pruned");
+        // A dead fork's blockhash is never valid at confirmed commitment.
+        boolean isUnprovable = i % 2 == 1 && story.reason().contains("may have landed earlier");
         assertEquals(isUnprovable ? Stage.ENDED : Stage.EXPIRED, story.stage(), story.toString());
         assertTrue(story.reason().contains("its blockhash expired"), story.reason());
         assertEquals(List.of(), containingSlots, story.toString());

@@ -22,10 +22,10 @@ public enum EndReason {
   INCLUDED,
 
   /// It was resent for 150 blocks, but its expiry cannot be shown: it has a durable nonce, there is
-  /// no RPC node, or an RPC proxy received it while it had no shreds.
+  /// no RPC node, or there were no shreds and its blockhash was never seen valid.
   RETRIES_EXHAUSTED,
 
-  /// It can no longer land, but the RPC node has no transaction history to show that it did not.
+  /// It can no longer land, but was not observed throughout its lifetime, and so may have landed.
   NO_HISTORY,
 
   /// No RPC node reported its result before the timeout.
