@@ -23,6 +23,7 @@ import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.finality.RankSource;
+import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -297,7 +298,7 @@ public final class NodeContext {
 
   @API(status = API.Status.INTERNAL)
   public Optional<String> drainReason() {
-    return isDraining ? Optional.of("shutting down") : Optional.empty();
+    return isDraining ? Optional.of(JobHealth.DRAINING) : Optional.empty();
   }
 
   /// Why the node is not ready, whatever its services do: it has not started, is shutting down, or

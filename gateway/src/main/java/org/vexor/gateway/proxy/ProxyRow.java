@@ -11,6 +11,7 @@ import org.vexor.masque.ip.proxy.IpCounters;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
+import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -52,7 +53,7 @@ final class ProxyRow implements ComponentSource {
   Optional<Problem> problem() {
     int maxTunnels = proxy.settings().limits().tunnels();
     if (proxy.gate().isDraining()) {
-      return Optional.of(new Problem("shutting down", ""));
+      return Optional.of(new Problem(JobHealth.DRAINING, ""));
     }
     if (proxy.gate().ledger().tunnels() >= maxTunnels) {
       return Optional.of(

@@ -20,6 +20,9 @@ public final class JobHealth {
   /// A result that is more slots behind its input is too late to be a success.
   public static final long MAX_LAG_SLOTS = 32;
 
+  /// The reason for which the health checks of a program fail while it finishes its work.
+  public static final String DRAINING = "shutting down";
+
   /// Shorter than the timeout, so that a probe can follow a single failure in time.
   private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(10);
 

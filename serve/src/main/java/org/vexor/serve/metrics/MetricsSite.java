@@ -2,6 +2,8 @@ package org.vexor.serve.metrics;
 
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.vexor.runtime.internal.JobHealth;
+import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;
 
@@ -28,16 +30,23 @@ public final class MetricsSite {
         .get("/livez", _ -> ServerResponse.of(TEXT, "ok\n"));
   }
 
-  /// Adds a route that responds with status 503 and the reason while there is one.
+  /// Adds a route that responds with status 503 and the reason while there is one. With the query
+  /// `draining=404`, a program that is shutting down responds with 404, on which HAProxy keeps the
+  /// open connections.
   public static void addReadiness(
       HttpSite site, String path, Supplier<Optional<String>> notReadyReason) {
     var _ =
         site.get(
             path,
-            _ ->
+            call ->
                 notReadyReason
                     .get()
-                    .map(reason -> ServerResponse.of(TEXT, reason + "\n").withStatus(503))
+                    .map(reason -> notReady(call, reason))
                     .orElseGet(() -> ServerResponse.of(TEXT, "ok\n")));
+  }
+
+  private static ServerResponse notReady(HttpCall call, String reason) {
+    boolean drains = reason.equals(JobHealth.DRAINING) && call.query().equals("draining=404");
+    return ServerResponse.of(TEXT, reason + "\n").withStatus(drains ? 404 : 503);
   }
 }

@@ -80,6 +80,7 @@ final class PubSubClient {
   /// Present once the client is interrupted.
   private Optional<Runnable> cancelCloseTimer = Optional.empty();
 
+  private String closeReason = INTERRUPTED;
   private boolean isClosed;
 
   PubSubClient(SocketClient socket, Shared shared) {
@@ -145,8 +146,9 @@ final class PubSubClient {
   /// Disconnects the client, because it may have missed notifications. An SDK takes a second or
   /// more to reconnect, and reports a transaction as expired if its blockhash expires in that time.
   /// So the close waits until the signature subscriptions, which miss nothing, have been notified.
-  private void interrupt() {
+  void interrupt(String reason) {
     if (cancelCloseTimer.isEmpty()) {
+      closeReason = reason;
       cancelCloseTimer =
           Optional.of(shared.scheduler.schedule(MAX_CLOSE_DELAY, this::closeAsInterrupted));
       closeIfInterrupted();
@@ -165,7 +167,7 @@ final class PubSubClient {
     if (!isClosed) {
       shared.interruptedClients++;
       close();
-      socket.closeWithError(INTERRUPTED);
+      socket.closeWithError(closeReason);
     }
   }
 
@@ -271,7 +273,7 @@ final class PubSubClient {
         if (topic.isSignature()) {
           closeAsInterrupted(); // nothing polls its status, so the client must subscribe again
         } else {
-          interrupt();
+          interrupt(INTERRUPTED);
         }
       }
     }

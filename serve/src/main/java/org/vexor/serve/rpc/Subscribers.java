@@ -12,13 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.rpc.PubSubClient.Subscription;
 import org.vexor.serve.rpc.SubscriptionParams.SignatureParams;
-import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// The WebSocket clients and their subscriptions. Signature subscriptions are served by
@@ -50,6 +47,7 @@ public final class Subscribers {
   private final SubscriptionSource source;
   private final PubSubClient.Shared shared;
   private final Optional<UpstreamFeed> feed;
+  private final Optional<UpstreamProbe> probe;
   private final SignatureSubscriptions signatures;
   private final SignaturePoller poller;
   private final Map<SocketClient, PubSubClient> clients = new HashMap<>();
@@ -73,6 +71,7 @@ public final class Subscribers {
     Scheduler locking = (delay, task) -> scheduler.schedule(delay, () -> runLocked(task));
     shared = new PubSubClient.Shared(locking, refusals);
     feed = source.upstream().map(upstream -> new UpstreamFeed(upstream, locking));
+    probe = source.upstream().map(upstream -> new UpstreamProbe(feed.orElseThrow(), upstream));
     signatures = new SignatureSubscriptions(feed);
     poller = new SignaturePoller(source, signatures, this, locking);
   }
@@ -196,44 +195,26 @@ public final class Subscribers {
   }
 
   private void forward(Subscription subscription, UpstreamFeed upstream) {
-    Consumer<Optional<String>> onResult = source.upstream().orElseThrow()::onResult;
-    var listener =
-        new ObservedListener(
-            subscription.topic(), subscription, onResult, () -> probeUpstream(onResult));
-    subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), listener));
-    upstream.subscribe(subscription.topic(), listener);
+    probe.orElseThrow().onClientRequest();
+    subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), subscription));
+    upstream.subscribe(subscription.topic(), subscription);
   }
 
-  /// Subscribes to a random account, which no client's subscription stands in for, and unsubscribes
-  /// at once.
+  /// Checks that the upstream node sends notifications. Call it several times per slot.
   ///
-  /// @param onResult receives the failure, or empty once the node has granted the request
-  public synchronized void probeUpstream(Consumer<Optional<String>> onResult) {
-    UpstreamFeed upstream = feed.orElseThrow();
-    byte[] account = new byte[Pubkey.LENGTH];
-    ThreadLocalRandom.current().nextBytes(account);
-    var topic = new Topic("accountSubscribe", "[\"" + Pubkey.of(account) + "\"]");
-    upstream.subscribe(
-        topic,
-        new UpstreamFeed.Listener() {
-          @Override
-          public void onGranted(Object key) {
-            upstream.unsubscribe(topic, this);
-            onResult.accept(Optional.empty());
-          }
+  /// @param clusterSlot the cluster's slot by another source; negative if it is unknown
+  public synchronized void checkUpstream(long nowNs, long clusterSlot) {
+    probe.orElseThrow().doWork(nowNs, clusterSlot);
+  }
 
-          @Override
-          public void onRefused(RpcOutcome error) {
-            // A provider that offers only other subscriptions has still responded.
-            onResult.accept(ObservedListener.failureOf(error));
-          }
+  /// Whether a client awaits the confirmation of a transaction.
+  public synchronized boolean awaitsSignatures() {
+    return shared.counts.signatures > 0;
+  }
 
-          @Override
-          public void onNotification(Notification notification) {}
-
-          @Override
-          public void onInterrupted() {}
-        });
+  /// Closes each client once it awaits no confirmation, so that it reconnects to another node.
+  public synchronized void drain() {
+    List.copyOf(clients.values()).forEach(client -> client.interrupt("the node is shutting down"));
   }
 
   /// Reports that a connection of [SubscriptionSource#upstream] is open.

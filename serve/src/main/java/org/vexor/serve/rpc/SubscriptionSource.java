@@ -21,9 +21,10 @@ public interface SubscriptionSource {
     /// Removes the secrets of the node's URL from a text that the node has sent.
     String redact(String text);
 
-    /// Reports how the request for a forwarded subscription ended, unless it was invalid.
-    ///
-    /// @param failure empty if it was granted
+    /// Reports that the connection has been silent, and that a probe begins.
+    default void onProbe() {}
+
+    /// Reports why notifications do not arrive; empty if they do, or if none is due.
     default void onResult(Optional<String> failure) {}
   }
 

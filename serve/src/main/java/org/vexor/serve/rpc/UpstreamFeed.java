@@ -36,6 +36,9 @@ final class UpstreamFeed {
   /// The connection is replaced after this many requests have timed out without any message.
   static final int MAX_SILENT_TIMEOUTS = 3;
 
+  /// Begins the message of a refusal that is not the upstream node's response.
+  static final String UNAVAILABLE = "cannot subscribe at the upstream RPC node: ";
+
   /// Receives either [#onGranted] or [#onRefused] once, and the other events after a grant.
   interface Listener {
     /// The keys of two subscriptions are equal if the upstream node considers them the same.
@@ -99,6 +102,7 @@ final class UpstreamFeed {
 
   private long lastRequestId;
   private long messageCount;
+  private long notificationCount;
   private boolean isOpen;
 
   /// The number of timeouts since the connection opened or last delivered a message.
@@ -124,6 +128,10 @@ final class UpstreamFeed {
   /// The number of subscriptions at the upstream node.
   int channelCount() {
     return channels.size();
+  }
+
+  long notificationCount() {
+    return notificationCount;
   }
 
   /// Adds a listener, which may be called before this method returns.
@@ -159,8 +167,7 @@ final class UpstreamFeed {
   }
 
   private static RpcOutcome unavailable(String reason) {
-    return RpcOutcome.error(
-        RpcOutcome.INTERNAL_ERROR, "cannot subscribe at the upstream RPC node: " + reason);
+    return RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, UNAVAILABLE + reason);
   }
 
   static RpcOutcome tooLong() {
@@ -349,6 +356,7 @@ final class UpstreamFeed {
       end(channel).forEach(Listener::onInterrupted);
       return;
     }
+    notificationCount++;
     var notification = Notification.of(method, params.path("result"));
     List<Listener> listeners = notification.isFinal() ? end(channel) : listenersOf(channel);
     listeners.forEach(listener -> listener.onNotification(notification));

@@ -43,6 +43,10 @@ final class MetricsSiteTest {
       HttpResponse<String> notReadyResponse = get(port, "/readyz");
       assertEquals(503, notReadyResponse.statusCode());
       assertEquals("nobody sends shreds\n", notReadyResponse.body());
+      assertEquals(503, get(port, "/readyz?draining=404").statusCode());
+      notReadyReason.set(Optional.of("shutting down"));
+      assertEquals(503, get(port, "/readyz").statusCode());
+      assertEquals(404, get(port, "/readyz?draining=404").statusCode());
       assertEquals(200, get(port, "/livez").statusCode());
       assertEquals(404, get(port, "/else").statusCode());
     }

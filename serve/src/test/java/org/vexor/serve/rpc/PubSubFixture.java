@@ -38,6 +38,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   final List<String> otherRequests = new ArrayList<>();
   final Subscribers subscribers;
   Optional<String> otherResponse = Optional.empty();
+  Optional<String> failure = Optional.empty();
   boolean isQueueFull;
   boolean isSilent;
   Runnable duringPoll = () -> {};
@@ -172,6 +173,11 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   @Override
   public void disconnect(String reason) {
     disconnects.add(reason);
+  }
+
+  @Override
+  public void onResult(Optional<String> result) {
+    failure = result;
   }
 
   @Override

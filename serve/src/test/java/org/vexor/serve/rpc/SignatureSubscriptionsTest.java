@@ -1,6 +1,8 @@
 package org.vexor.serve.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.rpc.PubSubClient.INTERRUPTED;
 import static org.vexor.serve.rpc.PubSubFixture.error;
 import static org.vexor.serve.rpc.PubSubFixture.notification;
@@ -106,7 +108,6 @@ final class SignatureSubscriptionsTest {
       assertEquals(List.of(), wallet.take());
       proxy.respond("'error':{'code':-1,'message':'no'}");
       assertEquals(List.of(error(-1, "no")), wallet.take());
-      proxy.respond("'error':{'code':-1,'message':'no'}"); // the health probe
     }
   }
 
@@ -128,6 +129,19 @@ final class SignatureSubscriptionsTest {
     poll(1, Commitment.FINALIZED);
     proxy.advance(Duration.ofHours(1));
     assertEquals(List.of(notification("signature", SUCCESS, 1)), wallet.take());
+  }
+
+  @Test
+  void aDrainingNodeClosesAWalletOnlyAfterItsConfirmation() {
+    String reason = "the node is shutting down";
+    Client other = proxy.client();
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    proxy.subscribers.drain();
+    assertEquals(List.of(reason), other.take());
+    assertTrue(proxy.subscribers.awaitsSignatures());
+    poll(1, Commitment.FINALIZED);
+    assertEquals(List.of(notification("signature", SUCCESS, 1), reason), wallet.take());
+    assertFalse(proxy.subscribers.awaitsSignatures());
   }
 
   @Test

@@ -12,7 +12,6 @@ import static org.vexor.serve.rpc.PubSubFixture.result;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -28,16 +27,6 @@ final class UpstreamFeedTest {
   private final PubSubFixture proxy = PubSubFixture.connected();
   private final Client first = proxy.client();
   private final Client second = proxy.client();
-
-  @Test
-  void aProbeReachesTheUpstreamNodeWhateverTheClientsHold() {
-    first.sendText("{'id':'x','method':'slotSubscribe'}");
-    proxy.respond("'result':1");
-    var results = new ArrayList<Optional<String>>();
-    proxy.subscribers.probeUpstream(results::add);
-    proxy.respond("'error':{'code':-32000,'message':'refused'}");
-    assertEquals(List.of(Optional.of("refused")), results);
-  }
 
   @Test
   void forwardsRequestsAndNotificationsUnchanged() {

@@ -70,8 +70,7 @@ final class OnDemandJob {
     }
   }
 
-  /// Returns whether the caller should begin a probe now, and report it to [#onProbeResult].
-  synchronized boolean tryBeginProbe() {
+  private synchronized boolean tryBeginProbe() {
     long nowNs = clockNs.getAsLong();
     if (!health.needsProbe() || nowNs - probeDueNs < 0) {
       return false;
@@ -80,7 +79,7 @@ final class OnDemandJob {
     return true;
   }
 
-  synchronized void onProbeResult(Optional<String> error) {
+  private synchronized void onProbeResult(Optional<String> error) {
     failure = error.orElse(failure);
     if (error.isEmpty()) {
       health.probeSucceededAt(clockNs.getAsLong());

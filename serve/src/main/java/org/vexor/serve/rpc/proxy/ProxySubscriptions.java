@@ -62,9 +62,19 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
     return List.of(
         Worker.parking(Worker.agent("rpc-subscriptions", this::poll), park)
             .with(Worker.Policy.BLOCKING),
-        Worker.parking(
-            Worker.agent("rpc-websocket", () -> socket.doWork(node.environment().nanoTime())),
-            park));
+        Worker.parking(Worker.agent("rpc-websocket", this::driveSocket), park));
+  }
+
+  private int driveSocket() {
+    long nowNs = node.environment().nanoTime();
+    return socket.doWork(
+        nowNs,
+        sending
+            .clock()
+            .estimate(nowNs)
+            .filter(estimate -> estimate.basis() != SlotEstimate.Basis.COASTING)
+            .map(SlotEstimate::earliest)
+            .orElse(-1L));
   }
 
   /// Polls the statuses of the subscribed signatures.
@@ -129,6 +139,10 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   public void attach(Subscribers newSubscribers) {
     socket.attach(newSubscribers);
     subscribers = Optional.of(newSubscribers);
+  }
+
+  Subscribers subscribers() {
+    return subscribers.orElseThrow();
   }
 
   Optional<Problem> problem() {

@@ -22,6 +22,7 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
+import org.vexor.serve.rpc.Subscribers;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.leader.LeaderFilter;
 
@@ -164,7 +165,7 @@ public final class RpcProxyService implements Service {
     return sending.notReadyReason().or(() -> upstreamProblem.get().map(Problem::reason));
   }
 
-  /// Why the WebSocket port refuses subscriptions; empty if it does not.
+  /// Why the clients of the WebSocket port get no notifications; empty if they do.
   public Optional<String> webSocketProblem() {
     return subscriptions.flatMap(ProxySubscriptions::problem).map(Problem::reason);
   }
@@ -174,19 +175,29 @@ public final class RpcProxyService implements Service {
     return rpcProblem().or(this::webSocketProblem);
   }
 
-  /// Keeps serving until requests have ceased and the accepted transactions are confirmed, for at
-  /// most [#DRAIN_TIMEOUT]. The node must have started, and must still be running.
+  /// Keeps serving until requests have ceased, and the accepted and awaited transactions are
+  /// confirmed, for at most [#DRAIN_TIMEOUT]. The node must have started, and must still be
+  /// running.
   public void drain(NodeLog log) {
-    long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+    long startNs = System.nanoTime();
     RpcServer running = server.orElseThrow();
-    while (running.idleNs() < QUIET_NS || sending.transactions().unconfirmedCount() > 0) {
-      if (System.nanoTime() - deadlineNs >= 0) {
+    Subscribers subscribers = subscriptions.orElseThrow().subscribers();
+    while (running.idleNs() < QUIET_NS
+        || sending.transactions().unconfirmedCount() > 0
+        || subscribers.awaitsSignatures()) {
+      long elapsedNs = System.nanoTime() - startNs;
+      if (elapsedNs >= QUIET_NS) { // earlier, a load balancer could send the clients back here
+        subscribers.drain();
+      }
+      if (elapsedNs >= DRAIN_TIMEOUT.toNanos()) {
         log.warn(
             "stopping after %d s with %d unconfirmed transactions%s"
                 .formatted(
                     DRAIN_TIMEOUT.toSeconds(),
                     sending.transactions().unconfirmedCount(),
-                    running.idleNs() < QUIET_NS ? ", while clients still send requests" : ""));
+                    running.idleNs() < QUIET_NS || subscribers.awaitsSignatures()
+                        ? ", while clients still send requests or await confirmations"
+                        : ""));
         return;
       }
       LockSupport.parkNanos(DRAIN_PARK_NS);

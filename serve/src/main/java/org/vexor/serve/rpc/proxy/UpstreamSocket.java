@@ -7,6 +7,7 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.ReconnectingWebSocket;
+import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -35,16 +36,19 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
 
   private final ReconnectingWebSocket socket;
   private final NodeLog log;
+  private final LongSupplier clockNs;
 
-  /// It fails only once clients are refused, so an RPC node without a WebSocket does not affect the
+  /// It fails only once clients subscribe, so an RPC node without a WebSocket does not affect the
   /// clients that need none.
-  private final OnDemandJob job;
+  private final JobHealth health;
 
+  private volatile String failure = "";
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
   UpstreamSocket(RpcClient client, NodeLog log, LongSupplier clockNs) {
     this.log = log;
-    job = new OnDemandJob("no subscription forwarded", FIX, clockNs);
+    this.clockNs = clockNs;
+    health = new JobHealth("no notification forwarded", clockNs);
     socket =
         new ReconnectingWebSocket(
             Connector.SYSTEM, () -> WebSockets.servers(client), OPTIONS, new Listener());
@@ -54,21 +58,28 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
     subscribers = Optional.of(newSubscribers);
   }
 
-  int doWork(long nowNs) {
-    if (job.tryBeginProbe()) {
-      subscribers.orElseThrow().probeUpstream(job::onProbeResult);
-    }
+  /// @param clusterSlot see [Subscribers#checkUpstream]
+  int doWork(long nowNs, long clusterSlot) {
+    subscribers.orElseThrow().checkUpstream(nowNs, clusterSlot);
     return socket.doWork(nowNs);
   }
 
   @Override
-  public void onResult(Optional<String> refusal) {
-    job.onResult(refusal);
+  public void onProbe() {
+    health.requireProbe();
   }
 
-  /// Why the clients' subscriptions are refused; empty if they are not.
+  @Override
+  public void onResult(Optional<String> error) {
+    failure = error.orElse("");
+    error.ifPresentOrElse(
+        _ -> health.requireProbe(), () -> health.probeSucceededAt(clockNs.getAsLong()));
+  }
+
+  /// Why the clients get no notifications; empty if they do.
   Optional<Problem> problem() {
-    return job.problem();
+    health.idle();
+    return health.problem(() -> new Problem(failure, FIX));
   }
 
   @Override

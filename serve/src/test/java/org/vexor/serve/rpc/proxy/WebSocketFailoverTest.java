@@ -156,7 +156,7 @@ final class WebSocketFailoverTest {
                 () -> nowNs));
     RpcServer server =
         closeLater(RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT));
-    work = socket::doWork;
+    work = timeNs -> socket.doWork(timeNs, -1);
     assertEquals(ComponentStatus.State.DEGRADED, socket.status().state());
     subscribe(server);
     await(() -> received.size() == 1 && socket.status().state() == ComponentStatus.State.READY);
@@ -194,24 +194,29 @@ final class WebSocketFailoverTest {
         closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}, () -> nowNs));
     RpcServer server =
         closeLater(RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT));
-    work = socket::doWork;
+    work = timeNs -> socket.doWork(timeNs, -1);
     nowNs += TIMEOUT.toNanos();
     assertEquals(Optional.empty(), socket.problem(), "no client has needed the WebSocket");
 
     subscribe(server);
     await(() -> received.size() == 1);
-    nowNs += TIMEOUT.toNanos();
-    work.accept(nowNs);
-    assertTrue(
-        socket
-            .problem()
-            .orElseThrow()
-            .reason()
-            .startsWith("no subscription forwarded for 60 s: cannot subscribe"));
+    work =
+        _ -> {
+          nowNs += 100_000_000;
+          socket.doWork(nowNs, -1);
+        };
+    await(() -> socket.problem().isPresent());
+    String reason = socket.problem().orElseThrow().reason();
+    assertTrue(reason.startsWith("no notification forwarded for 15 s: cannot subscribe"), reason);
 
     closeLater(HttpPort.start(new HttpSite().socket("/ws", first.stub), first.port.address()));
-    work = _ -> socket.doWork(nowNs += 10_000_000);
-    await(() -> socket.problem().isEmpty() && first.stub.methods().contains("accountUnsubscribe"));
+    work =
+        _ -> {
+          first.stub.publish("slot", "{\"slot\":7}");
+          nowNs += 10_000_000;
+          socket.doWork(nowNs, -1);
+        };
+    await(() -> socket.problem().isEmpty() && first.stub.methods().contains("slotUnsubscribe"));
   }
 
   private static SubscriptionSource sourceOf(UpstreamSocket socket) {
@@ -237,7 +242,7 @@ final class WebSocketFailoverTest {
   void aStopIsNoNormalClosure() throws IOException {
     UpstreamSocket socket =
         closeLater(new UpstreamSocket(client(Optional.empty()), (_, _) -> {}, () -> nowNs));
-    work = socket::doWork;
+    work = timeNs -> socket.doWork(timeNs, -1);
     try (var server = RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT)) {
       subscribe(server);
       await(() -> received.size() == 1);
