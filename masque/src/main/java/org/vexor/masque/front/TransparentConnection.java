@@ -16,7 +16,6 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
-import org.vexor.masque.internal.ResetOnClose;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
@@ -103,7 +102,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
 
   private void resetConnection() {
     counters.requestsFailed.increment();
-    ResetOnClose.close(connection);
+    var _ = connection.close();
   }
 
   private void runOnConnectionLoop(Runnable task) {

@@ -108,6 +108,8 @@ public final class TransparentFront implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.AUTO_READ, false)
+            // The application is already connected, so only a relayed FIN may end it cleanly.
+            .childOption(ChannelOption.SO_LINGER, 0)
             .handler(new AcceptErrorHandler())
             .childHandler(new Acceptor())
             .bind(address.toSocketAddress())

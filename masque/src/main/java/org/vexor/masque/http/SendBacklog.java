@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
+import org.vexor.masque.internal.Overload;
 
 /// The payloads of a [UdpFlow] that wait for a congested connection. A payload that has waited too
 /// long is dropped, so that congestion costs some payloads instead of delaying all. Confined to the
@@ -14,14 +15,8 @@ final class SendBacklog {
   /// Long enough for BBR's periodic measurement of the round trip, and shorter than a Solana slot.
   static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// Drops that last this long mean overload, rather than a slowdown of BBR after random loss. As
-  /// in CoDel (RFC 8289), payloads then wait only briefly.
-  private static final long OVERLOAD_NS = TimeUnit.SECONDS.toNanos(2);
-
+  /// As in CoDel (RFC 8289), payloads wait only briefly under lasting [Overload].
   private static final long OVERLOAD_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /// The overload has ended when nothing has been dropped for this long.
-  private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// More than mainnet's shreds of [#MAX_WAIT_NS].
   static final int MAX_BYTES = 2 << 20;
@@ -31,10 +26,9 @@ final class SendBacklog {
 
   private final RequestStream stream;
   private final Runnable onExpired;
+  private final Overload overload;
   private final Queue<Entry> entries = new ArrayDeque<>(0);
   private int bytes;
-  private long congestedSinceNs;
-  private long lastDropNs;
   private boolean isExpiryScheduled;
 
   private record Entry(long contextId, ByteBuf payload, long queuedNs) {}
@@ -43,7 +37,7 @@ final class SendBacklog {
   SendBacklog(RequestStream stream, Runnable onExpired) {
     this.stream = stream;
     this.onExpired = onExpired;
-    lastDropNs = nowNs() - RECOVERY_NS;
+    overload = stream instanceof Overload.Shared shared ? shared.overload() : new Overload(nowNs());
   }
 
   boolean isEmpty() {
@@ -56,7 +50,7 @@ final class SendBacklog {
     expire(nowNs);
     int length = payload.readableBytes();
     if (bytes + ENTRY_BYTES + length > MAX_BYTES) {
-      lastDropNs = nowNs;
+      overload.onDrop(nowNs);
       return false;
     }
     bytes += ENTRY_BYTES + length;
@@ -96,15 +90,13 @@ final class SendBacklog {
   }
 
   private void expire(long nowNs) {
-    long maxWaitNs = nowNs - congestedSinceNs < OVERLOAD_NS ? MAX_WAIT_NS : OVERLOAD_WAIT_NS;
+    long maxWaitNs = overload.isLasting(nowNs) ? OVERLOAD_WAIT_NS : MAX_WAIT_NS;
     while (!entries.isEmpty() && nowNs - entries.element().queuedNs() >= maxWaitNs) {
       remove().payload().release();
-      lastDropNs = nowNs;
+      overload.onDrop(nowNs);
       onExpired.run();
     }
-    if (nowNs - lastDropNs >= RECOVERY_NS) {
-      congestedSinceNs = nowNs;
-    }
+    overload.checkRecovery(nowNs);
   }
 
   private Entry remove() {

@@ -329,6 +329,12 @@ public final class Http2Connection {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      if (cause instanceof OutOfMemoryError || cause.getCause() instanceof OutOfMemoryError) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "closing the HTTP/2 connection with %s: stalled tunnels have exhausted the direct memory; raise -XX:MaxDirectMemorySize"
+                .formatted(channel.remoteAddress()));
+      }
       LOG.log(System.Logger.Level.DEBUG, () -> "HTTP/2 connection " + channel, cause);
       var _ = context.close();
     }

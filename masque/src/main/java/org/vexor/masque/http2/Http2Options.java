@@ -27,19 +27,30 @@ public record Http2Options(
   /// The most that a TCP tunnel with a slow receiver holds in memory.
   private static final int STREAM_WINDOW_BYTES = 1 << 20;
 
-  /// As large as memory allows, so that paused streams do not block the others. Netty refills a
-  /// window when half is consumed, which leaves the other half for up to 1,000 paused streams.
-  private static final int CONNECTION_WINDOW_BYTES =
-      Math.clamp(
-          MemoryBudget.HEAP_BYTES / 2, 2 * DATAGRAM_WINDOW_BYTES, 2_000 * STREAM_WINDOW_BYTES);
-
   /// The client's defaults.
   public static final Http2Options CLIENT =
-      new Http2Options(false, 0, STREAM_WINDOW_BYTES, CONNECTION_WINDOW_BYTES, MAX_HEADER_BYTES);
+      new Http2Options(
+          false,
+          0,
+          STREAM_WINDOW_BYTES,
+          connectionWindow(MemoryBudget.HEAP_BYTES / 2),
+          MAX_HEADER_BYTES);
 
-  /// The proxy's defaults, with Extended CONNECT.
+  /// The proxy's defaults, with Extended CONNECT. Its connections share the direct memory, whose
+  /// limit is the heap's size.
   public static final Http2Options SERVER =
-      new Http2Options(true, 100, STREAM_WINDOW_BYTES, CONNECTION_WINDOW_BYTES, MAX_HEADER_BYTES);
+      new Http2Options(
+          true,
+          100,
+          STREAM_WINDOW_BYTES,
+          connectionWindow(MemoryBudget.HEAP_BYTES / 8),
+          MAX_HEADER_BYTES);
+
+  /// As large as memory allows, so that paused streams do not block the others. Netty refills a
+  /// window when half is consumed, which leaves the other half for up to 1,000 paused streams.
+  private static int connectionWindow(long maxBytes) {
+    return Math.clamp(maxBytes, 2 * DATAGRAM_WINDOW_BYTES, 2_000 * STREAM_WINDOW_BYTES);
+  }
 
   public Http2Options withExtendedConnect(boolean offered) {
     return new Http2Options(

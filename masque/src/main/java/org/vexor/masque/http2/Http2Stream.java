@@ -22,9 +22,10 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.internal.Overload;
 
 /// An HTTP/2 request stream, on either the client or the server side.
-final class Http2Stream implements ServerStream {
+final class Http2Stream implements ServerStream, Overload.Shared {
   private final Http2StreamChannel channel;
   private Optional<StreamListener> listener = Optional.empty();
   private boolean isOutputOpen = true;
@@ -50,6 +51,11 @@ final class Http2Stream implements ServerStream {
   @Override
   public HttpVersion version() {
     return HttpVersion.HTTP_2;
+  }
+
+  @Override
+  public Overload overload() {
+    return Overload.of(channel.parent());
   }
 
   @Override

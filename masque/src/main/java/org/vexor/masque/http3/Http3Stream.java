@@ -20,9 +20,10 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.internal.Overload;
 
 /// An HTTP/3 request stream, on either the client or the server side.
-final class Http3Stream implements ServerStream {
+final class Http3Stream implements ServerStream, Overload.Shared {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_FRAME_BYTES = 2;
 
@@ -85,6 +86,11 @@ final class Http3Stream implements ServerStream {
   @Override
   public HttpVersion version() {
     return HttpVersion.HTTP_3;
+  }
+
+  @Override
+  public Overload overload() {
+    return Overload.of(channel.parent());
   }
 
   @Override

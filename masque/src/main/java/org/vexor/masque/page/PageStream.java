@@ -108,6 +108,7 @@ public final class PageStream implements ServerStream {
   private void onOriginFailure(String reason) {
     isDone = true;
     if (isResponseStarted) {
+      client.flush();
       client.abort(StreamError.CONNECT);
     } else {
       sendErrorResponse(ProxyError.CONNECTION_TERMINATED, reason);

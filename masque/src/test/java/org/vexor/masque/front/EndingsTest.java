@@ -3,6 +3,7 @@ package org.vexor.masque.front;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.testkit.net.RequiresRoot;
 
 /// Checks that every [Ending] looks the same through a tunnel as on a direct connection.
 @EnabledOnOs(OS.LINUX)
@@ -112,6 +115,22 @@ final class EndingsTest {
           }
         }
       }
+    }
+  }
+
+  @Test
+  @RequiresRoot
+  void theTransparentFrontResetsAConnectionThatItDoesNotRelay() throws Exception {
+    try (FrontLab lab = lab(HttpVersion.HTTP_2, false);
+        var front = TransparentFront.start(lab.client, FrontLimits.DEFAULT, FrontListener.NONE)) {
+      // The reset can arrive before `connect` returns.
+      assertThrows(
+          SocketException.class,
+          () -> {
+            try (Socket application = open(front.tcp().getFirst().port())) {
+              int _ = application.getInputStream().read();
+            }
+          });
     }
   }
 

@@ -36,6 +36,7 @@ import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
+import org.vexor.masque.http2.Http2Options;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Checks that TCP tunnels deliver every byte and preserve half-closes, under latency and loss.
@@ -255,6 +256,11 @@ final class TransferTest {
         }
       }
     }
+  }
+
+  @Test
+  void severalStalledConnectionsFitIntoTheProxysDirectMemory() {
+    assertTrue(4L * Http2Options.SERVER.connectionWindowBytes() < Runtime.getRuntime().maxMemory());
   }
 
   /// Writes until the socket has accepted nothing for this long.

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.capsule.CapsuleWriter;
+import org.vexor.masque.internal.Overload;
 
 final class UdpFlowTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
@@ -75,6 +77,18 @@ final class UdpFlowTest {
     stream.isWritable = true;
     flow.writable();
     assertEquals(List.of(59, 60), stream.lastBytes, "a short gap does not end the overload");
+  }
+
+  @Test
+  void theTunnelsOfAConnectionShareItsOverload() {
+    List<UdpFlow> flows = Stream.generate(this::congestedFlow).limit(10).toList();
+    for (int i = 1; i <= 100; i++) {
+      loop.advanceTimeBy(30, TimeUnit.MILLISECONDS);
+      send(flows.get(i % flows.size()), i);
+    }
+    stream.isWritable = true;
+    flows.forEach(UdpFlow::writable);
+    assertEquals(List.of(100), stream.lastBytes);
   }
 
   @Test
@@ -146,7 +160,12 @@ final class UdpFlowTest {
     assertEquals(List.of(new FlowEnd(FlowEnd.Kind.MALFORMED, 0, expectedText)), ends);
   }
 
-  private final class RecordingStream implements RequestStream {
+  private final class RecordingStream implements RequestStream, Overload.Shared {
+    @Override
+    public Overload overload() {
+      return Overload.of(loop);
+    }
+
     private final List<Integer> lastBytes = new ArrayList<>();
     private boolean isWritable = true;
 

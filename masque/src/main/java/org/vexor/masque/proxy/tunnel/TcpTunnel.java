@@ -23,6 +23,7 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 import org.vexor.masque.internal.LoopTasks;
+import org.vexor.masque.internal.ResetOnClose;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
@@ -161,7 +162,7 @@ final class TcpTunnel implements StreamListener {
 
   private void onConnected(@Nullable Channel channel, @Nullable Throwable failure) {
     if (channel != null && isSetupDone) {
-      var _ = channel.close();
+      boolean _ = LoopTasks.run(channel.eventLoop(), () -> ResetOnClose.close(channel));
     } else if (channel != null) {
       grant(channel);
     } else if (failure != null && !isSetupDone) {
