@@ -18,8 +18,9 @@ public final class Overload {
   /// Drops that last this long mean overload.
   private static final long LASTING_NS = TimeUnit.SECONDS.toNanos(2);
 
-  /// The overload has ended when nothing has been dropped for this long.
-  private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  /// The overload has ended when nothing has been dropped for this long. A slow connection accepts
+  /// datagrams in batches, between which even an overloaded tunnel drops none.
+  private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
   private long congestedSinceNs;
   private long lastDropNs;

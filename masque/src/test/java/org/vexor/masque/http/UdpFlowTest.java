@@ -72,6 +72,7 @@ final class UdpFlowTest {
     assertEquals(List.of(59, 60), stream.lastBytes);
 
     stream.isWritable = false;
+    loop.advanceTimeBy(200, TimeUnit.MILLISECONDS);
     send(flow, 61);
     loop.advanceTimeBy(30, TimeUnit.MILLISECONDS);
     stream.isWritable = true;
