@@ -53,7 +53,7 @@ final class WallClockRule {
           entry("serve.stream.geyser.TransactionWriter", "an update's created_at"),
           entry("serve.stream.geyser.Updates", "an update's created_at"),
           entry("solana.rpc.ResponseHeaders", "compares the date in Retry-After"),
-          entry("solana.rpc.RpcClient", "the age of a block, for the proof of expiry"),
+          entry("solana.rpc.RpcClient", "the deprecated latestUnixSeconds"),
           entry("solana.rpc.RpcEndpoint", "compares the Date header, to detect clock skew"),
           entry("turbine.repair.RepairClient", "a request's timestamp"),
           entry("turbine.repair.RepairServer", "compares a request's timestamp"),

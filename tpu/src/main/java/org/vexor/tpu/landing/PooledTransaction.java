@@ -38,6 +38,9 @@ final class PooledTransaction {
   /// so this limits only the retries.
   private static final int MAX_RPC_LAG_SLOTS = 128;
 
+  private static final String ADVICE =
+      "; look up its signature at another RPC node before you sign again";
+
   final Signature signature;
   final byte[] bytes;
   final Lifetime lifetime;
@@ -208,6 +211,35 @@ final class PooledTransaction {
   /// Whether it can no longer land, but may have landed unobserved.
   boolean hasEndedUnobserved() {
     return proof.isCompleteAt(nullSlot) && !isExpired();
+  }
+
+  String unobservedReason() {
+    return lifetime.expiryReason()
+        + ", so it can no longer land, but it may have landed earlier"
+        + ADVICE;
+  }
+
+  boolean needsSearch() {
+    return hasEndedUnobserved() || (proof.isUnrecognized() && !wasSearched);
+  }
+
+  /// Returns why it is not tracked after its last retry; empty if a result can still be expected.
+  Optional<String> exhaustionReason(boolean hasRpc) {
+    boolean isInNoBlock = inclusion.isEmpty();
+    if (isInNoBlock && proof.isUnrecognized() && !proof.hasHorizon()) {
+      return Optional.of(
+          "the RPC node does not know its blockhash or nonce, so it is old or that node is behind"
+              + ADVICE);
+    }
+    if (isInNoBlock && lifetime instanceof Lifetime.OfNonce) {
+      return Optional.of("not resent after 150 blocks; it can land until its nonce is advanced");
+    }
+    if (!hasRpc) {
+      return Optional.of("its blockhash expired, and no settled block has it");
+    }
+    return isInNoBlock && !proof.hasHorizon()
+        ? Optional.of("not resent after 150 blocks, and in no recent block" + ADVICE)
+        : Optional.empty();
   }
 
   /// A nonce that the RPC node does not recognize would otherwise be resent for days.

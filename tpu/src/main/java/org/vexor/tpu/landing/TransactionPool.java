@@ -63,9 +63,6 @@ final class TransactionPool {
   /// be proved.
   private static final int LINGER_BLOCKS = 16;
 
-  private static final String ADVICE =
-      "; look up its signature at another RPC node before you sign again";
-
   private final Lifecycle lifecycle;
   private final RecentBlocks blocks;
   private final SendOptions sendOptions;
@@ -257,32 +254,16 @@ final class TransactionPool {
 
   /// Ends a transaction for which no RPC result can be expected, and returns whether it did.
   private boolean endIfFinished(PooledTransaction entry, ChainView chain, long nowNs) {
-    boolean isIncluded = entry.inclusion.isPresent();
-    long blocksLeft = entry.blocksLeft(chain, confirmedHeight);
-    boolean isExhausted = !isIncluded && blocksLeft < -LINGER_BLOCKS;
+    Optional<String> exhaustion =
+        entry.blocksLeft(chain, confirmedHeight) < -LINGER_BLOCKS
+            ? entry.exhaustionReason(evidence != Evidence.BLOCKS)
+            : Optional.empty();
     entry.lastValidNs = entry.hasBlocksLeft(chain, confirmedHeight) ? nowNs : entry.lastValidNs;
     if (evidence == Evidence.BLOCKS
-        && isIncluded
-        && chain.isSettled(entry.inclusion.get().slot())) {
+        && entry.inclusion.filter(block -> chain.isSettled(block.slot())).isPresent()) {
       end(entry, EndReason.INCLUDED, "it is in a block, but only an RPC node knows its result");
-    } else if (isExhausted && entry.proof.isUnrecognized() && !entry.proof.hasHorizon()) {
-      end(
-          entry,
-          EndReason.RETRIES_EXHAUSTED,
-          "the RPC node knows neither it nor its blockhash or nonce, so it is old or that node is behind"
-              + ADVICE);
-    } else if (isExhausted && entry.lifetime instanceof Lifetime.OfNonce) {
-      end(
-          entry,
-          EndReason.RETRIES_EXHAUSTED,
-          "not resent after 150 blocks; it can land until its nonce is advanced");
-    } else if (blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
-      end(entry, EndReason.RETRIES_EXHAUSTED, "its blockhash expired, and no settled block has it");
-    } else if (isExhausted && !entry.proof.hasHorizon()) {
-      end(
-          entry,
-          EndReason.RETRIES_EXHAUSTED,
-          "not resent after 150 blocks, and in no recent block" + ADVICE);
+    } else if (exhaustion.isPresent()) {
+      end(entry, EndReason.RETRIES_EXHAUSTED, exhaustion.get());
     } else if (nowNs - entry.lastValidNs > OUTCOME_TIMEOUT_NS
         || nowNs - entry.submittedNs > MAX_AGE.toNanos()) {
       end(
@@ -436,12 +417,7 @@ final class TransactionPool {
 
   /// Returns awaited transactions that may have landed unobserved, or before their submission.
   synchronized List<PooledTransaction> nextToSearch(int limit) {
-    return awaited()
-        .filter(
-            entry ->
-                entry.hasEndedUnobserved() || (entry.proof.isUnrecognized() && !entry.wasSearched))
-        .limit(limit)
-        .toList();
+    return awaited().filter(PooledTransaction::needsSearch).limit(limit).toList();
   }
 
   /// Records that a search of the history has not found these transactions.
@@ -454,12 +430,7 @@ final class TransactionPool {
 
   private void endIfUnobserved(PooledTransaction entry) {
     if (entry.hasEndedUnobserved() && isInNoBlock(entry)) {
-      end(
-          entry,
-          EndReason.NO_HISTORY,
-          entry.lifetime.expiryReason()
-              + ", so it can no longer land, but it may have landed earlier"
-              + ADVICE);
+      end(entry, EndReason.NO_HISTORY, entry.unobservedReason());
     }
   }
 
