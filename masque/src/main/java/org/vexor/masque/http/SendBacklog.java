@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
-import org.vexor.masque.internal.Overload;
+import org.vexor.masque.http.internal.Overload;
 
 /// The payloads of a [UdpFlow] that wait for a congested connection. A payload that has waited too
 /// long is dropped, so that congestion costs some payloads instead of delaying all. Confined to the

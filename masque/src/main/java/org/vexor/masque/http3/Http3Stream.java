@@ -20,7 +20,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.internal.Overload;
+import org.vexor.masque.http.internal.Overload;
 
 /// An HTTP/3 request stream, on either the client or the server side.
 final class Http3Stream implements ServerStream, Overload.Shared {

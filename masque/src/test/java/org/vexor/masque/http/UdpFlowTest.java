@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.capsule.CapsuleWriter;
-import org.vexor.masque.internal.Overload;
+import org.vexor.masque.http.internal.Overload;
 
 final class UdpFlowTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();

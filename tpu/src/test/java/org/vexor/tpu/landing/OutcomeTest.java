@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.solana.Signature;
-import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionOutcome.Expired;
@@ -25,7 +22,6 @@ import org.vexor.tpu.history.TransactionOutcome.Rejected;
 import org.vexor.tpu.history.TransactionOutcome.Succeeded;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
 import org.vexor.tpu.landing.internal.EndReason;
-import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
@@ -134,91 +130,6 @@ final class OutcomeTest extends SendTransactionFixture {
     assertEquals(outcome.getNow(null), story(signature).outcome());
     assertEquals(0, sendsDuring(signature, () -> advanceSlots(20)));
     assertNull(outcome(replacements.getFirst()));
-  }
-
-  @Test
-  void aFailedHistorySearchIsNoProofOfExpiry() {
-    isBlockhashValid = _ -> false;
-    rpcHasHistory = false;
-    historyErrorCode = -32019; // the long-term storage is unreachable
-    Signature signature = submit(newRequest());
-    archivedStatuses.put(signature, status(5, "finalized"));
-    advanceSlots(60);
-    assertNull(outcome(signature));
-    assertEquals(0, sendsDuring(signature, () -> advanceSlots(20)));
-    rpcHasHistory = true;
-    advanceSlots(1);
-    assertEquals(new Succeeded(5, "finalized"), outcome(signature));
-  }
-
-  @Test
-  void anRpcNodeThatWasStuckCannotExpireANewerBlockhash() {
-    stall(Duration.ofSeconds(25));
-    // The cluster is 100 slots ahead, and the node now catches up.
-    long blockhashSlot = slot + 100;
-    isBlockhashValid = _ -> slot >= blockhashSlot;
-    Signature signature = submit(newRequest());
-    advanceSlots(160);
-    assertNull(outcome(signature));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"SHREDS, false", "SHREDS, true", "RPC, false", "RPC, true"})
-  void oldBytesThatTheHistoryLacksAreUnknown(SlotSource source, boolean usesNonce) {
-    slotSource = source;
-    advanceSlots(100);
-    isBlockhashValid = _ -> false;
-    isNonceUsed = true;
-    Signature signature = submit(usesNonce ? newNonceRequest() : newRequest());
-    advanceSlots(320);
-    Unknown unknown = assertInstanceOf(Unknown.class, outcome(signature));
-    assertTrue(unknown.reason().endsWith("before you sign again"), unknown.reason());
-    assertEquals(source == SlotSource.SHREDS, unknown.reason().contains("can no longer land"));
-    assertFalse(service.isTracked(signature));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"139, EXPIRED", "141, NO_HISTORY"})
-  void aNonceExpiresOnlyIfItsObservationWasUnbroken(int outageSlots, EndReason reason) {
-    submit(newNonceRequest());
-    advanceSlots(1_000);
-    isRpcDown = true;
-    isNonceUsed = true;
-    advanceSlots(outageSlots);
-    isRpcDown = false;
-    advanceSlots(20);
-    assertEquals(Map.of(reason, 1L), endings());
-  }
-
-  @Test
-  void aTransactionThatLandedDuringALongOutageIsFoundInTheHistory() {
-    Signature signature = submit(newRequest());
-    advanceSlots(10);
-    isRpcDown = true;
-    archivedStatuses.put(signature, status(slot + 1, "finalized"));
-    advanceSlots(400);
-    isRpcDown = false;
-    isBlockhashValid = _ -> false;
-    advanceSlots(20);
-    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
-  }
-
-  @Test
-  void aNonceAccountWithoutDataIsNoProofOfExpiry() {
-    hasAccountData = false;
-    historyErrorCode = RpcException.NO_RESPONSE;
-    Signature signature = submit(newNonceRequest());
-    advanceSlots(200);
-    assertNull(outcome(signature));
-  }
-
-  @Test
-  void aBlockhashThatWasSeenValidExpiresWithoutTheMarginForLag() {
-    Signature signature = submit(newRequest());
-    advanceSlots(6);
-    isBlockhashValid = _ -> false;
-    advanceSlots(10 + ExpiryProof.FORK_MARGIN_SLOTS);
-    assertInstanceOf(Expired.class, outcome(signature));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package org.vexor.masque.internal;
+package org.vexor.masque.http.internal;
 
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
