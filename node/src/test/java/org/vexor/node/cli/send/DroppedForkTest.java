@@ -87,7 +87,11 @@ final class DroppedForkTest {
         landing.start();
         Await.until("a leader", () -> !landing.plan().targets().isEmpty());
         List<Signature> signatures = sendTransfers(landing, rpc);
-        Await.until("all transactions to end", () -> landing.unconfirmedCount() == 0);
+        // A transaction with an unknown blockhash ends only after about 300 blocks.
+        Await.until(
+            Duration.ofNanos(TIMEOUT_NS),
+            () -> "all transactions to end",
+            () -> landing.unconfirmedCount() == 0);
         assertOutcomes(
             signatures.stream().map(each -> landing.history().find(each).orElseThrow()).toList(),
             chain(rpc.slot("finalized")));
@@ -158,9 +162,10 @@ final class DroppedForkTest {
             List.of(story.inclusion().orElseThrow().slot()), containingSlots, story.toString());
       } else {
         // A dead fork's blockhash is never valid at confirmed commitment.
-        boolean isUnprovable = i % 2 == 1 && story.reason().contains("may have landed earlier");
+        boolean isUnprovable = i % 2 == 1 && story.reason().contains("not know its blockhash");
         assertEquals(isUnprovable ? Stage.ENDED : Stage.EXPIRED, story.stage(), story.toString());
-        assertTrue(story.reason().contains("its blockhash expired"), story.reason());
+        assertTrue(
+            isUnprovable || story.reason().contains("its blockhash expired"), story.reason());
         assertEquals(List.of(), containingSlots, story.toString());
       }
       deadForkTransferCount += story.dropped().isEmpty() ? 0 : 1;
