@@ -237,9 +237,18 @@ class Upstream:
                 message += data
                 if first & 128:
                     call, message = json.loads(message), b""
+                    if call["method"] == "slotSubscribe":
+                        self.answer_probe(call, writer)
+                        continue
                     if is_new := call["method"].endswith("Subscribe"):
                         self.latest_id = next(self.ids)
                     writer.write(frame(1, encode(dict(jsonrpc="2.0", id=call["id"], result=self.latest_id if is_new else True))))
+
+    def answer_probe(self, call, writer):
+        """Grants a slot subscription and notifies it once, which shows the node that the connection works."""
+        params = dict(subscription=next(self.ids), result=dict(slot=0, parent=0, root=0))
+        writer.write(frame(1, encode(dict(jsonrpc="2.0", id=call["id"], result=params["subscription"]))))
+        writer.write(frame(1, encode(dict(jsonrpc="2.0", method="slotNotification", params=params))))
 
     async def notify(self, size):
         """Sends a notification of about this size to the latest subscription."""
