@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Parses a value from a fixed set of keywords.
+/// Parses a value from a fixed set of keywords, in any letter case.
 public final class Choice {
   private Choice() {}
 
@@ -15,7 +15,7 @@ public final class Choice {
   public static <T> T of(
       String optionName, String given, T[] values, Function<T, String> keywordOf) {
     for (T value : values) {
-      if (keywordOf.apply(value).equals(given)) {
+      if (keywordOf.apply(value).equalsIgnoreCase(given)) {
         return value;
       }
     }

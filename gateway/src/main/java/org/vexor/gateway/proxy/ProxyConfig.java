@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -257,11 +258,8 @@ public record ProxyConfig(
   }
 
   private static Transport transport(String word) {
-    return switch (word) {
-      case "udp" -> Transport.UDP;
-      case "tcp" -> Transport.TCP;
-      default -> throw new IllegalArgumentException("'" + word + "' is neither udp nor tcp");
-    };
+    return Choice.of(
+        "transport", word, Transport.values(), each -> each.name().toLowerCase(Locale.ROOT));
   }
 
   private static ProxyLimits limits(TomlTable table) throws ConfigException {

@@ -90,7 +90,7 @@ final class ProxyConfigTest {
           [proxy]\\nallow = "10.0.0.0/8"        | proxy.allow is not an array
           [proxy]\\nallow = [7]                 | proxy.allow is not an array
           [proxy]\\nallow = ["10.0.0.1/8"]      | bits set beyond
-          [proxy]\\ntransports = ["sctp"]       | neither udp nor tcp
+          [proxy]\\ntransports = ["sctp"]       | is not one of udp, tcp
           [proxy]\\nlog_targets = 1             | not true or false
           [proxy.limits]\\nidle_seconds = 5     | 120 s
           [proxy.limits]\\ntunnels = 0          | tunnels must be positive

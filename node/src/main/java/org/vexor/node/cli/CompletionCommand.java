@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.BuildVersion;
@@ -61,7 +62,7 @@ final class CompletionCommand implements Callable<Integer> {
     CommandSpec root = spec.root();
     PrintWriter out = spec.commandLine().getOut();
     out.print(
-        switch (shell) {
+        switch (shell.toLowerCase(Locale.ROOT)) {
           case "bash" -> AutoComplete.bash(root.name(), root.commandLine());
           case "zsh" -> forZsh(AutoComplete.bash(root.name(), root.commandLine()));
           case "fish" -> FishCompletion.of(root);

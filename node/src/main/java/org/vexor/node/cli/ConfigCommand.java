@@ -108,8 +108,7 @@ final class ConfigCommand implements Runnable {
           @Nullable Path given)
       throws UserException, ConfigException, InterruptedException {
     Path file =
-        Optional.ofNullable(given)
-            .or(root()::defaultFile)
+        (given == null ? root().defaultFile() : Optional.of(given))
             .orElseThrow(
                 () ->
                     new UserException(
@@ -161,9 +160,9 @@ final class ConfigCommand implements Runnable {
                                     .map(each -> each.name().replace('.', ' '))
                                     .collect(Collectors.joining(", ")))));
     Map<String, String> environment = root().environment();
-    Optional<Path> configFile = Optional.ofNullable(file).or(root()::fileVariable);
     PrintWriter out = spec.commandLine().getOut();
     try {
+      Optional<Path> configFile = file == null ? root().fileVariable() : Optional.of(file);
       Map<String, Setting> settings = Settings.of(table, configFile, environment).byKey();
       for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
         String key = option.getKey();

@@ -51,15 +51,19 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
   }
 
   /// Returns the default configuration file of `vexor config`.
-  Optional<Path> defaultFile() {
+  Optional<Path> defaultFile() throws ConfigException {
     return fileVariable()
         .or(() -> service.map(ServiceLayout::file).filter(file -> !Files.notExists(file)));
   }
 
   /// Returns the file that `VEXOR_CONFIG` names.
-  Optional<Path> fileVariable() {
-    return Optional.ofNullable(environment.get(Settings.FILE_VARIABLE))
-        .map(text -> text.startsWith("~/") ? PathResolver.PROCESS.resolve(text) : Path.of(text));
+  Optional<Path> fileVariable() throws ConfigException {
+    String text = environment.get(Settings.FILE_VARIABLE);
+    if ("".equals(text)) {
+      throw new ConfigException(Settings.FILE_VARIABLE + " is empty; name a file, or unset it");
+    }
+    return Optional.ofNullable(text)
+        .map(name -> name.startsWith("~/") ? PathResolver.PROCESS.resolve(name) : Path.of(name));
   }
 
   /// Reads a file for inspection: the paths in that of the services are resolved as they would.
@@ -150,9 +154,8 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
 
   private Settings readSettings(OptionTable table, ParseResult userArguments)
       throws ConfigException {
-    Optional<Path> file =
-        Optional.ofNullable(userArguments.<Path>matchedOptionValue(OptionTable.CONFIG_OPTION, null))
-            .or(this::fileVariable);
+    Path given = userArguments.<Path>matchedOptionValue(OptionTable.CONFIG_OPTION, null);
+    Optional<Path> file = given == null ? fileVariable() : Optional.of(given);
     if (file.isPresent()) {
       return DefaultFile.COMMANDS.contains(table.name())
           ? Settings.of(table, inspect(file.get()), environment)

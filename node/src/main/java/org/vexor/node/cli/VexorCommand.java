@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "vexor",
     description = {
-      "The networking stack of a Solana node: gossip, turbine, repair, TPU and MASQUE.",
+      "Receive and send a Solana cluster's transactions without running a validator.",
       "Example: vexor localnet",
       "Example: vexor run --cluster localnet"
     },

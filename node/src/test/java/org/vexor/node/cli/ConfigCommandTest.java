@@ -159,6 +159,31 @@ final class ConfigCommandTest {
     assertEquals(new TreeSet<>(VexorToml.TABLES), topLevelTables);
   }
 
+  @ParameterizedTest
+  @CsvSource({"config check", "config show run", "spy"})
+  void anEmptyConfigVariableIsNamed(String command) {
+    CliRun result = run(Map.of("VEXOR_CONFIG", ""), command.split(" ", -1));
+    assertEquals(2, result.exitCode());
+    assertEquals(
+        List.of("vexor: VEXOR_CONFIG is empty; name a file, or unset it"), result.errLines());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          [run]\\ncluster = "TESTNET"\\nbackend = "AF_XDP"\\nxdp_mode = "Native"\\nqueues = "ALL"
+          [run]\\ncluster = "Localnet:9000"\\nthreads = "AUTO"\\nidle = "Spin"
+          [run]\\ncluster = "Mainnet-Beta"\\n[masque]\\nenabled = true\\nproxy_host = "h"\\npolicy = "RACE"
+          [proxy]\\nlisten = "127.0.0.1:4443"\\nself_signed = "pki"\\ntransports = ["UDP"]
+          """)
+  void keywordsMayHaveAnyLetterCase(String toml) throws Exception {
+    CliRun check = CliRun.of("config", "check", writeConfig(toml).toString());
+    assertEquals("", check.err());
+    assertEquals(0, check.exitCode());
+  }
+
   @Test
   void commandLineOverridesEnvironmentOverridesFile() throws Exception {
     Path file =

@@ -39,10 +39,10 @@ public sealed interface QueueChoice {
   ///
   /// @throws IllegalArgumentException if the text is malformed
   static QueueChoice parse(String text) {
-    if (text.equals("auto")) {
+    if (text.equalsIgnoreCase("auto")) {
       return new Auto();
     }
-    if (text.equals("all")) {
+    if (text.equalsIgnoreCase("all")) {
       return new All();
     }
     if (text.matches("\\d{1,4}")) {

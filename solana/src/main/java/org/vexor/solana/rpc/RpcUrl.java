@@ -52,14 +52,15 @@ public final class RpcUrl {
     this.authorization = authorization;
   }
 
-  /// Parses an `http` or `https` URL, HOST:PORT, or a cluster moniker (`mainnet`, `mainnet-beta`,
-  /// `testnet`, `devnet`, `localhost`, or its first letter).
+  /// Parses an `http` or `https` URL, HOST:PORT, or a cluster moniker: `mainnet`, `mainnet-beta`,
+  /// `testnet`, `devnet` or `localhost` in any letter case, or its first letter in lower case.
   ///
   /// @throws IllegalArgumentException with a message that contains no secrets
   public static RpcUrl parse(String text) {
     String given = text.strip();
     for (Map.Entry<String, String> cluster : CLUSTERS.entrySet()) {
-      if (given.equals(cluster.getKey()) || given.equals(cluster.getKey().substring(0, 1))) {
+      if (given.equalsIgnoreCase(cluster.getKey())
+          || given.equals(cluster.getKey().substring(0, 1))) {
         return parse(cluster.getValue());
       }
     }
@@ -75,7 +76,7 @@ public final class RpcUrl {
   /// cluster's second public endpoint is appended for failover.
   public static List<RpcUrl> parseAll(List<String> texts) {
     boolean namesMainnet =
-        texts.stream().anyMatch(text -> text.strip().matches("m(ainnet(-beta)?)?"));
+        texts.stream().anyMatch(text -> text.strip().matches("m|(?i)mainnet(-beta)?"));
     return Stream.concat(texts.stream(), Stream.of(MAINNET_FALLBACK).filter(_ -> namesMainnet))
         .map(RpcUrl::parse)
         .toList();

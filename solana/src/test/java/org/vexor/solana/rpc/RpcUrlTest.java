@@ -102,7 +102,7 @@ final class RpcUrlTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"m", "mainnet", "mainnet-beta"})
+  @CsvSource({"m", "mainnet", "mainnet-beta", "Mainnet"})
   void appendsTheFallbackOfMainnet(String moniker) {
     assertEquals(
         "[https://api.mainnet-beta.solana.com, http://node:1, https://api.mainnet.solana.com]",

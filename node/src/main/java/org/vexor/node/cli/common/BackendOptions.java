@@ -60,8 +60,8 @@ public final class BackendOptions implements OptionEffects.Conditional {
   @Override
   public void checkEffects(OptionEffects effects) {
     effects.warnUnless(
-        !backend.equals(BackendPreference.UDP.label())
-            && !backend.equals(BackendPreference.IO_URING.label()),
+        !backend.equalsIgnoreCase(BackendPreference.UDP.label())
+            && !backend.equalsIgnoreCase(BackendPreference.IO_URING.label()),
         "with --backend " + backend,
         "--xdp-mode",
         "--queues",
@@ -75,8 +75,8 @@ public final class BackendOptions implements OptionEffects.Conditional {
 
   /// Whether `--backend` is `auto` or `af_xdp`.
   public boolean mayUseXdp() {
-    return backend.equals(BackendPreference.AUTO.label())
-        || backend.equals(BackendPreference.AF_XDP.label());
+    return backend.equalsIgnoreCase(BackendPreference.AUTO.label())
+        || backend.equalsIgnoreCase(BackendPreference.AF_XDP.label());
   }
 
   public Optional<String> networkInterface() {

@@ -25,7 +25,7 @@ public final class ClusterOption {
   /// The default RPC port of a localnet, and of SDKs and the Solana CLI.
   public static final int LOCALNET_RPC_PORT = 8899;
 
-  private static final Pattern LOCALNET = Pattern.compile("localnet(?::([1-9][0-9]{0,4}))?");
+  private static final Pattern LOCALNET = Pattern.compile("(?i)localnet(?::([1-9][0-9]{0,4}))?");
 
   /// A localnet that has just started can be slow to respond on a busy host. Without a localnet,
   /// the connection is refused at once.
@@ -222,7 +222,7 @@ public final class ClusterOption {
   private PublicCluster publicCluster() throws UserException {
     String moniker = name().replaceFirst("(?i)^mainnet$", PublicCluster.MAINNET_BETA.moniker());
     for (PublicCluster cluster : PublicCluster.values()) {
-      if (cluster.moniker().equals(moniker)) {
+      if (cluster.moniker().equalsIgnoreCase(moniker)) {
         return cluster;
       }
     }

@@ -73,7 +73,7 @@ final class ThreadOptions {
   }
 
   ThreadingMode threading() throws UserException {
-    if (threadingModeName.equals("auto")) {
+    if (threadingModeName.equalsIgnoreCase("auto")) {
       return ThreadingMode.SHARED;
     }
     return BackendOptions.parseChoice(

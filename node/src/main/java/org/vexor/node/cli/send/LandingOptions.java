@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -141,7 +142,7 @@ public final class LandingOptions {
   SendOptions sendOptions() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
     try {
-      return new SendOptions(fanOut, strictLeaderKeys, commitment)
+      return new SendOptions(fanOut, strictLeaderKeys, commitment.toLowerCase(Locale.ROOT))
           .withLeaderFilter(leaderList.isPresent() ? leaderList.get() : LeaderFilter.ALL);
     } catch (IllegalArgumentException e) {
       throw new UserException("--commitment: " + e.getMessage(), e);
