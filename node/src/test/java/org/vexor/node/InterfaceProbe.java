@@ -17,19 +17,22 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.FreePorts;
 
 /// Runs `vexor` as a process and lists the names that users depend on: flags, configuration keys,
-/// JSON fields and metrics. Each name has one of these forms:
+/// JSON fields, metrics and status rows. Each name has one of these forms:
 ///
 /// - `flag COMMAND --NAME` or `flag COMMAND -LETTER`
 /// - `key TABLE.KEY`
 /// - `json COMMAND EVENT.PATH`, where `EVENT` is the document's `event` field, if it has one
 /// - `metric COMMAND NAME TYPE` or `metric COMMAND NAME{LABEL}`
+/// - `row NAME`
 ///
-/// To record the names of a release for [ReleasedInterfaceTest], run [#main] with that release's
-/// jars on the class path, and remove the lines that depend on the host or on timing.
+/// To record the names of a release for [ReleasedInterfaceTest], run [#main] in that release's
+/// `node` directory with its jars on the class path, and remove the lines that depend on the host
+/// or on timing.
 final class InterfaceProbe {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern SUBCOMMAND =
@@ -44,6 +47,9 @@ final class InterfaceProbe {
   private static final Pattern TABLE_OR_KEY = Pattern.compile("#?\\[+([\\w.]+)]+|#?(\\w+) = .*");
 
   private static final Pattern METRIC_LABEL = Pattern.compile("[{,](\\w+)=\"");
+
+  private static final Pattern STATUS_ROW =
+      Pattern.compile("new ComponentStatus\\(\\s*\"([^\"]+)\",");
 
   private final SortedSet<String> names = new TreeSet<>();
   private final Path directory;
@@ -62,6 +68,7 @@ final class InterfaceProbe {
     var probe = new InterfaceProbe(directory);
     probe.collectFlags();
     probe.collectConfigurationKeys();
+    probe.collectStatusRows();
     probe.collectJsonFields("version", run("version", "--json"));
     probe.collectJsonFields(
         "decode",
@@ -104,6 +111,20 @@ final class InterfaceProbe {
         table = match.group(1) + ".";
       } else {
         names.add("key " + table + match.group(2));
+      }
+    }
+  }
+
+  /// Reads the source, because some rows appear only during a fault.
+  private void collectStatusRows() throws IOException {
+    for (String module : List.of("runtime", "serve", "gateway", "node")) {
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          STATUS_ROW
+              .matcher(Files.readString(file))
+              .results()
+              .forEach(row -> names.add("row " + row.group(1)));
+        }
       }
     }
   }

@@ -21,7 +21,7 @@ class ReleasedInterfaceTest {
   /// names that the release added, one per line. A line starts with the kind of name, as in `flag
   /// run --ledger`, `key run.ledger` or `metric run NAME TYPE`.
   private static final List<String> RELEASES =
-      List.of("c46e6e7", "760deec1", "6ce4cf1e", "6f1be7d5", "ef84fec1");
+      List.of("c46e6e7", "760deec1", "6ce4cf1e", "6f1be7d5", "ef84fec1", "7f2b0086");
 
   @Test
   void keepsReleasedFlagsKeysJsonFieldsAndMetrics(@TempDir Path directory) throws Exception {
