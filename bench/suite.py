@@ -42,19 +42,16 @@ ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks",
                  for percentile in ("p50", "p99", "p99.9")},
               "JVM pauses, % of the time": r"^JVM pauses +([\d.]+) %",
               "CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB",
-              "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms", "Catch-up": r"^catch-up +([\d.]+) times",
-              "Gap requests": r"^gap requests +([\d.]+) per", "Requests to a leader in its window": r"^leader load +at most (\d+)",
-              "Restart to the first block by turbine, ms": r"^restart .*turbine: (\d+) ms",
-              "Of that, until turbine had sent it, ms": r"^restart floor .*: (\d+) ms"}
-
-
-def extract(rows, column, log):
-    return [(row, column, *find(pattern, log)) for row, pattern in rows.items()]
+              "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms",
+              "Catch-up after an outage, times the cluster's speed": r"^catch-up +([\d.]+) times",
+              "Repair requests per shred of the outage": r"^gap requests +([\d.]+) per",
+              "Repair requests to a leader during its four slots": r"^leader load +at most (\d+)",
+              "From a restart to the first block without repair, ms": r"^restart .*turbine: (\d+) ms"}
 
 
 def acceptance(execute):
     log = execute([], CORRECT).log
-    return extract(ACCEPTANCE, "Vexor", log) + [("Missed targets", "Vexor", log.count(": MISSED)"))]
+    return [(row, "Vexor", *find(pattern, log)) for row, pattern in ACCEPTANCE.items()]
 
 
 class Run(NamedTuple):
@@ -110,11 +107,31 @@ BENCHMARKS = {
 # Columns that get a ratio.
 REFERENCES = ["C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
 
+# The manual's first table: {first cell: (benchmark, row, the best peer's column, whether a higher value is better)}.
+SUMMARY = {
+    "Receiving over AF_XDP, packets/s": ("drain", "AF_XDP drain, 22 B: million packets/s", "C", True),
+    "Receiving over io_uring, packets/s": ("drain", "io_uring drain, 22 B: million packets/s", "C", True),
+    "Sending over AF_XDP, packets/s": ("send-echo", "AF_XDP send, 1228 B: kpps", "C", True),
+    "Retransmitting shreds, packets/s": ("retransmit", "AF_XDP: packets/s", "C", True),
+    "Relaying UDP, 32 in flight, echoes/s": ("masque", "1200 B, 32 in flight: echoes/s", "masque-go", True),
+    "Relaying UDP, 512 in flight, echoes/s": ("masque", "1200 B, 512 in flight: echoes/s", "masque-go", True),
+    "Relaying shreds at 0.5 % loss, share delivered": ("masque-paths", "80 ms, 0.5 % loss: arrived, %", "masque-go", True),
+    "Relaying through a bottleneck, added delay": (
+        "masque-paths", "80 ms, falls to 20 Mbit/s, queue of 100 ms: added delay, median ms", "masque-go", False),
+    "TCP through an IP tunnel, Mbit/s": ("ip-tunnels", "TCP download: Mbit/s", "connect-ip-go", True),
+    "A QUIC stream, MB/s": ("quic", "One stream: MB/s", "quinn", True),
+    "Sending one transaction, latency": ("tpu-delivery", "Submission to wire at 50/s: p50 µs", "Agave", False),
+    "TPU client, transactions/s": ("tpu", "Client: tx/s", "Agave", True),
+    "TPU server, transactions/s": ("tpu", "Server, Agave's client: tx/s", "Agave", True),
+    "TPU server, 500 connections, transactions/s": ("tpu", "Server, 500 connections: tx/s", "Agave", True),
+    "Forwarding an RPC call, CPU time": ("rpc-cost", "Response of 66 B: CPU µs", "nginx", False),
+}
+
 # The README's table: {first cell: (benchmark, result)}. {ROW@COLUMN} is the rounded median of a cell of the benchmark's table.
+# A ROW with * selects several cells, and gives the range of their medians.
 HEADLINES = {
     "Transactions delivered before Jito's ShredStream proxy": (
-        "first-to-tell", "{Direct feed in order; sender on the node's core: first, %@Vexor} % on a direct feed,"
-                         " by {Direct feed in order; sender on the node's core: mean lead, ms@Vexor} ms on average"),
+        "first-to-tell", "{*: first, %@Vexor} %, by {*: mean lead, ms@Vexor} ms on average, depending on the feed and the CPUs"),
     "Latency from a shred to a subscriber, on a simulated mainnet": (
         "mainnet", "{Latency, p50 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms, or"
                    " {Latency without the machine's stalls, p99.9 ms@Vexor} ms without the virtual machine's own stalls"),

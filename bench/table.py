@@ -1,4 +1,5 @@
 """Reads lines of ROW, COLUMN and VALUE, separated by tabs, and prints a Markdown table of median [minimum..maximum].
+Rows of zeros are omitted.
 
 The first column is divided, round by round, by each column that is named as an argument. If BENCH_RAW names a file, the
 input is copied to it, for bench/all."""
@@ -13,7 +14,8 @@ def spread(values):
         return ""
     median = statistics.median(values)
     form = ",.0f" if median >= 100 or all(value % 1 == 0 for value in values) else ".1f" if median >= 10 else ".2f"
-    return f"{median:{form}} [{min(values):{form}}..{max(values):{form}}]"
+    low, high = f"{min(values):{form}}", f"{max(values):{form}}"
+    return low if low == high else f"{median:{form}} [{low}..{high}]"
 
 
 def ratio(dividends, divisors):
@@ -44,7 +46,9 @@ def labels(rows):
 
 
 def table(samples, references):
-    rows = group(samples)
+    rows = {row: cells for row, cells in group(samples).items() if any(map(any, cells.values()))}
+    if not rows:
+        return "All results are 0."
     columns = list(dict.fromkeys(column for cells in rows.values() for column in cells))
     compared = [column for column in columns[1:] if column in references]
     leading = labels(rows)

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the tables that `bench/all` generates from `bench/results.jsonl`.
 final class GeneratedTablesTest {
@@ -33,6 +35,28 @@ final class GeneratedTablesTest {
     assertContains(MANUAL, "`run mainnet`, 3 runs. **1 of 3 runs failed.**");
     assertContains(MANUAL, "| CPU, cores | 0.30 [0.20..0.40] |");
     assertContains(README, "| 0.3 cores **1 of 3 runs failed.**");
+  }
+
+  @Test
+  void omitsRowsOfZerosAndEqualRanges() throws Exception {
+    String samples = "\"samples\": [[\"x\", \"V\", 7], [\"x\", \"V\", 7], [\"lost\", \"V\", 0]]";
+    generate(record("fec-set", "aaaa", samples));
+
+    assertContains(MANUAL, "|---|---|\n| x | 7 |\n\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, 0.37 | Vexor", "2, 3, 0.63 | tie", "6, 10, 2.00 | nginx"})
+  void summaryNamesTheBetterProgram(int first, int second, String result) throws Exception {
+    String samples =
+        """
+        "samples": [["ROW", "Vexor", %s], ["ROW", "Vexor", %s], ["ROW", "nginx", 3], ["ROW", "nginx", 5]]\
+        """
+            .formatted(first, second)
+            .replace("ROW", "Response of 66 B: CPU µs");
+    generate(record("rpc-cost", "aaaa", samples));
+
+    assertContains(MANUAL, "| Forwarding an RPC call, CPU time | nginx | " + result + " |");
   }
 
   @Test
