@@ -1,4 +1,4 @@
-/// The reference consumer of a node's NATS stream, described in docs/streams.md. It uses no Vexor
+/// The reference consumer of a node's NATS stream, described in docs/nats.md. It uses no Vexor
 /// library. [FinalizedBlockReader] has the logic, and [NatsConsumer] connects it to a server.
 @NullMarked
 package org.vexor.examples.nats;

@@ -274,7 +274,7 @@ final class NatsTest {
   /// The subjects to which the manual lets a user publish.
   private static List<String> documentedPermissions(String user) throws IOException {
     String row =
-        Files.readAllLines(Path.of("../docs/streams.md")).stream()
+        Files.readAllLines(Path.of("../docs/nats.md")).stream()
             .filter(line -> line.startsWith("| " + user + " | `_INBOX"))
             .findFirst()
             .orElseThrow();

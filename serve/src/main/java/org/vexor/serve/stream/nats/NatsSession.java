@@ -295,10 +295,10 @@ public final class NatsSession implements Broker {
   /// Returns a hint that tells the operator how to fix the failure.
   static String advice(IOException e) {
     if (String.valueOf(e.getMessage()).contains(PERMISSIONS_VIOLATION)) {
-      return "grant the NATS user the permissions listed in docs/streams.md";
+      return "grant the NATS user the permissions listed in docs/nats.md";
     }
     if (e instanceof ReadDeniedException) {
-      return "let the NATS user create a consumer on the stream; see docs/streams.md";
+      return "let the NATS user create a consumer on the stream; see docs/nats.md";
     }
     return switch (apiCode(e)) {
       case INSUFFICIENT_RESOURCES, STORAGE_EXCEEDED, STORE_FAILED ->
