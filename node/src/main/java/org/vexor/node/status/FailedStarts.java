@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.internal.StoredFiles;
@@ -16,7 +16,8 @@ import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.runtime.io.FileFailure;
 
 /// Keeps a service that is restarted in a loop from resetting its NIC at every start. A file counts
-/// the resets by consecutive starts, and an orderly exit empties it. Thread-safe.
+/// the resets by consecutive starts, and an orderly exit empties it. A second file marks a faulty
+/// link. Thread-safe.
 public final class FailedStarts implements LinkReset.Guard {
   private static final System.Logger LOG = System.getLogger(FailedStarts.class.getName());
   private static final int MAX_RESETS = 3;
@@ -26,8 +27,8 @@ public final class FailedStarts implements LinkReset.Guard {
 
   private final StatusDirectory directory;
 
-  /// The files that this process has used, each with a test of whether its link is dead.
-  private final Map<Path, BooleanSupplier> files = new ConcurrentHashMap<>();
+  /// The counts that this process has used.
+  private final Set<Path> files = ConcurrentHashMap.newKeySet();
 
   FailedStarts(StatusDirectory directory) {
     this.directory = directory;
@@ -71,8 +72,26 @@ public final class FailedStarts implements LinkReset.Guard {
   }
 
   @Override
-  public void onDown(String name, BooleanSupplier hasStayedDown) {
-    files.put(file(name), hasStayedDown);
+  public void setFaulty(String name, boolean isFaulty) {
+    Path marker = faultMarker(name);
+    try {
+      if (isFaulty) {
+        Files.write(marker, new byte[0]);
+      } else {
+        Files.deleteIfExists(marker);
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "cannot update " + marker + ": " + FileFailure.reason(e));
+    }
+  }
+
+  @Override
+  public boolean isFaulty(String name) {
+    return Files.isRegularFile(faultMarker(name));
+  }
+
+  private Path faultMarker(String name) {
+    return directory.path().resolve(name + ".down");
   }
 
   @Override
@@ -99,7 +118,7 @@ public final class FailedStarts implements LinkReset.Guard {
       try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
         sparse.setLength(resets); // also works on a full disk
       }
-      files.putIfAbsent(file, () -> false);
+      files.add(file);
       return resets;
     } catch (IOException | StatusException e) {
       LOG.log(Level.WARNING, "cannot count link resets in " + file + ": " + e.getMessage());
@@ -107,17 +126,11 @@ public final class FailedStarts implements LinkReset.Guard {
     }
   }
 
-  /// Records that this start has not failed. A dead link is forgotten, so that it delays only one
-  /// start.
+  /// Records that this start has not failed.
   void clear() {
-    for (Map.Entry<Path, BooleanSupplier> entry : files.entrySet()) {
-      Path file = entry.getKey();
+    for (Path file : files) {
       try {
-        if (entry.getValue().getAsBoolean()) {
-          Files.deleteIfExists(file);
-        } else {
-          Files.write(file, new byte[0]);
-        }
+        Files.write(file, new byte[0]);
       } catch (IOException e) {
         LOG.log(Level.WARNING, "cannot clear " + file + ": " + FileFailure.reason(e));
       }

@@ -39,15 +39,16 @@ final class FailedStartsTest {
   }
 
   @Test
-  void aLinkIsForgottenOnlyIfItStaysDownUntilAnOrderlyExit() {
+  void aFaultyLinkIsRememberedAfterAnyExitAndItsResetsStillCount() {
+    start().setFaulty("eth0", true);
+    assertTrue(start().isFaulty("eth0"));
     FailedStarts guard = start();
-    guard.onDown("eth0", () -> false);
+    assertThrows(PortException.class, this::start);
+
     guard.clear();
-    assertTrue(guard.hasReset("eth0"));
-    guard.onDown("eth0", () -> true);
-    assertTrue(guard.hasReset("eth0"));
-    guard.clear();
-    assertFalse(guard.hasReset("eth0"));
+    assertTrue(guard.isFaulty("eth0"));
+    guard.setFaulty("eth0", false);
+    assertFalse(start().isFaulty("eth0"));
   }
 
   @Test

@@ -36,13 +36,16 @@ public final class LinkReset {
     /// have restarted its negotiation.
     default void onReset(String name) {}
 
-    /// Called for a link that has not come back in time, or is attached without a carrier.
-    ///
-    /// @param hasStayedDown whether its carrier has not changed since
-    default void onDown(String name, BooleanSupplier hasStayedDown) {}
-
     /// Returns whether an earlier process has reported a reset of this link.
     default boolean hasReset(String name) {
+      return false;
+    }
+
+    /// Records whether a link is down for another reason than a reset, such as a pulled cable.
+    default void setFaulty(String name, boolean isFaulty) {}
+
+    /// Returns the last value of [#setFaulty], which may be from an earlier process.
+    default boolean isFaulty(String name) {
       return false;
     }
   }
@@ -63,6 +66,8 @@ public final class LinkReset {
 
   /// A documentation address (RFC 5737), which has the default route.
   private static final Endpoint REMOTE = Endpoint.parse("192.0.2.1:9");
+
+  private static final String CARRIER = "carrier";
 
   private static volatile Guard guard = new Guard() {};
 
@@ -87,36 +92,37 @@ public final class LinkReset {
   }
 
   /// Waits, once per process, for the links that the exit of the previous process has reset. An
-  /// attach to a link that is still down would restart its negotiation.
+  /// attach to a link that is still down would restart its negotiation. A link that does not come
+  /// back delays no further start until it has worked again.
   public static synchronized void awaitEarlierResets(
       Supplier<NetworkSnapshot> network, boolean needsIpv4) {
-    if (!hasAwaitedEarlierResets) {
-      hasAwaitedEarlierResets = true;
-      BooleanSupplier areBack = () -> linksStillDown(network.get(), needsIpv4).isEmpty();
-      if (!areBack.getAsBoolean()) {
-        LOG.log(Level.WARNING, "waiting up to 30 s for the link that detaching XDP may have reset");
-        if (!await(ATTACH_TIMEOUT_NS, areBack)) {
-          linksStillDown(network.get(), needsIpv4)
-              .forEach(name -> new LinkReset(name).reportDown());
-        }
-      }
+    if (hasAwaitedEarlierResets) {
+      return;
     }
+    hasAwaitedEarlierResets = true;
+    BooleanSupplier areBack =
+        () -> {
+          NetworkSnapshot current = network.get();
+          return resetLinks(current)
+              .allMatch(link -> guard.isFaulty(link.name()) || isUp(link, current, needsIpv4));
+        };
+    if (!areBack.getAsBoolean()) {
+      LOG.log(Level.WARNING, "waiting up to 30 s for the link that detaching XDP may have reset");
+      boolean _ = await(ATTACH_TIMEOUT_NS, areBack);
+    }
+    NetworkSnapshot last = network.get();
+    resetLinks(last).forEach(link -> guard.setFaulty(link.name(), !isUp(link, last, needsIpv4)));
   }
 
-  private void reportDown() {
-    guard.onDown(name, () -> read().carrierChanges() == before.carrierChanges());
+  private static Stream<Link> resetLinks(NetworkSnapshot network) {
+    return network.links().stream().filter(link -> guard.hasReset(link.name()));
   }
 
-  private static List<String> linksStillDown(NetworkSnapshot network, boolean needsIpv4) {
+  private static boolean isUp(Link link, NetworkSnapshot network, boolean needsIpv4) {
     Predicate<InetAddress> isUsable =
         address -> !address.isLinkLocalAddress() && (address instanceof Inet4Address) == needsIpv4;
-    Predicate<Link> isConfigured =
-        link -> hasDefaultRoute(link, network) || addressesOf(link, network).anyMatch(isUsable);
-    return network.links().stream()
-        .filter(link -> guard.hasReset(link.name()))
-        .filter(link -> !isWorking(link) || !isConfigured.test(link))
-        .map(Link::name)
-        .toList();
+    return isWorking(link)
+        && (hasDefaultRoute(link, network) || addressesOf(link, network).anyMatch(isUsable));
   }
 
   /// Returns why a member of a bond gets no XDP, if a reset would take a redundant bond down.
@@ -150,9 +156,9 @@ public final class LinkReset {
     try {
       action.run();
     } finally {
-      if (!before.features().contains("carrier")) {
+      if (!before.features().contains(CARRIER)) {
         guard.onReset(name);
-        reportDown();
+        guard.setFaulty(name, true);
       } else if (wasReset()) {
         guard.onReset(name);
         if (!await(ATTACH_TIMEOUT_NS, () -> missing().isEmpty())) {
@@ -207,7 +213,7 @@ public final class LinkReset {
     LinkStatus status = LinkStatus.of(link.index());
     Set<String> features = new TreeSet<>();
     if (link.hasCarrier()) {
-      features.add("carrier");
+      features.add(CARRIER);
     }
     if (status.isInService()) {
       features.add("place in the bond");

@@ -1,14 +1,15 @@
 package org.vexor.packet.xdp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ import org.vexor.testkit.net.VirtualHosts;
 @RequiresRoot
 final class LinkResetTest {
   private final List<String> resets = new ArrayList<>();
-  private final List<BooleanSupplier> downLinks = new ArrayList<>();
+  private final Map<String, Boolean> faulty = new HashMap<>();
 
   /// Installs a guard by which the previous process has reset `v0`.
   @BeforeEach
@@ -41,8 +42,13 @@ final class LinkResetTest {
           }
 
           @Override
-          public void onDown(String name, BooleanSupplier hasStayedDown) {
-            downLinks.add(hasStayedDown);
+          public void setFaulty(String name, boolean isFaulty) {
+            faulty.put(name, isFaulty);
+          }
+
+          @Override
+          public boolean isFaulty(String name) {
+            return faulty.getOrDefault(name, false);
           }
         });
   }
@@ -97,7 +103,7 @@ final class LinkResetTest {
       hosts.left().ip("route", "add", "default", "dev", "v0");
 
       LinkReset.awaitEarlierResets(reader::read, true);
-      assertEquals(List.of(), downLinks);
+      assertEquals(Map.of("v0", false), faulty);
     }
   }
 
@@ -108,10 +114,30 @@ final class LinkResetTest {
       hosts.right().ip("link", "set", "v0", "down");
       new LinkReset("v0").attach(() -> {});
       assertEquals(List.of("v0"), resets);
-      assertTrue(downLinks.getFirst().getAsBoolean());
+      assertEquals(Map.of("v0", true), faulty);
+    }
+  }
 
-      hosts.right().ip("link", "set", "v0", "up");
-      assertFalse(downLinks.getFirst().getAsBoolean());
+  @Test
+  void aFaultyLinkIsNotAwaitedUntilItHasWorkedAgain() {
+    try (var hosts = VirtualHosts.create("link-reset");
+        var _ = NetworkNamespace.enter(hosts.left().path());
+        NetworkReader reader = NetworkReader.open()) {
+      faulty.put("v0", true);
+      hosts.left().ip("address", "flush", "dev", "v0");
+      var readCount = new AtomicInteger();
+      LinkReset.awaitEarlierResets(
+          () -> {
+            assertTrue(readCount.incrementAndGet() < 10, "it polls the link");
+            return reader.read();
+          },
+          true);
+      assertEquals(Map.of("v0", true), faulty);
+
+      hosts.left().ip("address", "add", "10.77.0.1/24", "dev", "v0");
+      installGuard();
+      LinkReset.awaitEarlierResets(reader::read, true);
+      assertEquals(Map.of("v0", false), faulty);
     }
   }
 
