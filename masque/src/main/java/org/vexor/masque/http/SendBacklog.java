@@ -6,7 +6,6 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
-import org.vexor.masque.http.internal.Overload;
 
 /// The payloads of a [UdpFlow] that wait for a congested connection. A payload that has waited too
 /// long is dropped, so that congestion costs some payloads instead of delaying all. Confined to the
@@ -15,7 +14,7 @@ final class SendBacklog {
   /// Long enough for BBR's periodic measurement of the round trip, and shorter than a Solana slot.
   static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// As in CoDel (RFC 8289), payloads wait only briefly under lasting [Overload].
+  /// As in CoDel (RFC 8289), payloads wait only briefly under [Overload].
   private static final long OVERLOAD_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// More than mainnet's shreds of [#MAX_WAIT_NS].
@@ -37,7 +36,7 @@ final class SendBacklog {
   SendBacklog(RequestStream stream, Runnable onExpired) {
     this.stream = stream;
     this.onExpired = onExpired;
-    overload = stream instanceof Overload.Shared shared ? shared.overload() : new Overload(nowNs());
+    overload = new Overload(nowNs());
   }
 
   boolean isEmpty() {
@@ -67,6 +66,7 @@ final class SendBacklog {
     }
     while (!entries.isEmpty() && isWritable.getAsBoolean()) {
       Entry oldest = remove();
+      overload.onSent();
       try {
         sender.accept(oldest.payload(), oldest.contextId());
       } finally {
@@ -90,13 +90,12 @@ final class SendBacklog {
   }
 
   private void expire(long nowNs) {
-    long maxWaitNs = overload.isLasting(nowNs) ? OVERLOAD_WAIT_NS : MAX_WAIT_NS;
+    long maxWaitNs = overload.isActive(nowNs) ? OVERLOAD_WAIT_NS : MAX_WAIT_NS;
     while (!entries.isEmpty() && nowNs - entries.element().queuedNs() >= maxWaitNs) {
       remove().payload().release();
       overload.onDrop(nowNs);
       onExpired.run();
     }
-    overload.checkRecovery(nowNs);
   }
 
   private Entry remove() {

@@ -20,10 +20,11 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.RequestFailure;
@@ -69,7 +70,7 @@ public final class Http2Connection {
   private final CompletableFuture<PeerSettings> peerSettings = new CompletableFuture<>();
   private final CompletableFuture<Integer> receivedGoAway = new CompletableFuture<>();
   private long peerMaxStreams = Long.MAX_VALUE;
-  private final AtomicInteger openStreams = new AtomicInteger();
+  private final Set<StreamHandler> openStreams = ConcurrentHashMap.newKeySet();
   private volatile long lastReceivedNs = System.nanoTime();
   private volatile long lastResponsiveNs = lastReceivedNs;
 
@@ -164,7 +165,7 @@ public final class Http2Connection {
                     handler,
                     RequestFailure.Kind.CONNECTION,
                     "the proxy accepts no new requests (GOAWAY)");
-              } else if (openStreams.get() >= peerMaxStreams) {
+              } else if (openStreams.size() >= peerMaxStreams) {
                 fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy's stream limit is reached");
               } else {
                 openStream(head, handler);
@@ -279,15 +280,15 @@ public final class Http2Connection {
 
   /// The number of open request streams. Thread-safe.
   public int openStreams() {
-    return openStreams.get();
+    return openStreams.size();
   }
 
-  void streamOpened() {
-    int _ = openStreams.incrementAndGet();
+  void streamOpened(StreamHandler stream) {
+    openStreams.add(stream);
   }
 
-  void streamClosed() {
-    int _ = openStreams.decrementAndGet();
+  void streamClosed(StreamHandler stream) {
+    openStreams.remove(stream);
   }
 
   /// Closes the connection. Thread-safe.
@@ -297,6 +298,8 @@ public final class Http2Connection {
 
   /// The last handler in the pipeline, which handles connection-level frames.
   private final class ConnectionFrameHandler extends ChannelInboundHandlerAdapter {
+    private boolean isOutOfMemory;
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
       try {
@@ -329,11 +332,13 @@ public final class Http2Connection {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      if (cause instanceof OutOfMemoryError || cause.getCause() instanceof OutOfMemoryError) {
+      Throwable root = cause instanceof OutOfMemoryError ? cause : cause.getCause();
+      if (root instanceof OutOfMemoryError && !isOutOfMemory) {
+        isOutOfMemory = true;
         LOG.log(
             System.Logger.Level.WARNING,
-            "closing the HTTP/2 connection with %s: stalled tunnels have exhausted the direct memory; raise -XX:MaxDirectMemorySize"
-                .formatted(channel.remoteAddress()));
+            "closing the HTTP/2 connection with %s: out of memory (%s), probably because tunnels are stalled; raise -Xmx"
+                .formatted(channel.remoteAddress(), root.getMessage()));
       }
       LOG.log(System.Logger.Level.DEBUG, () -> "HTTP/2 connection " + channel, cause);
       var _ = context.close();
@@ -343,6 +348,7 @@ public final class Http2Connection {
     public void channelInactive(ChannelHandlerContext context) {
       peerSettings.completeExceptionally(
           new IllegalStateException("the connection closed before the peer sent SETTINGS"));
+      openStreams.forEach(stream -> stream.readRemainingFrames(() -> {}));
       context.fireChannelInactive();
     }
   }

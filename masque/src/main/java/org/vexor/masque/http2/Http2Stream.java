@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
@@ -22,10 +23,9 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.internal.Overload;
 
 /// An HTTP/2 request stream, on either the client or the server side.
-final class Http2Stream implements ServerStream, Overload.Shared {
+final class Http2Stream implements ServerStream {
   private final Http2StreamChannel channel;
   private Optional<StreamListener> listener = Optional.empty();
   private boolean isOutputOpen = true;
@@ -51,11 +51,6 @@ final class Http2Stream implements ServerStream, Overload.Shared {
   @Override
   public HttpVersion version() {
     return HttpVersion.HTTP_2;
-  }
-
-  @Override
-  public Overload overload() {
-    return Overload.of(channel.parent());
   }
 
   @Override
@@ -150,8 +145,16 @@ final class Http2Stream implements ServerStream, Overload.Shared {
     if (!isResetRequested && channel.isActive()) {
       isResetRequested = true;
       isOutputOpen = false;
-      var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(error.http2()));
+      reset(error);
     }
+  }
+
+  /// Also closes the channel, which would otherwise keep its unread frames.
+  private void reset(StreamError error) {
+    var _ =
+        channel
+            .writeAndFlush(new DefaultHttp2ResetFrame(error.http2()))
+            .addListener(ChannelFutureListener.CLOSE);
   }
 
   /// Sends RST_STREAM, which asks the peer to stop sending. If [#finish] was called, the reset
@@ -161,11 +164,7 @@ final class Http2Stream implements ServerStream, Overload.Shared {
   public void stopReceiving(StreamError error) {
     if (!isResetRequested && channel.isActive()) {
       isResetRequested = true;
-      var _ =
-          endStreamWrite.addListener(
-              _ -> {
-                var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(error.http2()));
-              });
+      var _ = endStreamWrite.addListener(_ -> reset(error));
     }
   }
 

@@ -23,11 +23,13 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(StreamHandler.class.getName());
 
   private final Http2Connection connection;
+  private final Http2StreamChannel channel;
   private final Http2Stream stream;
   private boolean isInputClosed;
 
   private StreamHandler(Http2Connection connection, Http2StreamChannel channel) {
     this.connection = connection;
+    this.channel = channel;
     this.stream = new Http2Stream(channel);
   }
 
@@ -110,7 +112,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    connection.streamOpened();
+    connection.streamOpened(this);
   }
 
   @Override
@@ -153,6 +155,20 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /// Called just before the codec closes the stream. Netty keeps a paused stream's channel open
+  /// until its frames are read; once the stream is closed, one read delivers them all.
+  final void readRemainingFrames(Runnable then) {
+    if (!channel.eventLoop().isShuttingDown()) {
+      channel
+          .eventLoop()
+          .execute(
+              () -> {
+                channel.read();
+                then.run();
+              });
+    }
+  }
+
   private void onReset(long code) {
     if (!isInputClosed) {
       isInputClosed = true;
@@ -173,7 +189,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof Http2ResetFrame reset) {
-      onReset(reset.errorCode());
+      readRemainingFrames(() -> onReset(reset.errorCode()));
     } else if (event instanceof Http2GoAwayFrame) {
       onGoAway();
     }
@@ -196,7 +212,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    connection.streamClosed();
+    connection.streamClosed(this);
     stream
         .listener()
         .ifPresentOrElse(

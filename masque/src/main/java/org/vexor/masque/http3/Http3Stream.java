@@ -20,10 +20,9 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.internal.Overload;
 
 /// An HTTP/3 request stream, on either the client or the server side.
-final class Http3Stream implements ServerStream, Overload.Shared {
+final class Http3Stream implements ServerStream {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_FRAME_BYTES = 2;
 
@@ -86,11 +85,6 @@ final class Http3Stream implements ServerStream, Overload.Shared {
   @Override
   public HttpVersion version() {
     return HttpVersion.HTTP_3;
-  }
-
-  @Override
-  public Overload overload() {
-    return Overload.of(channel.parent());
   }
 
   @Override

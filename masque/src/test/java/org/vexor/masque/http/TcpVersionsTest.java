@@ -156,6 +156,36 @@ final class TcpVersionsTest {
     assertEquals(version, tunnel.flow.join().stream().version());
   }
 
+  /// A stream that stayed open would keep its unread frames, and its tunnel's target connection.
+  /// On a lost connection, the server's first attempt to echo one discards the others.
+  @ParameterizedTest
+  @CsvSource({"the peer's reset, 3", "a lost connection, 2", "its own reset, 1"})
+  void aPausedHttp2StreamClosesAfter(String ending, int expectedPayloads) throws Exception {
+    Http2Connection client = connectHttp2(listen(HttpVersion.HTTP_2));
+    var paused = new RecordedTunnel();
+    client.request(head(), paused);
+    RequestStream clientStream = MasqueLab.await(paused.flow).stream();
+    var other = new RecordedTunnel();
+    client.request(head(), other);
+    other.assertEchoes(1);
+    UdpFlow serverFlow = echo.flows.getFirst();
+    RequestStream serverStream = serverFlow.stream();
+    serverStream.eventLoop().submit(() -> serverStream.setReading(false)).sync();
+    for (int i = 0; i < 3; i++) { // the read that was already pending takes the first
+      assertEquals(UdpFlow.Sent.QUEUED, paused.send(new byte[1]));
+      other.assertEchoes(1);
+    }
+
+    switch (ending) {
+      case "the peer's reset" ->
+          clientStream.eventLoop().execute(() -> clientStream.abort(StreamError.CANCELLED));
+      case "a lost connection" -> client.close();
+      default -> serverStream.eventLoop().execute(() -> serverStream.abort(StreamError.CANCELLED));
+    }
+    MasqueLab.await("the stream to close", () -> !serverStream.isOpen());
+    assertEquals(expectedPayloads, serverFlow.counters().received());
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
   void closesCleanlyFromEitherSide(HttpVersion version) throws Exception {

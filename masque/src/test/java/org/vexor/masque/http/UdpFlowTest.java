@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.capsule.CapsuleWriter;
-import org.vexor.masque.http.internal.Overload;
 
 final class UdpFlowTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
@@ -80,35 +78,61 @@ final class UdpFlowTest {
     assertEquals(List.of(59, 60), stream.lastBytes, "a short gap does not end the overload");
   }
 
-  @Test
-  void theTunnelsOfAConnectionShareItsOverload() {
-    List<UdpFlow> flows = Stream.generate(this::congestedFlow).limit(10).toList();
-    for (int i = 1; i <= 100; i++) {
-      loop.advanceTimeBy(30, TimeUnit.MILLISECONDS);
-      send(flows.get(i % flows.size()), i);
+  /// @param medianWaitMs of the payloads that were sent
+  private record Delivery(long percent, long medianWaitMs) {}
+
+  /// Offers bursts to a connection that takes a batch of payloads at fixed intervals.
+  private Delivery feed(
+      SendBacklog backlog, int seconds, int burst, int burstMs, int batch, int batchMs) {
+    List<Long> waitsMs = new ArrayList<>();
+    var credit = new AtomicLong();
+    for (int ms = 0; ms < 1_000 * seconds; ms++) {
+      loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+      long nowMs = TimeUnit.NANOSECONDS.toMillis(loop.eventLoop().ticker().nanoTime());
+      for (int i = 0; i < burst && ms % burstMs == 0; i++) {
+        boolean _ = backlog.offer(nowMs, Unpooled.wrappedBuffer(new byte[1_228]));
+      }
+      if (ms % batchMs == 0) {
+        credit.set(batch);
+      }
+      backlog.drain(
+          () -> credit.get() > 0,
+          (_, queuedMs) -> {
+            credit.decrementAndGet();
+            waitsMs.add(nowMs - queuedMs);
+          });
     }
-    stream.isWritable = true;
-    flows.forEach(UdpFlow::writable);
-    assertEquals(List.of(100), stream.lastBytes);
+    backlog.drain(() -> true, (_, _) -> {});
+    waitsMs.sort(null);
+    return new Delivery(
+        100L * waitsMs.size() * burstMs / (1_000L * seconds * burst),
+        waitsMs.get(waitsMs.size() / 2));
+  }
+
+  private SendBacklog backlog() {
+    loop.freezeTime();
+    return new SendBacklog(stream, () -> {});
+  }
+
+  /// The second feed fills the backlog before anything expires, and the third has a slow path.
+  @ParameterizedTest
+  @CsvSource({"3, 1, 1", "20, 10, 1", "1, 30, 150"})
+  void anOverloadedFeedGetsTheShortQueue(int perMs, int batch, int batchMs) {
+    Delivery delivery = feed(backlog(), 12, perMs, 1, batch, batchMs);
+    assertTrue(delivery.medianWaitMs() < 20, delivery.toString());
   }
 
   @Test
-  void aFeedThatFillsTheBacklogBeforeAnythingExpiresGetsTheShortQueue() {
-    loop.freezeTime();
-    var backlog = new SendBacklog(stream, () -> {});
-    var waitMs = new AtomicLong();
-    for (int ms = 0; ms < 3_000; ms++) {
-      loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
-      for (int i = 0; i < 20; i++) {
-        boolean _ = backlog.offer(ms, Unpooled.wrappedBuffer(new byte[1_228]));
-      }
-      var credit = new AtomicLong(10);
-      long nowMs = ms;
-      backlog.drain(
-          () -> credit.getAndDecrement() > 0, (_, queuedMs) -> waitMs.set(nowMs - queuedMs));
-    }
-    assertEquals(19, waitMs.get());
-    backlog.drain(() -> true, (_, _) -> {});
+  void burstsThatFitAreDeliveredAgainAfterAnOverload() {
+    SendBacklog backlog = backlog();
+    assertEquals(33, feed(backlog, 5, 3, 1, 1, 1).percent());
+    Delivery _ = feed(backlog, 2, 120, 250, 1, 1);
+    assertEquals(100, feed(backlog, 2, 120, 250, 1, 1).percent());
+  }
+
+  @Test
+  void burstsThatAlmostFitKeepTheLongQueue() {
+    assertEquals(new Delivery(83, 125), feed(backlog(), 10, 300, 250, 1, 1));
   }
 
   @Test
@@ -161,12 +185,7 @@ final class UdpFlowTest {
     assertEquals(List.of(new FlowEnd(FlowEnd.Kind.MALFORMED, 0, expectedText)), ends);
   }
 
-  private final class RecordingStream implements RequestStream, Overload.Shared {
-    @Override
-    public Overload overload() {
-      return Overload.of(loop);
-    }
-
+  private final class RecordingStream implements RequestStream {
     private final List<Integer> lastBytes = new ArrayList<>();
     private boolean isWritable = true;
 
