@@ -37,10 +37,8 @@ public final class Sava {
 
       @Override
       public Signature sign(byte[] message) {
-        // sava's signer is not thread-safe, and may have several adapters.
-        synchronized (signer) {
-          return Signature.of(signer.sign(message));
-        }
+        // sava's signer is not thread-safe.
+        return Signature.of(signer.createDedicatedSigner().sign(message));
       }
     };
   }

@@ -101,6 +101,10 @@ final class UpstreamFeed {
   private final Map<String, Long> pendingUnsubscribes = new HashMap<>();
 
   private long lastRequestId;
+
+  /// The highest number of channels that the current connection has had.
+  private int peakChannels;
+
   private long messageCount;
   private long notificationCount;
   private boolean isOpen;
@@ -128,6 +132,11 @@ final class UpstreamFeed {
   /// The number of subscriptions at the upstream node.
   int channelCount() {
     return channels.size();
+  }
+
+  /// Whether the upstream node may refuse subscriptions only because it has granted its limit.
+  boolean mayBeAtLimit() {
+    return !channels.isEmpty() && channels.size() == peakChannels;
   }
 
   long notificationCount() {
@@ -272,6 +281,7 @@ final class UpstreamFeed {
     List.copyOf(channels.values()).forEach(channel -> interrupted.addAll(detach(channel)));
     pendingRequests.clear();
     pendingUnsubscribes.clear();
+    peakChannels = 0;
     isOpen = false;
     if (!isFailingOver) {
       outage = Optional.of(reason);
@@ -335,6 +345,7 @@ final class UpstreamFeed {
       return;
     }
     Channel channel = channels.computeIfAbsent(channelId, Channel::new);
+    peakChannels = Math.max(peakChannels, channels.size());
     if (!isWanted) {
       releaseIfUnused(channel, entry.topic);
       return;

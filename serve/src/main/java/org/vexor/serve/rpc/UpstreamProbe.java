@@ -32,8 +32,10 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
   private final SubscriptionSource.Upstream upstream;
   private State state = State.IDLE;
 
-  /// Whether a client's request or a failure has followed the last success.
+  /// Whether a client has requested a subscription since the last result.
   private boolean isNeeded;
+
+  private boolean isFailing;
 
   private long notificationCount;
   private long nowNs;
@@ -70,9 +72,11 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
     } else if (state == State.GRANTED && silentSlots >= MAX_SILENT_SLOTS) {
       end(Optional.of(SILENT));
       upstream.disconnect(SILENT);
-    } else if (state == State.GRANTED && nowNs - clusterSlotNs >= HALT.toNanos()) {
+    } else if (state == State.GRANTED && !isFailing && nowNs - clusterSlotNs >= HALT.toNanos()) {
       upstream.onResult(Optional.empty());
-    } else if (state == State.IDLE && nowNs - dueNs >= 0 && (isNeeded || feed.channelCount() > 0)) {
+    } else if (state == State.IDLE
+        && nowNs - dueNs >= 0
+        && (isNeeded || isFailing || feed.channelCount() > 0)) {
       state = State.REQUESTED;
       upstream.onProbe();
       feed.subscribe(SLOTS, this);
@@ -82,8 +86,9 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
   private void end(Optional<String> failure) {
     state = State.IDLE;
     feed.unsubscribe(SLOTS, this);
-    isNeeded = failure.isPresent();
-    dueNs = nowNs + (isNeeded ? RETRY_DELAY : MAX_SILENCE).toNanos();
+    isNeeded = false;
+    isFailing = failure.isPresent();
+    dueNs = nowNs + (isFailing ? RETRY_DELAY : MAX_SILENCE).toNanos();
     upstream.onResult(failure);
   }
 
@@ -100,7 +105,7 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
     end(
         error instanceof RpcOutcome.Failure(int code, String message, _)
                 && !UNSUPPORTED.contains(code)
-                && (feed.channelCount() == 0 || message.startsWith(UpstreamFeed.UNAVAILABLE))
+                && (!feed.mayBeAtLimit() || message.startsWith(UpstreamFeed.UNAVAILABLE))
             ? Optional.of(message)
             : Optional.empty());
   }

@@ -80,4 +80,17 @@ final class UpstreamProbeTest {
     assertEquals(fails, proxy.failure.isPresent());
     assertEquals(List.of(), proxy.disconnects);
   }
+
+  @Test
+  void aRefusalBelowAnEarlierNumberOfSubscriptionsIsAFailure() {
+    aProbeEndsWithItsFirstNotification();
+    run(SILENT_SLOTS, true);
+    proxy.respond("'error':{'code':7429,'message':'quota exceeded'}");
+    assertEquals(Optional.of("quota exceeded"), proxy.failure);
+
+    run(SILENT_SLOTS, true);
+    proxy.flush();
+    run(1_000, false);
+    assertEquals(Optional.of("quota exceeded"), proxy.failure, "a halt does not end the failure");
+  }
 }

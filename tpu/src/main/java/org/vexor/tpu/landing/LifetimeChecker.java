@@ -17,8 +17,7 @@ final class LifetimeChecker {
   private static final long MAX_BACKOFF_NS = 8_000_000_000L;
 
   /// The maximum number of requests per poll, which bounds the load when there are many distinct
-  /// blockhashes. A blockhash that is never checked here still expires, because [TransactionPool]
-  /// also tracks the block height.
+  /// blockhashes.
   private static final int MAX_REQUESTS = 4;
 
   private final ClusterRpc rpc;
@@ -50,8 +49,9 @@ final class LifetimeChecker {
     checks.keySet().retainAll(lifetimes);
     List<Map.Entry<Lifetime, CheckState>> dueChecks = new ArrayList<>();
     for (Lifetime lifetime : lifetimes) {
-      CheckState check =
-          checks.computeIfAbsent(lifetime, _ -> new CheckState(nowNs + MIN_BACKOFF_NS));
+      // Most transactions land before the first check. A nonce must be seen before it is used.
+      long delayNs = lifetime instanceof Lifetime.OfNonce ? 0 : MIN_BACKOFF_NS;
+      CheckState check = checks.computeIfAbsent(lifetime, _ -> new CheckState(nowNs + delayNs));
       if (nowNs - check.dueNs >= 0) {
         dueChecks.add(Map.entry(lifetime, check));
       }

@@ -131,7 +131,7 @@ final class PooledTransaction {
     bytes = request.transaction();
     var view = new TransactionView();
     boolean isValid = view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE;
-    // A malformed transaction gets the zero blockhash, which no block has, so it expires.
+    // A malformed transaction gets the zero blockhash, which no block has.
     lifetime = isValid ? Lifetime.of(view) : new Lifetime.OfBlockhash(Hash.ZERO);
     feePayer = isValid ? Optional.of(Pubkey.of(bytes, view.accountOffset(0))) : Optional.empty();
     isLimited = lifetime instanceof Lifetime.OfBlockhash || sendOptions.limitsNonceRetries();
@@ -226,6 +226,9 @@ final class PooledTransaction {
   /// Returns why it is not tracked after its last retry; empty if a result can still be expected.
   Optional<String> exhaustionReason(boolean hasRpc) {
     boolean isInNoBlock = inclusion.isEmpty();
+    if (isInNoBlock && isAwaited && needsSearch()) {
+      return Optional.empty();
+    }
     if (isInNoBlock && proof.isUnrecognized() && !proof.hasHorizon()) {
       return Optional.of(
           "the RPC node does not know its blockhash or nonce, so it is old or that node is behind"

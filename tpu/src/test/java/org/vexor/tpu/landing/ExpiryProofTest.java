@@ -89,6 +89,29 @@ final class ExpiryProofTest extends SendTransactionFixture {
   }
 
   @Test
+  void oldBytesAreSearchedHoweverLongThatTakes() {
+    slotSource = SlotSource.RPC;
+    advanceSlots(100);
+    isBlockhashValid = _ -> false;
+    rpcHasHistory = false;
+    historyErrorCode = -32019;
+    archivedStatuses.put(submit(newRequest()), status(5, "finalized"));
+    advanceSlots(400);
+    rpcHasHistory = true;
+    advanceSlots(5);
+    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
+  }
+
+  @Test
+  void aNonceThatAnotherTransactionUsesAtOnceExpires() {
+    submit(newNonceRequest());
+    advanceSlots(2);
+    isNonceUsed = true;
+    advanceSlots(60);
+    assertEquals(Map.of(EndReason.EXPIRED, 1L), endings());
+  }
+
+  @Test
   void aNonceAccountWithoutDataIsNoProofOfExpiry() {
     hasAccountData = false;
     historyErrorCode = RpcException.NO_RESPONSE;

@@ -230,7 +230,7 @@ final class OutcomeTest extends SendTransactionFixture {
     isNonceUsed = true;
     rpcHasHistory = false;
     historyErrorCode = -32603;
-    advanceSlots(240);
+    advanceSlots(236);
     assertNull(outcome(signature));
     advanceSlots(10);
     assertInstanceOf(Unknown.class, outcome(signature));

@@ -35,7 +35,7 @@ final class OnDemandJob {
   /// Records the result of a client's request.
   ///
   /// @param error empty for a success
-  synchronized void onResult(Optional<String> error) {
+  private synchronized void onResult(Optional<String> error) {
     health.idle();
     failure = error.orElse(failure);
     error.ifPresentOrElse(_ -> health.failed(), health::succeeded);
