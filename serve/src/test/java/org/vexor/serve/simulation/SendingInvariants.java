@@ -153,8 +153,10 @@ final class SendingInvariants {
                 && !request.origin.isDead()
                 && !isOld(signature)
                 && !request.usesNonce();
+        // Old bytes are never seen valid, and a stall adds up to a lifetime to their assumed slot.
+        long maxLateBlocks = MAX_LATE_BLOCKS + maxLagSlots() + (isOld(signature) ? 150 : 0);
         assertTrue(
-            lateBlocks <= (isAgeKnown ? FORK_BLOCKS : MAX_LATE_BLOCKS + maxLagSlots()),
+            lateBlocks <= (isAgeKnown ? FORK_BLOCKS : maxLateBlocks),
             () ->
                 "resent %d blocks after its expiry, nonce %b"
                     .formatted(lateBlocks, request.usesNonce()));
