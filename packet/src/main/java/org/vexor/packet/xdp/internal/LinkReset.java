@@ -64,6 +64,8 @@ public final class LinkReset {
 
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  private static final long RECOVERY_POLL_NS = TimeUnit.SECONDS.toNanos(2);
+
   /// A documentation address (RFC 5737), which has the default route.
   private static final Endpoint REMOTE = Endpoint.parse("192.0.2.1:9");
 
@@ -111,7 +113,37 @@ public final class LinkReset {
       boolean _ = await(ATTACH_TIMEOUT_NS, areBack);
     }
     NetworkSnapshot last = network.get();
-    resetLinks(last).forEach(link -> guard.setFaulty(link.name(), !isUp(link, last, needsIpv4)));
+    for (Link link : resetLinks(last).toList()) {
+      String name = link.name();
+      boolean isFaulty = !isUp(link, last, needsIpv4);
+      guard.setFaulty(name, isFaulty);
+      if (isFaulty) {
+        Thread.ofPlatform()
+            .daemon()
+            .name("link-" + name)
+            .start(() -> awaitRecovery(name, network, needsIpv4));
+      }
+    }
+  }
+
+  /// Watches a faulty link, because the next start cannot tell its recovery from the exit's reset.
+  private static void awaitRecovery(
+      String name, Supplier<NetworkSnapshot> network, boolean needsIpv4) {
+    Guard owner = guard;
+    try {
+      NetworkSnapshot current;
+      do {
+        LockSupport.parkNanos(RECOVERY_POLL_NS);
+        current = network.get();
+      } while (isPresentAndDown(name, current, needsIpv4));
+    } catch (KernelException e) {
+      LOG.log(Level.DEBUG, "cannot watch " + name, e);
+    }
+    owner.setFaulty(name, false);
+  }
+
+  private static boolean isPresentAndDown(String name, NetworkSnapshot network, boolean needsIpv4) {
+    return network.link(name).filter(link -> !isUp(link, network, needsIpv4)).isPresent();
   }
 
   private static Stream<Link> resetLinks(NetworkSnapshot network) {
@@ -158,7 +190,6 @@ public final class LinkReset {
     } finally {
       if (!before.features().contains(CARRIER)) {
         guard.onReset(name);
-        guard.setFaulty(name, true);
       } else if (wasReset()) {
         guard.onReset(name);
         if (!await(ATTACH_TIMEOUT_NS, () -> missing().isEmpty())) {

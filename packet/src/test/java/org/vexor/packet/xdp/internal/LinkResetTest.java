@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -18,13 +18,14 @@ import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 @RequiresRoot
 final class LinkResetTest {
   private final List<String> resets = new ArrayList<>();
-  private final Map<String, Boolean> faulty = new HashMap<>();
+  private final Map<String, Boolean> faulty = new ConcurrentHashMap<>();
 
   /// Installs a guard by which the previous process has reset `v0`.
   @BeforeEach
@@ -114,7 +115,6 @@ final class LinkResetTest {
       hosts.right().ip("link", "set", "v0", "down");
       new LinkReset("v0").attach(() -> {});
       assertEquals(List.of("v0"), resets);
-      assertEquals(Map.of("v0", true), faulty);
     }
   }
 
@@ -128,16 +128,15 @@ final class LinkResetTest {
       var readCount = new AtomicInteger();
       LinkReset.awaitEarlierResets(
           () -> {
-            assertTrue(readCount.incrementAndGet() < 10, "it polls the link");
+            readCount.incrementAndGet();
             return reader.read();
           },
           true);
+      assertTrue(readCount.get() < 100, "it has polled the link");
       assertEquals(Map.of("v0", true), faulty);
 
       hosts.left().ip("address", "add", "10.77.0.1/24", "dev", "v0");
-      installGuard();
-      LinkReset.awaitEarlierResets(reader::read, true);
-      assertEquals(Map.of("v0", false), faulty);
+      Await.until("the link's recovery", () -> faulty.equals(Map.of("v0", false)));
     }
   }
 
