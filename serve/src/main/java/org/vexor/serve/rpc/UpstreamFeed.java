@@ -36,6 +36,9 @@ final class UpstreamFeed {
   /// The connection is replaced after this many requests have timed out without any message.
   static final int MAX_SILENT_TIMEOUTS = 3;
 
+  /// The subscriptions per connection that the public endpoints allow.
+  static final int LOWEST_PROVIDER_LIMIT = 100;
+
   /// Begins the message of a refusal that is not the upstream node's response.
   static final String UNAVAILABLE = "cannot subscribe at the upstream RPC node: ";
 
@@ -136,7 +139,7 @@ final class UpstreamFeed {
 
   /// Whether the upstream node may refuse subscriptions only because it has granted its limit.
   boolean mayBeAtLimit() {
-    return !channels.isEmpty() && channels.size() == peakChannels;
+    return channels.size() >= LOWEST_PROVIDER_LIMIT && channels.size() == peakChannels;
   }
 
   long notificationCount() {

@@ -69,11 +69,13 @@ final class UpstreamProbeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 7429, false", "false, 7429, true", "false, -32601, false"})
-  void aRefusalIsAFailureOnlyIfNothingIsGranted(boolean isGranted, int code, boolean fails) {
+  @CsvSource({"100, 7429, false", "1, 7429, true", "0, 7429, true", "0, -32601, false"})
+  void aRefusalIsAFailureUnlessALimitExplainsIt(int granted, int code, boolean fails) {
     String refusal = "'error':{'code':%d,'message':'refused'}".formatted(code);
-    client.start("accountSubscribe", "['A']");
-    proxy.respond(isGranted ? "'result':1" : refusal);
+    for (int i = 0; i <= granted; i++) {
+      client.start("accountSubscribe", "['A%d']".formatted(i));
+      proxy.respond(i < granted ? "'result':" + i : refusal);
+    }
     assertEquals(Optional.empty(), proxy.failure);
     run(SILENT_SLOTS, true);
     proxy.respond(refusal);
@@ -83,7 +85,14 @@ final class UpstreamProbeTest {
 
   @Test
   void aRefusalBelowAnEarlierNumberOfSubscriptionsIsAFailure() {
-    aProbeEndsWithItsFirstNotification();
+    for (int i = 0; i < UpstreamFeed.LOWEST_PROVIDER_LIMIT; i++) {
+      client.subscribe("accountSubscribe", "['A%d']".formatted(i));
+    }
+    run(SILENT_SLOTS, true);
+    proxy.publish("slot", "{'slot':7}");
+    run(1, true);
+    proxy.flush();
+
     run(SILENT_SLOTS, true);
     proxy.respond("'error':{'code':7429,'message':'quota exceeded'}");
     assertEquals(Optional.of("quota exceeded"), proxy.failure);
