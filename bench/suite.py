@@ -115,7 +115,7 @@ SUMMARY = {
     "Retransmitting shreds, packets/s": ("retransmit", "AF_XDP: packets/s", "C", True),
     "Relaying UDP, 32 in flight, echoes/s": ("masque", "1200 B, 32 in flight: echoes/s", "masque-go", True),
     "Relaying UDP, 512 in flight, echoes/s": ("masque", "1200 B, 512 in flight: echoes/s", "masque-go", True),
-    "Relaying shreds at 0.5 % loss, share delivered": ("masque-paths", "80 ms, 0.5 % loss: arrived, %", "masque-go", True),
+    "Relaying shreds at 0.5 % loss, delivered/s": ("masque-paths", "80 ms, 0.5 % loss: arrived, %", "masque-go", True),
     "Relaying through a bottleneck, added delay": (
         "masque-paths", "80 ms, falls to 20 Mbit/s, queue of 100 ms: added delay, median ms", "masque-go", False),
     "TCP through an IP tunnel, Mbit/s": ("ip-tunnels", "TCP download: Mbit/s", "connect-ip-go", True),
