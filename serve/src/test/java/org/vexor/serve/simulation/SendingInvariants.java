@@ -19,6 +19,7 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.leader.SlotClock;
 
 /// The guarantees that a [SendingSimulation] checks: an accepted transaction is resent for as long
 /// as it can land and not much longer, and every reported result is true.
@@ -70,6 +71,10 @@ final class SendingInvariants {
     private final long submittedHeight;
     private final long submittedNs;
     private CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
+
+    /// For how many slots the sender had heard of no new one, at the submission.
+    private long unreportedSlots;
+
     private long excusedUntilNs;
     private boolean hasLanded;
     private boolean isExpired;
@@ -107,6 +112,7 @@ final class SendingInvariants {
     var request =
         new Submitted(transaction, isIgnored, origin, chain.tip().height(), faults.nowNs());
     request.hasLanded = isOld(signature);
+    request.unreportedSlots = (faults.nowNs() - lastSlotNs) / SlotClock.DEFAULT_SLOT_NS;
     submitted.put(signature, request);
   }
 
@@ -153,8 +159,8 @@ final class SendingInvariants {
                 && !request.origin.isDead()
                 && !isOld(signature)
                 && !request.usesNonce();
-        // Old bytes are never seen valid, and a stall adds up to a lifetime to their assumed slot.
-        long maxLateBlocks = MAX_LATE_BLOCKS + maxLagSlots() + (isOld(signature) ? 150 : 0);
+        // Both the estimate and its margin grow while no slot is reported, even if none is made.
+        long maxLateBlocks = MAX_LATE_BLOCKS + maxLagSlots() + 2 * request.unreportedSlots;
         assertTrue(
             lateBlocks <= (isAgeKnown ? FORK_BLOCKS : maxLateBlocks),
             () ->
