@@ -36,11 +36,15 @@ final class UpstreamFeed {
   /// The connection is replaced after this many requests have timed out without any message.
   static final int MAX_SILENT_TIMEOUTS = 3;
 
-  /// The subscriptions per connection that the public endpoints allow.
-  static final int LOWEST_PROVIDER_LIMIT = 100;
+  /// The topic of the [UpstreamProbe]. Clients cannot use up the provider's limit for it.
+  static final Topic SLOTS = new Topic("slotSubscribe", "");
 
-  /// Begins the message of a refusal that is not the upstream node's response.
-  static final String UNAVAILABLE = "cannot subscribe at the upstream RPC node: ";
+  /// From this number of topics, one subscription is reserved for [#SLOTS].
+  static final int RESERVATION_THRESHOLD = 10;
+
+  /// An account that does not exist, so that the reservation causes no billed notifications.
+  private static final Topic RESERVATION =
+      new Topic("accountSubscribe", "[\"Vexor11111111111111111111111111111111111111\"]");
 
   /// Receives either [#onGranted] or [#onRefused] once, and the other events after a grant.
   interface Listener {
@@ -104,10 +108,6 @@ final class UpstreamFeed {
   private final Map<String, Long> pendingUnsubscribes = new HashMap<>();
 
   private long lastRequestId;
-
-  /// The highest number of channels that the current connection has had.
-  private int peakChannels;
-
   private long messageCount;
   private long notificationCount;
   private boolean isOpen;
@@ -137,11 +137,6 @@ final class UpstreamFeed {
     return channels.size();
   }
 
-  /// Whether the upstream node may refuse subscriptions only because it has granted its limit.
-  boolean mayBeAtLimit() {
-    return channels.size() >= LOWEST_PROVIDER_LIMIT && channels.size() == peakChannels;
-  }
-
   long notificationCount() {
     return notificationCount;
   }
@@ -151,6 +146,11 @@ final class UpstreamFeed {
     if (outage.isPresent()) {
       listener.onRefused(unavailable(outage.get()));
       return;
+    }
+    if (topic.equals(SLOTS)) {
+      unsubscribe(RESERVATION, listener);
+    } else if (!entries.containsKey(topic)) {
+      reserve();
     }
     boolean isNew = !entries.containsKey(topic);
     Entry entry = entries.computeIfAbsent(topic, Entry::new);
@@ -163,6 +163,17 @@ final class UpstreamFeed {
         listener, scheduler.schedule(SUBSCRIBE_TIMEOUT, () -> timeOut(entry, listener)));
     if (isNew && isOpen) {
       request(entry);
+    }
+  }
+
+  private void reserve() {
+    if (entries.size() >= RESERVATION_THRESHOLD
+        && !entries.containsKey(SLOTS)
+        && !entries.containsKey(RESERVATION)) {
+      Entry entry = entries.computeIfAbsent(RESERVATION, Entry::new);
+      if (isOpen) {
+        request(entry);
+      }
     }
   }
 
@@ -179,7 +190,8 @@ final class UpstreamFeed {
   }
 
   private static RpcOutcome unavailable(String reason) {
-    return RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, UNAVAILABLE + reason);
+    return RpcOutcome.error(
+        RpcOutcome.INTERNAL_ERROR, "cannot subscribe at the upstream RPC node: " + reason);
   }
 
   static RpcOutcome tooLong() {
@@ -284,7 +296,6 @@ final class UpstreamFeed {
     List.copyOf(channels.values()).forEach(channel -> interrupted.addAll(detach(channel)));
     pendingRequests.clear();
     pendingUnsubscribes.clear();
-    peakChannels = 0;
     isOpen = false;
     if (!isFailingOver) {
       outage = Optional.of(reason);
@@ -348,7 +359,6 @@ final class UpstreamFeed {
       return;
     }
     Channel channel = channels.computeIfAbsent(channelId, Channel::new);
-    peakChannels = Math.max(peakChannels, channels.size());
     if (!isWanted) {
       releaseIfUnused(channel, entry.topic);
       return;

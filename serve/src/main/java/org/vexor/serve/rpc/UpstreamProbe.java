@@ -17,7 +17,6 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
   /// A cluster whose slot has not advanced for this long has halted.
   private static final Duration HALT = Duration.ofSeconds(3);
 
-  private static final Topic SLOTS = new Topic("slotSubscribe", "");
   private static final Set<Integer> UNSUPPORTED =
       Set.of(RpcOutcome.INVALID_REQUEST, RpcOutcome.METHOD_NOT_FOUND, RpcOutcome.INVALID_PARAMS);
   private static final String SILENT = "it grants subscriptions, but sends no notifications";
@@ -79,13 +78,13 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
         && (isNeeded || isFailing || feed.channelCount() > 0)) {
       state = State.REQUESTED;
       upstream.onProbe();
-      feed.subscribe(SLOTS, this);
+      feed.subscribe(UpstreamFeed.SLOTS, this);
     }
   }
 
   private void end(Optional<String> failure) {
     state = State.IDLE;
-    feed.unsubscribe(SLOTS, this);
+    feed.unsubscribe(UpstreamFeed.SLOTS, this);
     isNeeded = false;
     isFailing = failure.isPresent();
     dueNs = nowNs + (isFailing ? RETRY_DELAY : MAX_SILENCE).toNanos();
@@ -98,14 +97,12 @@ final class UpstreamProbe implements UpstreamFeed.Listener {
     silentSlots = 0;
   }
 
-  /// A provider has not failed if it offers only other subscriptions, or if those that it has
-  /// granted may have reached its limit.
+  /// A provider has not failed if it offers only other subscriptions.
   @Override
   public void onRefused(RpcOutcome error) {
     end(
         error instanceof RpcOutcome.Failure(int code, String message, _)
                 && !UNSUPPORTED.contains(code)
-                && (!feed.mayBeAtLimit() || message.startsWith(UpstreamFeed.UNAVAILABLE))
             ? Optional.of(message)
             : Optional.empty());
   }

@@ -29,6 +29,7 @@ public final class StubPubSub implements SocketListener {
   private final Map<SocketClient, Set<Long>> clients = new LinkedHashMap<>();
   private final List<String> methods = new ArrayList<>();
   private long nextId = 100;
+  private int limit = Integer.MAX_VALUE;
 
   @Override
   public void onConnect(HttpCall call, SocketClient client) {
@@ -73,6 +74,9 @@ public final class StubPubSub implements SocketListener {
           ? RpcOutcome.of(true)
           : RpcOutcome.error(RpcOutcome.INVALID_PARAMS, "Invalid subscription id.");
     }
+    if (own.size() >= limit) {
+      return RpcOutcome.error(7429, "too many subscriptions");
+    }
     JsonNode given = params.path(1);
     ObjectNode options = JsonNodeFactory.instance.objectNode();
     options.put(
@@ -104,6 +108,11 @@ public final class StubPubSub implements SocketListener {
   static String notification(String kind, String result, long id) {
     return "{\"jsonrpc\":\"2.0\",\"method\":\"%sNotification\",\"params\":{\"result\":%s,\"subscription\":%d}}"
         .formatted(kind, result, id);
+  }
+
+  /// Limits the subscriptions per connection, as providers do.
+  synchronized void limit(int subscriptions) {
+    limit = subscriptions;
   }
 
   /// The methods of all requests so far.

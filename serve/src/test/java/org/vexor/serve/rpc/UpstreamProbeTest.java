@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.rpc.PubSubFixture.Client;
 
 final class UpstreamProbeTest {
@@ -69,13 +70,11 @@ final class UpstreamProbeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"100, 7429, false", "1, 7429, true", "0, 7429, true", "0, -32601, false"})
-  void aRefusalIsAFailureUnlessALimitExplainsIt(int granted, int code, boolean fails) {
+  @CsvSource({"7429, true", "-32601, false"})
+  void aRefusalIsAFailureUnlessSlotsAreUnsupported(int code, boolean fails) {
     String refusal = "'error':{'code':%d,'message':'refused'}".formatted(code);
-    for (int i = 0; i <= granted; i++) {
-      client.start("accountSubscribe", "['A%d']".formatted(i));
-      proxy.respond(i < granted ? "'result':" + i : refusal);
-    }
+    client.start("accountSubscribe", "['A']");
+    proxy.respond(refusal);
     assertEquals(Optional.empty(), proxy.failure);
     run(SILENT_SLOTS, true);
     proxy.respond(refusal);
@@ -83,23 +82,54 @@ final class UpstreamProbeTest {
     assertEquals(List.of(), proxy.disconnects);
   }
 
-  @Test
-  void aRefusalBelowAnEarlierNumberOfSubscriptionsIsAFailure() {
-    for (int i = 0; i < UpstreamFeed.LOWEST_PROVIDER_LIMIT; i++) {
-      client.subscribe("accountSubscribe", "['A%d']".formatted(i));
+  @ParameterizedTest
+  @ValueSource(ints = {UpstreamFeed.RESERVATION_THRESHOLD + 1, 50, 100})
+  void clientsCannotTakeTheSubscriptionOfTheProbe(int limit) {
+    proxy.node.limit(limit);
+    for (int round = 0; round < 3; round++) {
+      requestAccounts(round * 200, limit + 5);
+      run(SILENT_SLOTS, true);
+      proxy.publish("slot", "{'slot':7}");
+      assertEquals(Optional.empty(), proxy.failure);
+      run(1, true);
+      proxy.flush();
+      assertEquals("slotUnsubscribe", proxy.node.methods().getLast());
+      assertEquals(limit - 1, proxy.node.subscriptionCount());
     }
+    assertEquals(List.of(), proxy.disconnects);
+  }
+
+  @Test
+  void theReservationEndsAfterTheLastClient() {
+    requestAccounts(0, 20);
+    client.disconnect();
     run(SILENT_SLOTS, true);
     proxy.publish("slot", "{'slot':7}");
-    run(1, true);
+    run(1_000, true);
     proxy.flush();
+    assertEquals(0, proxy.node.subscriptionCount());
+    assertEquals(1, proxy.node.methods().stream().filter("slotSubscribe"::equals).count());
+  }
 
+  @Test
+  void aSilentProviderThatRefusesHasFailedAtAnyNumberOfSubscriptions() {
+    requestAccounts(0, 150);
+    proxy.node.limit(0);
     run(SILENT_SLOTS, true);
-    proxy.respond("'error':{'code':7429,'message':'quota exceeded'}");
-    assertEquals(Optional.of("quota exceeded"), proxy.failure);
+    proxy.flush();
+    assertEquals(Optional.of("too many subscriptions"), proxy.failure);
 
+    proxy.node.limit(1_000);
     run(SILENT_SLOTS, true);
     proxy.flush();
     run(1_000, false);
-    assertEquals(Optional.of("quota exceeded"), proxy.failure, "a halt does not end the failure");
+    assertTrue(proxy.failure.isPresent(), "a halt does not end the failure");
+  }
+
+  private void requestAccounts(int first, int count) {
+    for (int i = first; i < first + count; i++) {
+      client.start("accountSubscribe", "['A%d']".formatted(i));
+    }
+    proxy.flush();
   }
 }
