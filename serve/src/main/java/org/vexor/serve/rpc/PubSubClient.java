@@ -171,6 +171,10 @@ final class PubSubClient {
     }
   }
 
+  boolean hasSubscriptions() {
+    return !subscriptions.isEmpty();
+  }
+
   boolean isClosed() {
     return isClosed;
   }

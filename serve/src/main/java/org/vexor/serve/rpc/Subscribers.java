@@ -212,9 +212,14 @@ public final class Subscribers {
     return shared.counts.signatures > 0;
   }
 
-  /// Closes each client once it awaits no confirmation, so that it reconnects to another node.
+  /// Closes each client once it awaits no confirmation, so that it reconnects to another node. A
+  /// client without subscriptions is left open, since it may have just connected to await one.
   public synchronized void drain() {
-    List.copyOf(clients.values()).forEach(client -> client.interrupt("the node is shutting down"));
+    for (PubSubClient client : List.copyOf(clients.values())) {
+      if (client.hasSubscriptions()) {
+        client.interrupt("the node is shutting down");
+      }
+    }
   }
 
   /// Reports that a connection of [SubscriptionSource#upstream] is open.

@@ -135,12 +135,16 @@ final class SignatureSubscriptionsTest {
   void aDrainingNodeClosesAWalletOnlyAfterItsConfirmation() {
     String reason = "the node is shutting down";
     Client other = proxy.client();
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    other.subscribe("rootSubscribe", "[]");
     proxy.subscribers.drain();
     assertEquals(List.of(reason), other.take());
+    assertEquals(List.of(), wallet.take(), "it has connected, but not subscribed yet");
+
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    proxy.subscribers.drain();
     assertTrue(proxy.subscribers.awaitsSignatures());
     poll(1, Commitment.FINALIZED);
-    assertEquals(List.of(notification("signature", SUCCESS, 1), reason), wallet.take());
+    assertEquals(List.of(notification("signature", SUCCESS, 2), reason), wallet.take());
     assertFalse(proxy.subscribers.awaitsSignatures());
   }
 
