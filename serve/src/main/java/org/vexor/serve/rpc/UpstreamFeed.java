@@ -36,10 +36,11 @@ final class UpstreamFeed {
   /// The connection is replaced after this many requests have timed out without any message.
   static final int MAX_SILENT_TIMEOUTS = 3;
 
-  /// The topic of the [UpstreamProbe]. Clients cannot use up the provider's limit for it.
+  /// The topic of the [UpstreamProbe].
   static final Topic SLOTS = new Topic("slotSubscribe", "");
 
-  /// From this number of topics, one subscription is reserved for [#SLOTS].
+  /// From this number of topics, one subscription is reserved for [#SLOTS], so that clients at the
+  /// provider's limit do not make the probe fail.
   static final int RESERVATION_THRESHOLD = 10;
 
   /// An account that does not exist, so that the reservation causes no billed notifications.
@@ -214,6 +215,9 @@ final class UpstreamFeed {
       if (channel != null) {
         channel.entries.remove(entry);
         releaseIfUnused(channel, topic);
+      }
+      if (topic.equals(SLOTS)) {
+        reserve(); // at once, since another node may share the limit
       }
     }
   }

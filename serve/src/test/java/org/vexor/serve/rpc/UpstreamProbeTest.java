@@ -93,8 +93,8 @@ final class UpstreamProbeTest {
       assertEquals(Optional.empty(), proxy.failure);
       run(1, true);
       proxy.flush();
-      assertEquals("slotUnsubscribe", proxy.node.methods().getLast());
-      assertEquals(limit - 1, proxy.node.subscriptionCount());
+      assertEquals("accountSubscribe", proxy.node.methods().getLast());
+      assertEquals(limit, proxy.node.subscriptionCount(), "the reservation is renewed at once");
     }
     assertEquals(List.of(), proxy.disconnects);
   }
