@@ -197,7 +197,9 @@ final class ExecutingChain {
     }
     var entries = new EntryChain(tip.blockhash());
     List<Entry> records = included.isEmpty() ? List.of() : List.of(entries.record(1, included));
-    Entry tick = entries.tick(isDead ? 2 + slot % 64 : 1);
+    // With Alpenglow's single hash, an empty dead block has the blockhash of an empty sibling. The
+    // other dead blocks get a unique one: a run of n empty blocks would repeat a tick of n hashes.
+    Entry tick = entries.tick(isDead && slot % 2 == 1 ? 1_000 + slot % 64 : 1);
     List<byte[]> shreds = new ArrayList<>();
     var shredder =
         new BlockShredder(new Ed25519Signer(leader(slot))::sign, ScriptedChain.SHRED_VERSION);
