@@ -30,6 +30,10 @@ final class PubSubClient {
   /// subscriptions. A blockhash is valid for about a minute.
   static final Duration MAX_CLOSE_DELAY = Duration.ofSeconds(90);
 
+  /// A draining node gives its load balancer this long to notice, and a client that has just
+  /// connected this long to subscribe. Solana Kit subscribes to slots before its signature.
+  static final Duration DRAIN_DELAY = Duration.ofSeconds(1);
+
   static final String INTERRUPTED =
       "the subscriptions at the upstream RPC node were interrupted; notifications may have been missed";
 
@@ -81,6 +85,7 @@ final class PubSubClient {
   private Optional<Runnable> cancelCloseTimer = Optional.empty();
 
   private String closeReason = INTERRUPTED;
+  private boolean isDraining;
   private boolean isClosed;
 
   PubSubClient(SocketClient socket, Shared shared) {
@@ -155,6 +160,13 @@ final class PubSubClient {
     }
   }
 
+  void drain() {
+    if (!isDraining) {
+      isDraining = true;
+      var _ = shared.scheduler.schedule(DRAIN_DELAY, () -> interrupt("the node is shutting down"));
+    }
+  }
+
   private void closeIfInterrupted() {
     if (cancelCloseTimer.isPresent()
         && counts.signatures == 0
@@ -169,10 +181,6 @@ final class PubSubClient {
       close();
       socket.closeWithError(closeReason);
     }
-  }
-
-  boolean hasSubscriptions() {
-    return !subscriptions.isEmpty();
   }
 
   boolean isClosed() {

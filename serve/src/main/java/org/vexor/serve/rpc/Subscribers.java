@@ -212,14 +212,10 @@ public final class Subscribers {
     return shared.counts.signatures > 0;
   }
 
-  /// Closes each client once it awaits no confirmation, so that it reconnects to another node. A
-  /// client without subscriptions is left open, since it may have just connected to await one.
+  /// Closes each client once it awaits no confirmation, so that it reconnects to another node. Call
+  /// it repeatedly, for the clients that still arrive.
   public synchronized void drain() {
-    for (PubSubClient client : List.copyOf(clients.values())) {
-      if (client.hasSubscriptions()) {
-        client.interrupt("the node is shutting down");
-      }
-    }
+    clients.values().forEach(PubSubClient::drain);
   }
 
   /// Reports that a connection of [SubscriptionSource#upstream] is open.

@@ -135,13 +135,14 @@ final class SignatureSubscriptionsTest {
   void aDrainingNodeClosesAWalletOnlyAfterItsConfirmation() {
     String reason = "the node is shutting down";
     Client other = proxy.client();
-    other.subscribe("rootSubscribe", "[]");
     proxy.subscribers.drain();
-    assertEquals(List.of(reason), other.take());
-    assertEquals(List.of(), wallet.take(), "it has connected, but not subscribed yet");
+    wallet.subscribe("slotSubscribe", "[]");
+    proxy.subscribers.drain();
+    assertEquals(List.of(), wallet.take(), "its signature subscription is still on the way");
 
     wallet.subscribe(SUBSCRIBE, params(1, ""));
-    proxy.subscribers.drain();
+    proxy.advance(PubSubClient.DRAIN_DELAY);
+    assertEquals(List.of(reason), other.take());
     assertTrue(proxy.subscribers.awaitsSignatures());
     poll(1, Commitment.FINALIZED);
     assertEquals(List.of(notification("signature", SUCCESS, 2), reason), wallet.take());

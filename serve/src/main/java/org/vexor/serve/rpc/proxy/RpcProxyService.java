@@ -185,11 +185,8 @@ public final class RpcProxyService implements Service {
     while (running.idleNs() < QUIET_NS
         || sending.transactions().unconfirmedCount() > 0
         || subscribers.awaitsSignatures()) {
-      long elapsedNs = System.nanoTime() - startNs;
-      if (elapsedNs >= QUIET_NS) { // earlier, a load balancer could send the clients back here
-        subscribers.drain();
-      }
-      if (elapsedNs >= DRAIN_TIMEOUT.toNanos()) {
+      subscribers.drain();
+      if (System.nanoTime() - startNs >= DRAIN_TIMEOUT.toNanos()) {
         log.warn(
             "stopping after %d s with %d unconfirmed transactions%s"
                 .formatted(
