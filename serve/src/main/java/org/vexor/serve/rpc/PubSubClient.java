@@ -30,10 +30,11 @@ final class PubSubClient {
   /// subscriptions. A blockhash is valid for about a minute.
   static final Duration MAX_CLOSE_DELAY = Duration.ofSeconds(90);
 
-  /// A draining node gives its load balancer this long to notice, and a client that has just
+  /// While a node drains, its load balancer has this long to notice, and a client that has just
   /// connected this long to subscribe. Solana Kit subscribes to slots before its signature.
   static final Duration DRAIN_DELAY = Duration.ofSeconds(1);
 
+  static final String SHUTTING_DOWN = "the node is shutting down";
   static final String INTERRUPTED =
       "the subscriptions at the upstream RPC node were interrupted; notifications may have been missed";
 
@@ -163,7 +164,7 @@ final class PubSubClient {
   void drain() {
     if (!isDraining) {
       isDraining = true;
-      var _ = shared.scheduler.schedule(DRAIN_DELAY, () -> interrupt("the node is shutting down"));
+      var _ = shared.scheduler.schedule(DRAIN_DELAY, () -> interrupt(SHUTTING_DOWN));
     }
   }
 

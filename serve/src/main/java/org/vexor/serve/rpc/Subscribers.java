@@ -218,6 +218,12 @@ public final class Subscribers {
     clients.values().forEach(PubSubClient::drain);
   }
 
+  /// Like [#drain], without its delay. Returns whether all clients have disconnected.
+  public synchronized boolean closeClients() {
+    List.copyOf(clients.values()).forEach(client -> client.interrupt(PubSubClient.SHUTTING_DOWN));
+    return clients.isEmpty();
+  }
+
   /// Reports that a connection of [SubscriptionSource#upstream] is open.
   public synchronized void onUpstreamOpen() {
     feed.orElseThrow().onOpen();

@@ -11,7 +11,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +50,11 @@ final class HttpPortTest {
 
     @Override
     public void onMessage(SocketClient client, String text) {
-      client.send(text);
+      switch (text) {
+        case "close" -> client.closeWithError("requested");
+        case "late" -> events.add("still open");
+        default -> client.send(text);
+      }
     }
 
     @Override
@@ -140,6 +146,31 @@ final class HttpPortTest {
       assertEquals("and one", events.poll(2, TimeUnit.MINUTES));
       socket.abort();
       assertEquals("left", events.poll(2, TimeUnit.MINUTES));
+    }
+  }
+
+  @Test
+  void keepsReadingAfterItsCloseFrameUntilATimeout() throws Exception {
+    var listener =
+        new WebSocket.Listener() {
+          @Override
+          public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+            events.add(status + " " + reason);
+            var _ = socket.sendText("late", true);
+            return new CompletableFuture<>(); // never responds with a Close frame
+          }
+        };
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      URI uri = URI.create("ws://127.0.0.1:" + port.address().getPort() + "/socket");
+      WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
+      try {
+        socket.sendText("close", true).join();
+        for (String event : List.of("joined", "1011 requested", "still open", "left")) {
+          assertEquals(event, events.poll(2, TimeUnit.MINUTES));
+        }
+      } finally {
+        socket.abort();
+      }
     }
   }
 

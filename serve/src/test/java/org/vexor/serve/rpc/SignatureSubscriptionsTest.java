@@ -147,6 +147,12 @@ final class SignatureSubscriptionsTest {
     poll(1, Commitment.FINALIZED);
     assertEquals(List.of(notification("signature", SUCCESS, 2), reason), wallet.take());
     assertFalse(proxy.subscribers.awaitsSignatures());
+
+    Client late = proxy.client();
+    assertFalse(proxy.subscribers.closeClients(), "the closing handshakes are in progress");
+    assertEquals(List.of(reason), late.take());
+    List.of(wallet, other, late).forEach(Client::disconnect);
+    assertTrue(proxy.subscribers.closeClients());
   }
 
   @Test

@@ -175,16 +175,17 @@ public final class RpcProxyService implements Service {
     return rpcProblem().or(this::webSocketProblem);
   }
 
-  /// Keeps serving until requests have ceased, and the accepted and awaited transactions are
-  /// confirmed, for at most [#DRAIN_TIMEOUT]. The node must have started, and must still be
-  /// running.
+  /// Keeps serving until requests have ceased, the accepted and awaited transactions are confirmed,
+  /// and the WebSockets have closed, for at most [#DRAIN_TIMEOUT]. The node must have started, and
+  /// must still be running.
   public void drain(NodeLog log) {
     long startNs = System.nanoTime();
     RpcServer running = server.orElseThrow();
     Subscribers subscribers = subscriptions.orElseThrow().subscribers();
     while (running.idleNs() < QUIET_NS
         || sending.transactions().unconfirmedCount() > 0
-        || subscribers.awaitsSignatures()) {
+        || subscribers.awaitsSignatures()
+        || !subscribers.closeClients()) {
       subscribers.drain();
       if (System.nanoTime() - startNs >= DRAIN_TIMEOUT.toNanos()) {
         log.warn(
