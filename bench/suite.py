@@ -136,6 +136,7 @@ HEADLINES = {
         "mainnet", "{Latency, p50 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms, or"
                    " {Latency without the machine's stalls, p99.9 ms@Vexor} ms without the virtual machine's own stalls"),
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
-    "CPU for the protocol's limit of 150,000 shreds/s": ("tvu", "{150,000 shreds/s: cores@Vexor} cores"),
+    "Blocks that one core fails to complete at the protocol's limit of 150,000 shreds/s": (
+        "tvu", "{150,000 shreds/s: incomplete blocks, %@Vexor} %"),
     "AF_XDP receive capacity per core, without the driver": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),
 }
