@@ -78,9 +78,9 @@ final class GeneratedTablesTest {
   }
 
   @Test
-  void namesOnlyCommitsThatDifferFromTheNewest() throws Exception {
+  void namesOnlyCommitsThatDifferFromTheMostCommon() throws Exception {
     String samples = "\"samples\": [[\"x\", \"Vexor\", 1]]";
-    generate(record("streams", "bbbb", samples), record("fec-set", "aaaa", samples), mainnet(0.4));
+    generate(record("fec-set", "aaaa", samples), mainnet(0.4), record("streams", "bbbb", samples));
 
     assertContains(MANUAL, "results are from commit `aaaa`");
     assertContains(MANUAL, "`run streams`, commit `bbbb`");
