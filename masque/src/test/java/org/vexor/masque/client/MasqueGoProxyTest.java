@@ -159,7 +159,7 @@ final class MasqueGoProxyTest {
     MasqueLab.await(
         () -> "all tunnels to be lost; client status: " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Lost));
-    assertEquals(ClientStatus.Phase.UNREACHABLE, client.status().phase());
+    ClientLab.awaitPhase(client, ClientStatus.Phase.UNREACHABLE);
     PeerProgram _ = launchProxy("-cert", file("cert.pem"), "-key", file("key.pem"));
 
     MasqueLab.await(

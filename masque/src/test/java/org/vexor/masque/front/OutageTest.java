@@ -98,7 +98,9 @@ final class OutageTest {
         for (int round = 0; round < 2; round++) {
           setOutage(true);
           awaitPhase(lab, Phase.UNREACHABLE);
-          assertEquals(TunnelState.Lost.class, tunnel.state().getClass());
+          // The tunnel may still be on an earlier connection, which times out separately.
+          MasqueLab.await(
+              "the UDP tunnel to be lost", () -> tunnel.state() instanceof TunnelState.Lost);
           applicationSocket.getOutputStream().write(round);
           setOutage(false);
           awaitPhase(lab, Phase.READY);
