@@ -77,7 +77,8 @@ final class ReleasedLedgersTest {
     "6ce4cf1e, true, 111",
     "6f1be7d5, true, 111",
     "ef84fec1, true, 111",
-    "7f2b0086, true, 111"
+    "7f2b0086, true, 111",
+    "88194d89, true, 111"
   })
   void opensWhole(String release, boolean hasChain, long unverifiedSlot) throws IOException {
     unzip("ledger-" + release + ".zip");
