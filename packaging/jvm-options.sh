@@ -103,6 +103,11 @@ case ${1:-} in
     fi
     # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.
     options="$options -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000"
+    # Without SHA extensions, SHA-256 needs AVX-512's rotations, which HotSpot disables on Skylake. 512 bits would lower its clock.
+    case $(grep -sm1 ^flags /proc/cpuinfo) in
+      *sha_ni*) ;;
+      *avx512vl*) options="$options -XX:UseAVX=3 -XX:MaxVectorSize=32" ;;
+    esac
     ;;
   # Their live data grows with the number of nodes or the size of a capture.
   localnet | shreds | ledger) options=$growth ;;

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.vexor.base.internal.Shutdown;
+import org.vexor.solana.vector.internal.Sha256Lanes;
 import org.vexor.turbine.tvu.WarmUp;
 
 /// Makes the JIT compile the receive path, and those of [NodeContext#addWarmUp], before traffic
@@ -30,7 +31,7 @@ final class WarmUpService implements Service {
     this.delay = delay;
     receivePath =
         stop -> {
-          long _ = WarmUp.run(node.config.threading, stop);
+          long _ = WarmUp.runBriefly(node.config.threading, stop);
         };
     executor =
         Executors.newSingleThreadExecutor(
@@ -52,6 +53,13 @@ final class WarmUpService implements Service {
       submit(receivePath);
     }
     node.warmUps.forEach(this::submit);
+    submit(
+        stop -> {
+          long _ = WarmUp.run(node.config.threading, stop);
+          node.log()
+              .named("tvu")
+              .log(System.Logger.Level.DEBUG, "SHA-256 uses " + Sha256Lanes.selected());
+        });
     executor.shutdown();
   }
 

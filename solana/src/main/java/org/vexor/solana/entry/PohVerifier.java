@@ -47,8 +47,6 @@ public final class PohVerifier {
   /// Verifies the reader's current entry, consuming its transactions. A malformed transaction gives
   /// [PohVerdict#INVALID], with the reason in the reader's refusal.
   public PohVerdict verify(EntryBatchReader entry) {
-    int hashOffset = entry.hashOffset();
-    long numHashes = entry.numHashes();
     mixin.clear();
     while (entry.nextTransaction()) {
       mixin.add(entry.transaction());
@@ -56,23 +54,37 @@ public final class PohVerifier {
     if (entry.refusal() != EntryRefusal.NONE) {
       return PohVerdict.INVALID;
     }
+    mixin.root(root, 0);
+    boolean isTick = entry.transactionCount() == 0;
+    return verify(entry.numHashes(), entry.bytes(), entry.hashOffset(), isTick, root, 0);
+  }
+
+  /// Verifies an entry whose hash is at `hashOffset`, and whose [SignatureMixin] is at
+  /// `mixinOffset`.
+  @API(status = API.Status.INTERNAL)
+  public PohVerdict verify(
+      long numHashes,
+      byte[] bytes,
+      int hashOffset,
+      boolean isTick,
+      byte[] mixins,
+      int mixinOffset) {
     if (!started) {
-      start(entry.bytes(), hashOffset);
+      start(bytes, hashOffset);
       return PohVerdict.UNKNOWN_START;
     }
     if (Long.compareUnsigned(numHashes, maximumHashes) > 0) {
-      start(entry.bytes(), hashOffset);
+      start(bytes, hashOffset);
       return PohVerdict.INVALID;
     }
     hashes += numHashes;
-    if (entry.transactionCount() == 0) {
+    if (isTick) {
       poh.tick(numHashes);
     } else {
-      mixin.root(root, 0);
-      poh.record(numHashes, root, 0);
+      poh.record(numHashes, mixins, mixinOffset);
     }
-    boolean follows = poh.isAt(entry.bytes(), hashOffset);
-    start(entry.bytes(), hashOffset);
+    boolean follows = poh.isAt(bytes, hashOffset);
+    start(bytes, hashOffset);
     return follows ? PohVerdict.VALID : PohVerdict.INVALID;
   }
 

@@ -51,6 +51,6 @@ public final class VectorModule {
 
   private static void logFallback(System.Logger.Level level, String reason) {
     System.getLogger(VectorModule.class.getName())
-        .log(level, "erasure coding uses slower scalar code, because " + reason);
+        .log(level, "erasure coding and hashing use slower scalar code, because " + reason);
   }
 }

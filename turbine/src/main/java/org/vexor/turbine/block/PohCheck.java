@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.PohVerifier;
+import org.vexor.solana.entry.internal.SignatureTrees;
 
 /// Verifies the proof-of-history (PoH) hash chain of a block. Not thread-safe.
 ///
@@ -11,9 +12,19 @@ import org.vexor.solana.entry.PohVerifier;
 /// only tick (an entry without transactions), so verification is cheap and always done. Under the
 /// older Tower consensus it is expensive and therefore optional.
 final class PohCheck {
+  /// The number of entries whose signature trees are hashed together.
+  private static final int GROUP_ENTRIES = 64;
+
   private final boolean checksTower;
   private final PohVerifier verifier;
   private final EntryBatchReader reader = new EntryBatchReader();
+
+  // The current group of entries.
+  private final SignatureTrees trees = new SignatureTrees(GROUP_ENTRIES);
+  private final long[] numHashes = new long[GROUP_ENTRIES];
+  private final int[] hashOffsets = new int[GROUP_ENTRIES];
+  private final boolean[] isTick = new boolean[GROUP_ENTRIES];
+
   private boolean isAlpenglow;
   private int verifiedEntries;
   private int ticks;
@@ -54,15 +65,38 @@ final class PohCheck {
       return;
     }
     reader.wrap(bytes, 0, length);
-    while (reader.nextEntry()) {
-      endsWithTick = reader.transactionCount() == 0;
+    for (int entries = readGroup(); entries > 0; entries = readGroup()) {
+      verifyGroup(bytes, entries);
+    }
+  }
+
+  private int readGroup() {
+    trees.clear();
+    int entries = 0;
+    for (; entries < GROUP_ENTRIES && reader.nextEntry(); entries++) {
+      numHashes[entries] = reader.numHashes();
+      hashOffsets[entries] = reader.hashOffset();
+      isTick[entries] = reader.transactionCount() == 0;
+      while (reader.nextTransaction()) {
+        trees.add(reader.transaction());
+      }
+      trees.endTree();
+    }
+    return entries;
+  }
+
+  private void verifyGroup(byte[] bytes, int entries) {
+    byte[] mixins = trees.computeRoots();
+    for (int i = 0; i < entries; i++) {
+      endsWithTick = isTick[i];
       ticks += endsWithTick ? 1 : 0;
-      if (isAlpenglow && reader.numHashes() != 1) {
+      if (isAlpenglow && numHashes[i] != 1) {
         hasInvalidEntry = true;
-        verifier.start(bytes, reader.hashOffset());
+        verifier.start(bytes, hashOffsets[i]);
         continue;
       }
-      switch (verifier.verify(reader)) {
+      switch (verifier.verify(
+          numHashes[i], bytes, hashOffsets[i], isTick[i], mixins, trees.rootOffset(i))) {
         case VALID -> verifiedEntries++;
         case INVALID -> hasInvalidEntry = true;
         case UNKNOWN_START -> hasUnverifiedEntry = true;

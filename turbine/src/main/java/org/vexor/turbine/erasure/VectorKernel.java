@@ -5,6 +5,7 @@ import static jdk.incubator.vector.VectorOperators.XOR;
 
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorSpecies;
+import org.vexor.solana.vector.internal.VectorWidth;
 
 /// A [GaloisKernel] that uses the Vector API. It multiplies a byte by a factor by looking up the
 /// products of the byte's low and high nibbles with vector shuffles, and adding them.
@@ -18,9 +19,9 @@ abstract class VectorKernel implements GaloisKernel {
   private static final byte[] LOW_PRODUCTS = nibbleProducts(0);
   private static final byte[] HIGH_PRODUCTS = nibbleProducts(4);
 
-  /// Returns the kernel for the vector width that HotSpot prefers on this CPU.
+  /// Returns the kernel for the fastest vector width on this CPU.
   static GaloisKernel preferred() {
-    return of(ByteVector.SPECIES_PREFERRED.vectorBitSize());
+    return of(VectorWidth.fastest(ByteVector.SPECIES_PREFERRED.vectorBitSize()));
   }
 
   /// Returns the kernel with the widest vectors of at most `bits` bits. A width that the CPU does

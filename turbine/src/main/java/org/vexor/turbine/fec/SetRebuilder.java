@@ -11,6 +11,7 @@ import org.vexor.turbine.erasure.ShardTable;
 import org.vexor.turbine.fec.FecSet.DiscardReason;
 import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.merkle.MerkleTree;
+import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -27,9 +28,9 @@ final class SetRebuilder {
 
   private final ReedSolomon reedSolomon = new ReedSolomon();
   private final ShardTable shards = new ShardTable();
-  private final MerkleHasher hasher = new MerkleHasher();
+  private final MerkleBatch leaves = new MerkleBatch();
   private final MerkleTree tree =
-      new MerkleTree(hasher, ReedSolomon.MAX_DATA + ReedSolomon.MAX_CODE);
+      new MerkleTree(new MerkleHasher(), ReedSolomon.MAX_DATA + ReedSolomon.MAX_CODE);
   private final ShredView view = new ShredView();
 
   String kernelName() {
@@ -106,9 +107,10 @@ final class SetRebuilder {
       int variant = variant(set, shard);
       if (!isReceived(set, shard) || !set.leaves.get(shard, tree.bytes(), tree.leafAt(shard))) {
         int length = proofOffset(variant) - VARIANT_OFFSET;
-        hasher.leaf(bytes, base + VARIANT_OFFSET, length, tree.bytes(), tree.leafAt(shard));
+        leaves.addLeaf(bytes, base + VARIANT_OFFSET, length, tree.bytes(), tree.leafAt(shard));
       }
     }
+    leaves.flush();
     if (MerkleTree.proofEntries(shardCount) != ShredLayout.proofEntries(set.dataVariant)) {
       return DiscardReason.PROOF_LENGTH;
     }

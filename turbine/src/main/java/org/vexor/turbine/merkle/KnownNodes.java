@@ -6,6 +6,7 @@ import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 
 import java.util.Arrays;
 import org.apiguardian.api.API;
+import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredView;
 
 /// A cache of the verified Merkle nodes of one FEC set with 32 data and 32 coding shreds, which
@@ -24,11 +25,11 @@ public final class KnownNodes {
 
   private final MerkleHasher hasher;
   private final byte[] nodes = new byte[2 * LEAVES * PROOF_ENTRY_BYTES];
-  private final byte[] path = new byte[(SET_PROOF_ENTRIES + 1) * ROOT_BYTES];
+  private final byte[] path = new byte[MerkleBatch.PATH_BYTES];
   private final byte[] root = new byte[ROOT_BYTES];
-  // A 128-bit set in which bit n is set if node n is cached.
-  private long knownLow;
-  private long knownHigh;
+
+  /// A bit mask of the leaves whose paths are cached.
+  private long leaves;
 
   public KnownNodes(MerkleHasher hasher) {
     this.hasher = hasher;
@@ -37,9 +38,8 @@ public final class KnownNodes {
   /// Clears the cache, computes the Merkle root from this shred, and caches the shred's nodes. The
   /// caller must verify the root's signature, and must not use the cache if that fails.
   public void begin(ShredView shred) {
-    knownLow = 0;
-    knownHigh = 0;
-    climb(LEAVES + shred.leafIndex(), shred);
+    leaves = 0;
+    hashPath(shred, 0, SET_PROOF_ENTRIES);
     System.arraycopy(path, SET_PROOF_ENTRIES * ROOT_BYTES, root, 0, ROOT_BYTES);
     cachePath(shred, SET_PROOF_ENTRIES);
   }
@@ -47,6 +47,11 @@ public final class KnownNodes {
   /// Returns the 32-byte root, which must not be modified.
   public byte[] root() {
     return root;
+  }
+
+  /// Returns a bit mask of the leaves of the shreds passed to [#begin], or accepted since.
+  public long leaves() {
+    return leaves;
   }
 
   /// Copies the 32-byte leaf hash of the shred last passed to [#begin] or [#accepts].
@@ -57,8 +62,15 @@ public final class KnownNodes {
   /// Returns whether the shred hashes to [#root()], and caches its nodes if so. The shred's proof
   /// must have six entries.
   public boolean accepts(ShredView shred) {
+    return accepts(shred, path, 0);
+  }
+
+  /// Like [#accepts(ShredView)], for a shred whose lowest `hashedLevels` nodes are in `hashedPath`.
+  public boolean accepts(ShredView shred, byte[] hashedPath, int hashedLevels) {
     int position = LEAVES + shred.leafIndex();
-    int level = climb(position, shred);
+    int level = MerkleBatch.verifiedLevel(shred.leafIndex(), leaves);
+    System.arraycopy(hashedPath, 0, path, 0, hashedLevels * ROOT_BYTES);
+    hashPath(shred, hashedLevels, level);
     boolean matches =
         level == SET_PROOF_ENTRIES
             ? Arrays.equals(path, level * ROOT_BYTES, path.length, root, 0, ROOT_BYTES)
@@ -70,27 +82,20 @@ public final class KnownNodes {
     return matches;
   }
 
-  /// Hashes from the leaf up to the first cached node or the root, and returns the level reached,
-  /// where the leaf is level 0. Stores the hash of each level in `path`.
-  private int climb(int position, ShredView shred) {
-    int proofOffset = shred.base() + shred.proofOffset();
-    byte[] bytes = shred.bytes();
-    hasher.leaf(shred, path, 0);
-    int level = 0;
-    while (level < SET_PROOF_ENTRIES && !isKnown(position >> level)) {
-      int current = level * ROOT_BYTES;
-      int sibling = proofOffset + level * PROOF_ENTRY_BYTES;
-      if (((position >> level) & 1) == 0) {
-        hasher.node(path, current, bytes, sibling, path, current + ROOT_BYTES);
+  /// Stores the hashes of the levels from `first` to `last` in `path`. The leaf is level 0.
+  private void hashPath(ShredView shred, int first, int last) {
+    for (int level = first; level <= last; level++) {
+      if (level == 0) {
+        hasher.batch.addLeaf(shred, path, 0);
       } else {
-        hasher.node(bytes, sibling, path, current, path, current + ROOT_BYTES);
+        hasher.batch.addParent(shred, level - 1, path);
       }
-      level++;
+      hasher.batch.flush();
     }
-    return level;
   }
 
   private void cachePath(ShredView shred, int levels) {
+    leaves |= 1L << shred.leafIndex();
     int position = LEAVES + shred.leafIndex();
     int proofOffset = shred.base() + shred.proofOffset();
     for (int level = 0; level < levels; level++) {
@@ -123,14 +128,5 @@ public final class KnownNodes {
 
   private void cache(int node, byte[] bytes, int offset) {
     System.arraycopy(bytes, offset, nodes, node * PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
-    if (node < Long.SIZE) {
-      knownLow |= 1L << node;
-    } else {
-      knownHigh |= 1L << node;
-    }
-  }
-
-  private boolean isKnown(int node) {
-    return ((node < Long.SIZE ? knownLow : knownHigh) >>> node & 1) != 0;
   }
 }

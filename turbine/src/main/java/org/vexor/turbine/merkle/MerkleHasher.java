@@ -1,75 +1,45 @@
 package org.vexor.turbine.merkle;
 
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
-import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
-import static org.vexor.turbine.shred.ShredLayout.VARIANT_OFFSET;
 
-import java.nio.charset.StandardCharsets;
-import java.security.DigestException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import org.apiguardian.api.API;
+import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredView;
 
 /// Computes the leaf, node and root hashes of the Merkle tree over an FEC set's shreds. Each method
 /// writes its hash to `out` at `outOffset`. Not thread-safe. Does not allocate.
 @API(status = API.Status.INTERNAL)
 public final class MerkleHasher {
-  private static final byte[] LEAF_PREFIX =
-      "\0SOLANA_MERKLE_SHREDS_LEAF".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] NODE_PREFIX =
-      "\1SOLANA_MERKLE_SHREDS_NODE".getBytes(StandardCharsets.US_ASCII);
+  /// Empty between calls.
+  final MerkleBatch batch = new MerkleBatch();
 
-  // The JDK's own SHA-256 is an intrinsic, and is faster than the Corretto provider's.
-  private static final String PROVIDER = "SUN";
-
-  private final MessageDigest sha256;
-  private final byte[] node =
-      Arrays.copyOf(NODE_PREFIX, NODE_PREFIX.length + 2 * PROOF_ENTRY_BYTES);
-
-  public MerkleHasher() {
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256", PROVIDER);
-    } catch (NoSuchAlgorithmException | java.security.NoSuchProviderException e) {
-      throw new IllegalStateException(
-          "SHA-256 of provider " + PROVIDER + " is not available in this JDK", e);
-    }
-  }
+  public MerkleHasher() {}
 
   /// Writes the 32-byte leaf hash of a Merkle shred. The hash covers the shred from its variant
   /// byte up to, but not including, its proof.
   public void leaf(ShredView shred, byte[] out, int outOffset) {
-    leaf(
-        shred.bytes(),
-        shred.base() + VARIANT_OFFSET,
-        shred.proofOffset() - VARIANT_OFFSET,
-        out,
-        outOffset);
+    batch.addLeaf(shred, out, outOffset);
+    batch.flush();
   }
 
   /// Writes the 32-byte leaf hash of some bytes.
   public void leaf(byte[] content, int offset, int length, byte[] out, int outOffset) {
-    sha256.update(LEAF_PREFIX, 0, LEAF_PREFIX.length);
-    sha256.update(content, offset, length);
-    digest(out, outOffset);
+    batch.addLeaf(content, offset, length, out, outOffset);
+    batch.flush();
   }
 
   /// Writes the SHA-256 hash of some bytes, without a prefix.
   void hashWithoutPrefix(byte[] content, int offset, int length, byte[] out, int outOffset) {
-    sha256.update(content, offset, length);
-    digest(out, outOffset);
+    batch.addWithoutPrefix(content, offset, length, out, outOffset);
+    batch.flush();
   }
 
   /// Writes the 32-byte parent of two nodes, using the first 20 bytes of each. `out` may overlap an
   /// input.
   public void node(
       byte[] left, int leftOffset, byte[] right, int rightOffset, byte[] out, int outOffset) {
-    System.arraycopy(left, leftOffset, node, NODE_PREFIX.length, PROOF_ENTRY_BYTES);
-    System.arraycopy(
-        right, rightOffset, node, NODE_PREFIX.length + PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
-    sha256.update(node, 0, node.length);
-    digest(out, outOffset);
+    batch.addNode(left, leftOffset, right, rightOffset, out, outOffset);
+    batch.flush();
   }
 
   /// Writes the 32-byte Merkle root that results from a shred's leaf hash and proof. The shred must
@@ -97,19 +67,6 @@ public final class MerkleHasher {
       } else {
         node(proof, sibling, out, outOffset, out, outOffset);
       }
-    }
-  }
-
-  private void digest(byte[] out, int outOffset) {
-    try {
-      sha256.digest(out, outOffset, ROOT_BYTES);
-    } catch (DigestException e) {
-      throw new IllegalArgumentException(
-          "a 32-byte hash does not fit at offset "
-              + outOffset
-              + " of an array of length "
-              + out.length,
-          e);
     }
   }
 }

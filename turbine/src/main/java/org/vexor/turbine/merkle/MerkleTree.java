@@ -61,9 +61,10 @@ public final class MerkleTree {
       for (int i = 0; i < width; i += 2) {
         int left = (levelStart + i) * ROOT_BYTES;
         int right = (levelStart + Math.min(i + 1, width - 1)) * ROOT_BYTES;
-        hasher.node(nodes, left, nodes, right, nodes, nextParent * ROOT_BYTES);
+        hasher.batch.addNode(nodes, left, nodes, right, nodes, nextParent * ROOT_BYTES);
         nextParent++;
       }
+      hasher.batch.flush();
       levelStart += width;
     }
   }

@@ -1,6 +1,8 @@
 package org.vexor.turbine.tvu;
 
+import java.lang.foreign.MemorySegment;
 import org.vexor.packet.overload.VerificationBudget;
+import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.verify.ShredVerifier;
@@ -38,6 +40,8 @@ final class BudgetedVerifier {
   private final VerificationBudget budget;
   private final DeferredShreds deferred;
   private final DeferredShreds.Handler onReleased = this::onReleased;
+  private final ShredBurst burst;
+  private final ShredView firstOfSet = new ShredView();
   private long nowNs;
 
   BudgetedVerifier(ShredVerifier verifier, IntakeCounters counters, Sink sink, long nowNs) {
@@ -47,30 +51,48 @@ final class BudgetedVerifier {
     this.nowNs = nowNs;
     budget = new VerificationBudget(WASTED_PER_SECOND, nowNs);
     deferred = new DeferredShreds(nowNs, this::shed);
+    burst =
+        new ShredBurst(
+            verifier,
+            (outcome, shred, source, origin, receivedNs) -> {
+              boolean _ = onOutcome(outcome, shred, source, origin, receivedNs);
+            });
   }
 
-  /// Verifies or defers a shred that passed the filter and was parsed in full, not just its
-  /// headers.
+  /// Copies a shred that passed the filter, and verifies it by the next [#flush], or defers it.
   ///
+  /// @param headers the datagram's parsed headers
   /// @param source the sender's [org.vexor.packet.overload.SourceKey] for a shred from Turbine, and
   ///   otherwise the same value as `origin`
-  void offer(ShredView shred, long source, int origin, long receivedNs) {
-    if (verifier.knowsSetOf(shred)) {
-      boolean _ = verify(shred, source, origin, receivedNs);
+  void offer(
+      ShredView headers,
+      MemorySegment datagram,
+      long offset,
+      long source,
+      int origin,
+      long receivedNs) {
+    if (verifier.knowsSetOf(headers)) {
+      burst.add(datagram, offset, headers.length(), source, origin, receivedNs);
       return;
     }
     if (origin != REPAIR && !budget.admits(source, nowNs)) {
-      long previousLeaves = deferred.leafMask(shred);
-      long leaves = previousLeaves | 1L << shred.leafIndex();
+      long previousLeaves = deferred.leafMask(headers);
+      long leaves = previousLeaves | 1L << headers.leafIndex();
       if (leaves == previousLeaves
           || Long.bitCount(leaves) < SHREDS_FOR_PRIORITY
           || !budget.admitsPriority(nowNs)) {
-        deferred.add(shred, leaves, source, origin, receivedNs, nowNs);
+        deferred.add(headers, datagram, offset, leaves, source, origin, receivedNs, nowNs);
         return;
       }
     }
+    ShredRefusal _ = firstOfSet.parse(datagram, offset, headers.length());
+    verifySignature(firstOfSet, source, origin, receivedNs);
+  }
+
+  private void verifySignature(ShredView shred, long source, int origin, long receivedNs) {
+    flush(); // a new set can evict one of the burst's sets from the verifier's cache
     long checksBefore = verifier.signatureChecks();
-    if (!verify(shred, source, origin, receivedNs)
+    if (!onOutcome(verifier.verify(shred), shred, source, origin, receivedNs)
         && origin != REPAIR
         && verifier.signatureChecks() != checksBefore) {
       budget.wasted(source, 1);
@@ -80,16 +102,22 @@ final class BudgetedVerifier {
     }
   }
 
-  private void onReleased(ShredView shred, long source, int origin, long receivedNs) {
-    if (verifier.knowsSetOf(shred)) {
-      boolean _ = verify(shred, source, origin, receivedNs);
+  /// Verifies the shreds that were offered and not deferred. Call it in every duty cycle.
+  void flush() {
+    burst.flush();
+  }
+
+  private void onReleased(
+      ShredView headers, MemorySegment shred, long source, int origin, long receivedNs) {
+    if (verifier.knowsSetOf(headers)) {
+      burst.add(shred, 0, headers.length(), source, origin, receivedNs);
     } else {
       shed(source); // it matched only through a hash collision
     }
   }
 
-  private boolean verify(ShredView shred, long source, int origin, long receivedNs) {
-    VerifyOutcome outcome = verifier.verify(shred);
+  private boolean onOutcome(
+      VerifyOutcome outcome, ShredView shred, long source, int origin, long receivedNs) {
     if (outcome != VerifyOutcome.VERIFIED) {
       counters.countUnverified(outcome);
       if (outcome != VerifyOutcome.UNKNOWN_LEADER) {
@@ -121,8 +149,9 @@ final class BudgetedVerifier {
     deferred.expire(timeNs);
   }
 
-  /// Drops the shreds that are still deferred, and counts them as shed.
+  /// Flushes, drops the shreds that are still deferred, and counts them as shed.
   void finish() {
+    flush();
     deferred.clear();
   }
 }

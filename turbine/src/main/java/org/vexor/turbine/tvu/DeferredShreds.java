@@ -1,5 +1,6 @@
 package org.vexor.turbine.tvu;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,11 +24,12 @@ final class DeferredShreds {
   private static final int MAX_PROBES = 8;
 
   interface Handler {
-    void onShred(ShredView shred, long source, int origin, long receivedNs);
+    void onShred(ShredView headers, MemorySegment shred, long source, int origin, long receivedNs);
   }
 
   private static final class Entry {
-    private final byte[] bytes = new byte[ShredLayout.MAX_SHRED_BYTES];
+    private final MemorySegment shred =
+        MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
     private boolean isWaiting;
     private long key;
     private long previous;
@@ -75,7 +77,15 @@ final class DeferredShreds {
   /// Copies a shred into the ring, dropping the oldest one if the ring is full.
   ///
   /// @param leafMask the result of [#leafMask] for this shred, with the shred's own bit added
-  void add(ShredView shred, long leafMask, long source, int origin, long receivedNs, long nowNs) {
+  void add(
+      ShredView headers,
+      MemorySegment datagram,
+      long offset,
+      long leafMask,
+      long source,
+      int origin,
+      long receivedNs,
+      long nowNs) {
     if (head - tail == CAPACITY) {
       dropOldest();
     }
@@ -83,9 +93,9 @@ final class DeferredShreds {
       entries.add(new Entry()); // lazily, so that only a flooded node needs the memory
     }
     Entry entry = entry(head);
-    System.arraycopy(shred.bytes(), shred.base(), entry.bytes, 0, shred.length());
+    MemorySegment.copy(datagram, offset, entry.shred, 0, headers.length());
     entry.isWaiting = true;
-    entry.key = key(shred);
+    entry.key = key(headers);
     entry.leafMask = leafMask;
     entry.source = source;
     entry.origin = origin;
@@ -104,8 +114,8 @@ final class DeferredShreds {
       Entry entry = entry(cursor);
       if (entry.isWaiting && entry.key == key) {
         entry.isWaiting = false;
-        ShredRefusal _ = view.parse(entry.bytes, 0, entry.bytes.length);
-        handler.onShred(view, entry.source, entry.origin, entry.receivedNs);
+        ShredRefusal _ = view.parseHeaders(entry.shred, 0, ShredLayout.MAX_SHRED_BYTES);
+        handler.onShred(view, entry.shred, entry.source, entry.origin, entry.receivedNs);
       }
     }
   }

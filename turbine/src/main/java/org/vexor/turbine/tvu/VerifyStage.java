@@ -34,9 +34,7 @@ final class VerifyStage {
   private final RepairPlanner planner;
   private final LongSupplier clockNs;
   private final ShredSources sources;
-  private final ShredView turbineShred = new ShredView();
-  private final ShredView repairedShred = new ShredView();
-  private final ShredView additionalSourceShred = new ShredView();
+  private final ShredView unfiltered = new ShredView();
   private final FrameQueue.Taker onAdditionalSourceShred = this::onAdditionalSourceShred;
   private int currentSourceIndex;
   private long nextPlanNs;
@@ -70,8 +68,7 @@ final class VerifyStage {
     // With additional sources, a shred that was already recovered is verified too: it counts in the
     // source statistics, and may release a withheld copy for forwarding.
     if (sources.size() > 0 || !assembler.discardIfLate(headers)) {
-      ShredRefusal _ = turbineShred.parse(datagram, offset, headers.datagramBytes());
-      verifier.offer(turbineShred, sender, BudgetedVerifier.TURBINE, receivedNs);
+      verifier.offer(headers, datagram, offset, sender, BudgetedVerifier.TURBINE, receivedNs);
     }
   }
 
@@ -99,13 +96,14 @@ final class VerifyStage {
     return isNew;
   }
 
-  /// Does the periodic work: drains additional sources and repair, closes expired and settled
-  /// slots, and plans repair.
+  /// Ends a duty cycle: verifies its shreds and those of additional sources and repair, closes
+  /// expired and settled slots, and plans repair.
   int poll() {
     int work = 0;
     for (currentSourceIndex = 0; currentSourceIndex < sources.size(); currentSourceIndex++) {
       work += sources.drain(currentSourceIndex, onAdditionalSourceShred);
     }
+    verifier.flush();
     work += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
     long now = clockNs.getAsLong();
     verifier.tick(now);
@@ -138,12 +136,17 @@ final class VerifyStage {
   private void onAdditionalSourceShred(
       MemorySegment segment, long offset, int length, long receivedNs) {
     counters.countFromAdditionalSource();
-    ShredRefusal refusal = additionalSourceShred.parse(segment, offset, length);
+    filterAndOffer(segment, offset, length, currentSourceIndex, receivedNs);
+  }
+
+  private void filterAndOffer(
+      MemorySegment segment, long offset, int length, int origin, long receivedNs) {
+    ShredRefusal refusal = unfiltered.parseHeaders(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
-      refusal = window.filter().check(additionalSourceShred);
+      refusal = window.filter().check(unfiltered);
     }
     if (refusal == ShredRefusal.NONE) {
-      verifier.offer(additionalSourceShred, currentSourceIndex, currentSourceIndex, receivedNs);
+      verifier.offer(unfiltered, segment, offset, origin, origin, receivedNs);
     } else {
       counters.countRefused(refusal);
     }
@@ -155,6 +158,7 @@ final class VerifyStage {
       if (!assembler.hasFinished(block.block())) {
         assembler.reopen(block.block());
         block.shreds().forEach(this::onRepairedShred);
+        verifier.flush();
       }
       work++;
     }
@@ -164,21 +168,18 @@ final class VerifyStage {
         break;
       }
     }
+    verifier.flush();
     return work;
   }
 
   private void onRepairedShred(byte[] bytes) {
     counters.countRepaired();
-    ShredRefusal refusal = repairedShred.parse(bytes, 0, bytes.length);
-    if (refusal == ShredRefusal.NONE) {
-      refusal = window.filter().check(repairedShred);
-    }
-    if (refusal == ShredRefusal.NONE) {
-      verifier.offer(
-          repairedShred, BudgetedVerifier.REPAIR, BudgetedVerifier.REPAIR, clockNs.getAsLong());
-    } else {
-      counters.countRefused(refusal);
-    }
+    filterAndOffer(
+        MemorySegment.ofArray(bytes),
+        0,
+        bytes.length,
+        BudgetedVerifier.REPAIR,
+        clockNs.getAsLong());
   }
 
   /// Abandons all open slots, notifying the listener.

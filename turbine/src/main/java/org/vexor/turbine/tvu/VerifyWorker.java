@@ -22,7 +22,7 @@ final class VerifyWorker implements Stage {
 
   final ShredQueue queue;
   private final StageOutputs outputs;
-  private final ShredView shred = new ShredView();
+  private final ShredView headers = new ShredView();
   private final BudgetedVerifier verifier;
   private final LongSupplier clockNs;
 
@@ -48,14 +48,15 @@ final class VerifyWorker implements Stage {
 
   private void onShred(
       MemorySegment segment, long offset, int length, long sender, long receivedNs) {
-    ShredRefusal _ = shred.parse(segment, offset, length);
-    verifier.offer(shred, sender, BudgetedVerifier.TURBINE, receivedNs);
+    ShredRefusal _ = headers.parseHeaders(segment, offset, length);
+    verifier.offer(headers, segment, offset, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
 
   @Override
   public int doWork() {
     verifier.tick(clockNs.getAsLong());
     int work = outputs.isCongested() ? 0 : queue.drain(MAX_SHREDS_PER_POLL);
+    verifier.flush();
     outputs.signal();
     return work;
   }

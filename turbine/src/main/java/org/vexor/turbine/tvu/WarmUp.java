@@ -2,8 +2,6 @@ package org.vexor.turbine.tvu;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -14,16 +12,14 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
-import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
-import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.vector.internal.Sha256Lanes;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
-import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Warms up the JIT compiler by running synthetic shreds through temporary receivers on a simulated
@@ -32,13 +28,12 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// It does no network I/O and shares nothing with a running receiver. Run it on its own thread.
 @API(status = API.Status.INTERNAL)
 public final class WarmUp {
-  /// The rounds process about 10,000 valid shreds in total, which is enough for HotSpot's
-  /// optimizing compiler to compile the hot path.
-  private static final int ROUNDS = 16;
+  /// HotSpot's optimizing compiler compiles a method after 5,000 calls, or more while it is busy.
+  private static final int CALLS = 6_000;
 
-  private static final int SLOTS = 4;
-  private static final int BATCH_BYTES = 80_000;
-  private static final int SHRED_VERSION = 1;
+  private static final int BRIEF_BLOCKS = 4;
+  private static final int BLOCKS = 16;
+  private static final int BATCHES = 8;
 
   /// The packet engines have few buffers, because every round opens two, and zeroing larger ones
   /// would take longer than processing the shreds.
@@ -54,39 +49,37 @@ public final class WarmUp {
   private static final Endpoint SENDER_ADDRESS = Endpoint.parse("192.0.2.1:1");
   private static final Endpoint RECEIVER_ADDRESS = Endpoint.parse("192.0.2.2:1");
 
-  private final Keypair leader = Keypair.fromSeed(new byte[Keypair.SEED_LENGTH]);
   private final Ed25519Verifier signatures = new Ed25519Verifier();
-  private final List<MemorySegment> shreds = new ArrayList<>();
+  private final List<MemorySegment> shreds;
   private final MemorySegment forged = MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
   private final SplittableRandom random = new SplittableRandom(1);
 
-  private WarmUp() {
-    var shredder = new Shredder(new Ed25519Signer(leader)::sign, SHRED_VERSION);
-    byte[] batch = new byte[BATCH_BYTES];
-    for (long slot = 1; slot <= SLOTS; slot++) {
-      shredder.startSlot(slot, slot - 1, new byte[32]);
-      shredder.shred(
-          batch,
-          0,
-          batch.length,
-          1,
-          true,
-          (bytes, offset, length) ->
-              shreds.add(
-                  MemorySegment.ofArray(Arrays.copyOfRange(bytes, offset, offset + length))));
-    }
+  private WarmUp(int blocks, int batches) {
+    shreds = WarmUpBlocks.shreds(blocks, batches, random);
   }
 
-  /// Runs the warm-up, which takes about a second.
+  /// Runs the whole warm-up, which takes a few seconds. It enables hashing in vector lanes where
+  /// that is faster, and also compiles the code that runs once for each FEC set.
   ///
   /// @param threading the mode of the real receiver
   /// @param stop polled between rounds; the warm-up ends early if it returns true
   /// @return the number of blocks completed
   public static long run(ThreadingMode threading, BooleanSupplier stop) {
-    var warmUp = new WarmUp();
+    Sha256Lanes.calibrate(stop);
+    return stop.getAsBoolean()
+        ? 0
+        : new WarmUp(BLOCKS, BATCHES).run(CALLS * 2 * ShredLayout.SET_SHREDS, threading, stop);
+  }
+
+  /// Like [#run], but compiles only the code that runs for each shred, in about a second.
+  public static long runBriefly(ThreadingMode threading, BooleanSupplier stop) {
+    return new WarmUp(BRIEF_BLOCKS, 1).run(2 * CALLS, threading, stop);
+  }
+
+  private long run(int totalShreds, ThreadingMode threading, BooleanSupplier stop) {
     long blocks = 0;
-    for (int round = 0; round < ROUNDS && !stop.getAsBoolean(); round++) {
-      blocks += warmUp.round(threading, round % 8 == 2);
+    for (int round = 0; round * shreds.size() < totalShreds && !stop.getAsBoolean(); round++) {
+      blocks += round(threading, round == 2 || round == 10);
     }
     return blocks;
   }
@@ -108,7 +101,7 @@ public final class WarmUp {
         for (int copy = 0; isFlood && copy < FORGED_PER_SHRED; copy++) {
           send(flooderPort, forge(shreds.get(random.nextInt(shreds.size()))));
         }
-        if (i % (isFlood ? 5 : 64) == 0) {
+        if (i % (isFlood ? 5 : 64) == 0 || random.nextInt(32) == 0) {
           int _ = sender.doWork();
           int _ = receiver.doWork();
         }
@@ -140,8 +133,8 @@ public final class WarmUp {
         new TvuReceiver.Wiring(
             network.engine(ENGINE_OPTIONS),
             PortOptions.bind(RECEIVER_ADDRESS),
-            SHRED_VERSION,
-            SlotLeaders.always(leader.publicKey()),
+            WarmUpBlocks.SHRED_VERSION,
+            SlotLeaders.always(WarmUpBlocks.LEADER.publicKey()),
             signatures,
             AssemblerOptions.live(BlockChecks.NONE),
             System::nanoTime,

@@ -58,7 +58,15 @@ public final class ShredVerifier {
   }
 
   /// Verifies a successfully parsed shred.
-  public synchronized VerifyOutcome verify(ShredView shred) {
+  public VerifyOutcome verify(ShredView shred) {
+    return verify(shred, leaf, 0);
+  }
+
+  /// Verifies a successfully parsed shred whose Merkle path the caller has begun to hash.
+  ///
+  /// @param path holds `levels` 32-byte hashes, from the shred's leaf upward
+  @API(status = API.Status.INTERNAL)
+  public synchronized VerifyOutcome verify(ShredView shred, byte[] path, int levels) {
     if (shred.isLegacy()) {
       return VerifyOutcome.NO_ROOT;
     }
@@ -69,7 +77,7 @@ public final class ShredVerifier {
     }
     boolean hasSameRoot =
         (shred.proofEntries() == SET_PROOF_ENTRIES && set.hasNodes)
-            ? set.nodes.accepts(shred)
+            ? set.nodes.accepts(shred, path, levels)
             : hasRoot(shred, set.root());
     if (!hasSameRoot) {
       return VerifyOutcome.OTHER_ROOT;
@@ -83,6 +91,12 @@ public final class ShredVerifier {
   /// needs no signature check. Reads only the headers.
   public boolean knowsSetOf(ShredView shred) {
     return verified[cacheIndex(shred)].matches(shred);
+  }
+
+  /// Returns a bit mask of the verified leaves of a set of 64 shreds for which [#knowsSetOf] holds.
+  @API(status = API.Status.INTERNAL)
+  public long verifiedLeaves(ShredView shred) {
+    return verified[cacheIndex(shred)].nodes.leaves();
   }
 
   private boolean hasRoot(ShredView shred, byte[] expected) {

@@ -12,7 +12,7 @@ final class WarmUpTest {
   void completesBlocksAndStopsOnRequest(ThreadingMode threading) {
     var polls = new AtomicInteger();
     // The third round is a flood.
-    assertEquals(12, WarmUp.run(threading, () -> polls.incrementAndGet() > 3));
+    assertEquals(12, WarmUp.runBriefly(threading, () -> polls.incrementAndGet() > 3));
     assertEquals(0, WarmUp.run(threading, () -> true));
   }
 }

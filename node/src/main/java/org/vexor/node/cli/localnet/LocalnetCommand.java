@@ -19,6 +19,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.packet.PortException;
 import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.solana.vector.internal.Sha256Lanes;
 import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.WarmUp;
 import picocli.CommandLine.Command;
@@ -169,10 +170,12 @@ public final class LocalnetCommand implements Callable<Integer> {
   }
 
   /// Warms up the JIT compiler on the shred receive path, so that the first slots do not run in the
-  /// interpreter.
+  /// interpreter. They need not wait for hashing in vector lanes.
   private static void warmUp() {
     long startNs = System.nanoTime();
-    long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > MAX_WARM_UP_NS);
+    long _ =
+        WarmUp.runBriefly(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > MAX_WARM_UP_NS);
+    Thread.ofPlatform().daemon().name("warm-up").start(() -> Sha256Lanes.calibrate(() -> false));
   }
 
   /// Starts the nodes, and the IP echo server from which joining nodes learn the shred version.
