@@ -65,7 +65,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Shreds or finality lag by more than 128 slots"
+          summary: "The node is more than 128 slots behind the cluster"
       - alert: VexorLedgerWriteFailed
         # A failed read also degrades the ledger, but leaves the node ready.
         expr: vexor_component_state{component="ledger", state="degraded"} == 1 and ignoring (component, state) vexor_ready == 0

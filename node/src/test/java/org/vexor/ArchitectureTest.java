@@ -307,7 +307,7 @@ final class ArchitectureTest {
     // that read only kernel files, system files or binary formats.
     String exemptClasses =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|host)|turbine\\.(store|capture))\\..*"
-            + "|.*\\.(BlsLibrary|CheckpointFile|FailedStarts|GenesisHash|HostCounters|LedgerImportCommand|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";
+            + "|.*\\.(BlsLibrary|CheckpointFile|FailedStarts|GenesisHash|HostCounters|LedgerImportCommand|ProcessMetrics|SystemTrust|TableFile|VectorWidth)(\\$.*)?";
     assertEquals(
         List.of(),
         vexorClasses.stream()

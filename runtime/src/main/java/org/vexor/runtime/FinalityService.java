@@ -63,7 +63,7 @@ final class FinalityService extends ReportingService {
         new FinalityRow(
             tracker.metrics(),
             node.ranks(),
-            receiver::newestSlot,
+            tvu.watch().receiveHealth()::clusterSlot,
             tvu.watch().receiveHealth()::shredProblem);
     rows.add(row);
     node.supervisor().everySecond(() -> logFailure(node));

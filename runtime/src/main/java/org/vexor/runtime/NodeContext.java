@@ -238,6 +238,13 @@ public final class NodeContext {
     return startedParts().receiver();
   }
 
+  /// The cluster's current slot, from which the node's lag is measured, or -1 before the first
+  /// shred. Available from [Service#start] on.
+  @API(status = API.Status.INTERNAL)
+  public long clusterSlot() {
+    return watch().receiveHealth().clusterSlot();
+  }
+
   /// The TVU's backend and rates. Available from [Service#start] on.
   public EngineStatus engineStatus() {
     return watch().status();

@@ -1,5 +1,6 @@
 package org.vexor.runtime;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -8,14 +9,19 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.internal.CpuLimits;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.internal.CpuShortage;
 import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.internal.QueueDelay;
 import org.vexor.runtime.status.BackendRows;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.FormatWatch;
 import org.vexor.runtime.status.TvuRow;
@@ -50,9 +56,6 @@ final class TvuService extends ReportingService {
   /// Far less than the work in a congested queue.
   private static final long BACK_PRESSURE_PAUSE_NS = 200_000;
 
-  private static final String OVERLOAD_ADVICE =
-      "verification is overloaded; add CPU with --verify-threads N";
-
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
   /// Where the verifying thread passes shreds.
@@ -64,6 +67,7 @@ final class TvuService extends ReportingService {
 
   private final TvuReceiver receiver;
   private final TvuWatch watch;
+  private final QueueDelay queueDelay;
 
   /// Opens the TVU port.
   ///
@@ -81,6 +85,11 @@ final class TvuService extends ReportingService {
         new FormatWatch(
             () -> receiver().counters().refused(ShredRefusal.UNKNOWN_VARIANT), node.log());
     receiver = open(node, engines, sinks, formats, finality, repair);
+    queueDelay =
+        new QueueDelay(
+            node.environment()::nanoTime,
+            receiver::newestSlot,
+            () -> receiver.engine().counters().received());
     addWorkers(node, engines, senders);
     node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
     watch =
@@ -111,8 +120,8 @@ final class TvuService extends ReportingService {
     for (int i = stages.size() - 1; i >= 0; i--) {
       IntConsumer idle = idleStrategy(i, node.config.idle, engines);
       Runnable wakeup = i < engines.size() ? engines.get(i)::wakeup : () -> {};
-      Agent stage =
-          i == 0 ? senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
+      Agent watched = queueDelay.watch(stages.get(i));
+      Agent stage = i == 0 ? senders.host(watched, node.environment()::nanoTime) : watched;
       node.supervisor().add(new Worker(stage, idle, wakeup, Worker.Policy.CRITICAL));
     }
   }
@@ -152,10 +161,18 @@ final class TvuService extends ReportingService {
               "leader signatures are NOT checked: set --leader, --leader-schedule or --rpc"
                   + " to verify them");
     }
-    node.supervisor().everySecond(watch::tick);
-    rows.add(new BackendRows(watch::status));
     IntakeCounters counters = receiver.counters();
     LongSupplier queueDrops = () -> counters.shedCount(ShedReason.VERIFY_QUEUE_FULL);
+    var cpu =
+        new CpuShortage(
+            queueDelay::delayNs,
+            () -> queueDrops.getAsLong() + bufferDrops(),
+            () -> CpuLimits.read(Path.of("/")));
+    watch.receiveHealth().includeQueues(queueDelay::arrivingSlot, cpu::delay);
+    node.supervisor().everySecond(queueDelay::tick);
+    node.supervisor().everySecond(cpu::tick);
+    node.supervisor().everySecond(watch::tick);
+    rows.add(new BackendRows(watch::status));
     var overload = new RecentDrops(queueDrops, () -> counters.datagrams() - queueDrops.getAsLong());
     node.supervisor().everySecond(overload::sample);
     var repairShare = RepairShare.of(counters);
@@ -163,7 +180,7 @@ final class TvuService extends ReportingService {
     rows.add(
         () ->
             row.status().stream()
-                .map(each -> overload.apply(each, OVERLOAD_ADVICE))
+                .map(each -> explain(overload.apply(each, CpuShortage.ADD_CPU), cpu))
                 .map(repairShare::apply)
                 .toList());
     node.epochs()
@@ -172,6 +189,23 @@ final class TvuService extends ReportingService {
                 watch
                     .receiveHealth()
                     .compareWith(() -> epochs.latestPoll().slot(), epochs::standstill));
+  }
+
+  private long bufferDrops() {
+    var counters = receiver.engine().counters();
+    return counters.dropped(DropReason.RECEIVE_BUFFER_FULL)
+        + counters.dropped(DropReason.RECEIVE_NO_FRAME);
+  }
+
+  private static ComponentStatus explain(ComponentStatus row, CpuShortage cpu) {
+    Problem problem = cpu.explain(new Problem(row.reason(), row.action()));
+    return new ComponentStatus(
+        row.component(),
+        row.state(),
+        problem.reason(),
+        row.performance(),
+        problem.action(),
+        row.metrics());
   }
 
   private static List<PacketEngine> engines(NodeContext node) throws ConfigException {

@@ -39,13 +39,13 @@ public final class FinalityRow implements ComponentSource {
   private final LongSupplier head;
   private final Supplier<Optional<Problem>> shredProblem;
 
-  /// @param head the cluster's current slot according to turbine
+  /// @param head supplies the cluster's current slot
   public FinalityRow(FinalityFigures statistics, RankSource ranks, LongSupplier head) {
     this(statistics, ranks, head, Optional::empty);
   }
 
-  /// @param head the cluster's current slot according to turbine
-  /// @param shredProblem supplies why no shreds arrive, which explains a stall
+  /// @param head supplies the cluster's current slot
+  /// @param shredProblem supplies why shreds are missing or late, which explains a stall or a lag
   public FinalityRow(
       FinalityFigures statistics,
       RankSource ranks,
@@ -141,7 +141,7 @@ public final class FinalityRow implements ComponentSource {
                 lagSlots() > JobHealth.MAX_LAG_SLOTS
                         && statistics.sinceAdvance().compareTo(MAX_STALL) <= 0
                     ? new Problem(
-                        "finalized blocks are %d slots behind the shreds".formatted(lagSlots()),
+                        "finalized blocks are %d slots behind the cluster".formatted(lagSlots()),
                         "wait if the node is catching up; otherwise check the TVU and repair rows")
                     : new Problem("no new certificate has arrived", NO_CERTIFICATES_REMEDY));
   }
@@ -188,7 +188,7 @@ public final class FinalityRow implements ComponentSource {
     last.ifPresent(
         block -> metrics.gauge("final_slot", "Last finalized slot", block.block().slot()));
     metrics.gauge(
-        "behind_slots", "Slots from the last finalized block to the newest shred", lagSlots());
+        "behind_slots", "Slots from the last finalized block to the cluster's slot", lagSlots());
     metrics.counter(
         "refused_certificates", "Certificates that failed verification", statistics.refusals());
     metrics.counter("gaps", "Gaps in the finalized chain", statistics.gaps());

@@ -3,6 +3,7 @@ package org.vexor.runtime.status;
 import java.util.Comparator;
 import java.util.Map;
 import org.vexor.packet.DropReason;
+import org.vexor.runtime.internal.CpuShortage;
 
 /// Explains the most frequent reason for which a receiver lost packets or, if it lost none, that it
 /// rejected unwanted ones.
@@ -11,9 +12,7 @@ import org.vexor.packet.DropReason;
 /// @param what a phrase for the status row
 /// @param action the fix; empty if none is needed
 record DropAdvice(boolean isLoss, String what, String action) {
-  private static final DropAdvice SLOW =
-      new DropAdvice(
-          true, "lost", "add CPU: --threads dedicated, --verify-threads N or --receive-threads N");
+  private static final DropAdvice SLOW = new DropAdvice(true, "lost", CpuShortage.ADD_CPU);
 
   static DropAdvice of(Map<DropReason, Long> drops) {
     return drops.entrySet().stream()

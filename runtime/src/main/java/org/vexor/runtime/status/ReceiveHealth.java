@@ -83,6 +83,8 @@ public final class ReceiveHealth {
   private volatile Optional<Company> gossip = Optional.empty();
   private volatile Supplier<Optional<Duration>> standstill = Optional::empty;
   private volatile LongSupplier rpcSlot = () -> -1;
+  private volatile LongSupplier arrivingSlot = () -> -1;
+  private volatile Supplier<Optional<Problem>> delay = Optional::empty;
 
   /// Why no valid shreds arrive; empty if they do, or if it is too early to tell.
   private volatile Optional<Problem> cause = Optional.empty();
@@ -114,6 +116,15 @@ public final class ReceiveHealth {
     standstill = clusterStandstill;
   }
 
+  /// Includes the shreds that wait in the receiver's queues.
+  ///
+  /// @param newestQueuedSlot supplies their newest slot, or -1
+  /// @param queueDelay supplies why they wait, if that takes long
+  public void includeQueues(LongSupplier newestQueuedSlot, Supplier<Optional<Problem>> queueDelay) {
+    arrivingSlot = newestQueuedSlot;
+    delay = queueDelay;
+  }
+
   /// Includes the node's gossip state in the diagnosis.
   public void joined(Company membership) {
     gossip = Optional.of(membership);
@@ -122,8 +133,7 @@ public final class ReceiveHealth {
   /// Why blocks are not being completed; empty if they are.
   public Optional<Problem> problem() {
     observeBlocks();
-    return job.problem(
-        () -> cause.or(this::lag).orElse(isStarting ? new Problem("", "") : INCOMPLETE));
+    return job.problem(() -> shredProblem().orElse(isStarting ? new Problem("", "") : INCOMPLETE));
   }
 
   private synchronized void observeBlocks() {
@@ -139,11 +149,14 @@ public final class ReceiveHealth {
     observedBlocks = blocks;
   }
 
-  /// The slot of the newest shred, or the RPC node's slot if the shreds are outdated.
+  /// The slot from which the node's lag is measured: the highest among the verified shreds, the
+  /// queued ones, and the RPC node. Only a source that is ahead has an effect. Returns -1 before
+  /// the first shred.
   public long clusterSlot() {
     long newestSlot = receiver.newestSlot();
-    long slot = rpcSlot.getAsLong();
-    return newestSlot >= 0 && slot - newestSlot > JobHealth.MAX_LAG_SLOTS ? slot : newestSlot;
+    return newestSlot < 0
+        ? newestSlot
+        : Math.max(newestSlot, Math.max(arrivingSlot.getAsLong(), rpcSlot.getAsLong()));
   }
 
   private Optional<Problem> lag() {
@@ -153,18 +166,20 @@ public final class ReceiveHealth {
         : Optional.of(
             new Problem(
                 "the shreds are %d slots behind the RPC node".formatted(lagSlots),
-                "check the source of the shreds, and whether the host is overloaded"));
+                "check the source of the shreds"));
   }
 
-  /// Why no valid shreds arrive, which also stops every job that needs blocks; empty if they do.
+  /// Why no valid shreds arrive or why they are late, which affects every job that needs blocks.
   public Optional<Problem> shredProblem() {
-    return cause;
+    return cause.or(delay).or(this::lag);
   }
 
-  /// Like [#problem], but empty while the node has just started and knows of nothing wrong.
+  /// Like [#problem], but empty while the node has just started and knows of nothing wrong, and
+  /// present for a delay that does not fail a health check yet.
   public Optional<Trouble> diagnosis() {
     return problem()
         .filter(_ -> !isStarting || cause.isPresent())
+        .or(delay)
         .map(problem -> new Trouble(problem.reason(), problem.action()));
   }
 

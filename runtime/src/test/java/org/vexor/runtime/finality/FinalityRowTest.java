@@ -44,7 +44,7 @@ final class FinalityRowTest extends FinalityFixture {
     receive(13, 100);
     assertEquals(
         Optional.of(
-            "no current block finalized for 17 s: finalized blocks are 401 slots behind the shreds"),
+            "no current block finalized for 17 s: finalized blocks are 401 slots behind the cluster"),
         row.notReadyReason());
   }
 

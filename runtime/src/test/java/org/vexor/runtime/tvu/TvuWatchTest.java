@@ -40,6 +40,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -112,6 +113,33 @@ final class TvuWatchTest {
         lines.getFirst().contains("(unknown_variant): their shred variant is unknown"),
         lines::toString);
     assertTrue(watch.receiveHealth().diagnosis().isPresent());
+  }
+
+  @Test
+  void theClustersSlotIsTheHighestOfTheVerifiedTheQueuedAndTheRpcNodes() {
+    var shredder = new Shredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 1);
+    shredder.startSlot(100, 99, new byte[32]);
+    shredder.shred(
+        new byte[100],
+        0,
+        100,
+        1,
+        true,
+        (bytes, offset, length) ->
+            assertTrue(
+                sender.send(
+                    MemorySegment.ofArray(bytes),
+                    offset,
+                    length,
+                    receiver.port().localEndpoint())));
+    runOneSecond(0);
+    ReceiveHealth health = watch.receiveHealth();
+    health.compareWith(() -> 10, Optional::empty);
+    assertEquals(100, health.clusterSlot(), "a lagging RPC node has no effect");
+    health.includeQueues(() -> 115, Optional::empty);
+    assertEquals(115, health.clusterSlot());
+    health.compareWith(() -> 120, Optional::empty);
+    assertEquals(120, health.clusterSlot());
   }
 
   @Test

@@ -11,32 +11,26 @@ public record ChainPosition(NodeContext node) {
     return node.finality().metrics().lastVerified().map(last -> last.block().slot());
   }
 
-  /// The number of slots by which [#finalizedSlot] is behind the newest received shred.
+  /// The number of slots by which [#finalizedSlot] is behind the cluster.
   public Optional<Long> finalityLag() {
-    return finalizedSlot().map(slot -> Math.max(0, node.receiver().newestSlot() - slot));
-  }
-
-  /// The number of slots by which the newest received shred is behind the slot that the RPC node
-  /// last reported; empty without an RPC node or before the first shred.
-  Optional<Long> slotLag() {
-    long newestSlot = node.receiver().newestSlot();
-    return node.epochs()
-        .filter(_ -> newestSlot >= 0)
-        .map(epochSource -> Math.max(0, epochSource.latestPoll().slot() - newestSlot));
+    return finalizedSlot().map(slot -> Math.max(0, node.clusterSlot() - slot));
   }
 
   void write(Exposition out) {
     long newestSlot = node.receiver().newestSlot();
     if (newestSlot >= 0) {
       out.gauge("vexor_newest_slot", "Highest slot of a verified shred", newestSlot);
+      out.gauge(
+          "vexor_slot_lag_slots",
+          "Slots from the newest verified shred to the cluster's slot",
+          Math.max(0, node.clusterSlot() - newestSlot));
     }
-    slotLag().ifPresent(lag -> out.gauge("vexor_slot_lag_slots", "Slots behind the RPC node", lag));
     finalityLag()
         .ifPresent(
             lag ->
                 out.gauge(
                     "vexor_finality_lag_slots",
-                    "Slots from the last finalized block to the newest shred",
+                    "Slots from the last finalized block to the cluster's slot",
                     lag));
   }
 
