@@ -34,6 +34,11 @@ def tvu(execute):
     return [(row, "Vexor", value) for row, value in rows.items()]
 
 
+def highest_rate(execute):
+    rate, cores = find(r"^highest rate with af_xdp: (\d+) shreds/s on ([\d.]+) cores", execute([]).log)
+    return [("Highest rate at which every block completes, shreds/s", "Vexor", rate), ("CPU at that rate, cores", "Vexor", cores)]
+
+
 # Exit status 3 of bench/mainnet reports a missed target, which is a result here. Wrong output is a failure.
 CORRECT = (0, 3)
 ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks",
@@ -76,9 +81,7 @@ TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
     "mainnet": Benchmark(36, "root ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], acceptance),
-    "tvu": Benchmark(8, "root ip", [
-        Run(LOAD + " {16|1} --rate 150000", 5, "150,000 shreds/s"),
-        Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu),
+    "tvu": Benchmark(8, "root ip", [Run(LOAD + " {8|1} --highest --rate 700000", 3)], highest_rate),
     "tvu-junk": Benchmark(4, "root ip", [
         Run(LOAD + " {6|1} --junk 80000 --addresses 5000", 3, "Junk from 5,000 addresses"),
         Run(LOAD + " {6|1} --junk 10000000", 3, "Junk at the sender's maximum")], tvu),
@@ -136,7 +139,7 @@ HEADLINES = {
         "mainnet", "{Latency, p50 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms, or"
                    " {Latency without the machine's stalls, p99.9 ms@Vexor} ms without the virtual machine's own stalls"),
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
-    "Blocks that one core fails to complete at the protocol's limit of 150,000 shreds/s": (
-        "tvu", "{150,000 shreds/s: incomplete blocks, %@Vexor} %"),
+    "Highest rate at which one core completes every block": (
+        "tvu", "{Highest rate at which every block completes, shreds/s@Vexor} shreds/s"),
     "AF_XDP receive capacity per core, without the driver": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),
 }

@@ -23,7 +23,9 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.TvuReceiver;
+import org.vexor.turbine.tvu.WarmUp;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Prints the thread CPU time, in microseconds, that a [TvuReceiver] spends on a shuffled FEC set:
@@ -65,6 +67,7 @@ public final class SetCost {
 
   /// Takes no arguments.
   public static void main(String[] arguments) {
+    long _ = WarmUp.run(ThreadingMode.SHARED, () -> false);
     var bench = new SetCost();
     long[] blockNs = new long[PASSES * BLOCKS];
     for (int pass = 0; pass < WARM_UP_PASSES + PASSES; pass++) {

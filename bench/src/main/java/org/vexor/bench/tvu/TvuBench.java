@@ -31,6 +31,10 @@ public final class TvuBench implements Callable<Integer> {
   private static final int MAINNET_RATE = 5400;
   private static final int TIMEOUT_SECONDS = 90;
 
+  // Six bisections narrow a factor of 10 to 4 %.
+  private static final int SEARCH_RANGE = 10;
+  private static final int SEARCH_STEPS = 6;
+
   /// A cluster sends nothing until gossip has spread the node's address.
   private static final long JOIN_MS = 2000;
 
@@ -39,6 +43,12 @@ public final class TvuBench implements Callable<Integer> {
 
   @Option(names = "--rate", split = ",", description = "Valid shreds per second, one run each")
   private List<Integer> rates = List.of(MAINNET_RATE);
+
+  @Option(
+      names = "--highest",
+      description =
+          "Find the highest rate at which every block completes, between a tenth of --rate and --rate")
+  private boolean findsHighest;
 
   @Option(names = "--seconds", description = "Duration of the measurement")
   private int seconds = 8;
@@ -72,6 +82,38 @@ public final class TvuBench implements Callable<Integer> {
   @Parameters(description = "After --: further options of 'vexor run'")
   private List<String> nodeOptions = List.of();
 
+  /// @param rate of the valid shreds that were sent
+  private record Result(boolean isComplete, boolean reconciles, double rate, double cores) {}
+
+  /// A bisection for the highest rate at which one build completes every block.
+  private static final class Search {
+    private final String label;
+    private final String launcher;
+    private double low;
+    private double high;
+    private Optional<Result> best = Optional.empty();
+
+    Search(String label, String launcher, int maxRate) {
+      this.label = label;
+      this.launcher = launcher;
+      low = (double) maxRate / SEARCH_RANGE;
+      high = maxRate;
+    }
+
+    int nextRate() {
+      return (int) Math.sqrt(low * high);
+    }
+
+    void add(Result result) {
+      if (result.isComplete()) {
+        low = nextRate();
+        best = Optional.of(result);
+      } else {
+        high = nextRate();
+      }
+    }
+  }
+
   private TvuBench() {}
 
   /// See `--help`.
@@ -91,18 +133,49 @@ public final class TvuBench implements Callable<Integer> {
               arena, blocks(MAINNET_RATE, warmUp) + blocks(Collections.max(rates), seconds));
       for (String backend : backends) {
         for (int rate : rates) {
-          passed &= run(pool, "./vexor", backend, rate);
-          if (baseline.isPresent()) {
-            System.out.print("baseline ");
-            boolean _ = run(pool, baseline.get().toString(), backend, rate);
-          }
+          passed &= findsHighest ? search(pool, backend, rate) : compare(pool, backend, rate);
         }
       }
     }
     return passed ? 0 : 1;
   }
 
-  private boolean run(ShredPool pool, String launcher, String backend, int rate)
+  private boolean compare(ShredPool pool, String backend, int rate)
+      throws IOException, InterruptedException {
+    Result result = run(pool, "./vexor", backend, rate);
+    if (baseline.isPresent()) {
+      System.out.print("baseline ");
+      Result _ = run(pool, baseline.get().toString(), backend, rate);
+    }
+    return result.isComplete() && result.reconciles();
+  }
+
+  private boolean search(ShredPool pool, String backend, int maxRate)
+      throws IOException, InterruptedException {
+    List<Search> searches = new ArrayList<>(List.of(new Search("", "./vexor", maxRate)));
+    baseline.ifPresent(other -> searches.add(new Search("baseline ", other.toString(), maxRate)));
+    boolean reconciles = true;
+    for (int step = 0; step < SEARCH_STEPS; step++) {
+      for (Search search : searches) {
+        System.out.print(search.label);
+        Result result = run(pool, search.launcher, backend, search.nextRate());
+        reconciles &= result.reconciles();
+        search.add(result);
+      }
+    }
+    for (Search search : searches) {
+      System.out.printf(
+          Locale.ROOT,
+          "%shighest rate with %s: %.0f shreds/s on %.2f cores%n",
+          search.label,
+          backend,
+          search.best.map(Result::rate).orElse(0.0),
+          search.best.map(Result::cores).orElse(0.0));
+    }
+    return reconciles && searches.getFirst().best.isPresent();
+  }
+
+  private Result run(ShredPool pool, String launcher, String backend, int rate)
       throws IOException, InterruptedException {
     Process node = start(launcher, backend);
     try (var load = new Load(pool)) {
@@ -151,7 +224,7 @@ public final class TvuBench implements Callable<Integer> {
     }
   }
 
-  private boolean measure(Process node, Load load, String backend, int rate)
+  private Result measure(Process node, Load load, String backend, int rate)
       throws IOException, InterruptedException {
     int first = blocks(MAINNET_RATE, warmUp) * ShredPool.BLOCK_SHREDS;
     int end = first + blocks(rate, seconds) * ShredPool.BLOCK_SHREDS;
@@ -186,7 +259,11 @@ public final class TvuBench implements Callable<Integer> {
         .lines()
         .filter(line -> line.startsWith("datagrams "))
         .forEach(line -> System.out.println("  " + line));
-    return exited && complete == end / ShredPool.BLOCK_SHREDS && unaccounted == 0;
+    return new Result(
+        complete == end / ShredPool.BLOCK_SHREDS,
+        exited && unaccounted == 0,
+        (end - first) / took,
+        cores);
   }
 
   private static long linkDrops() throws IOException {
