@@ -76,7 +76,7 @@ ROUNDS = "--rounds {3|1}"
 CACHE = "--cache target/bench/blocks"
 LOAD = "bench/tvu --warm-up {12|1} --seconds"
 STREAMS = "bench/streams --warm-up {50|2} --seconds {12|1} " + ROUNDS
-PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/udp-tx c/udp-echo c/uring-rx c/ping"
+PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/frame-tx c/udp-echo c/uring-rx c/ping"
 TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
@@ -95,7 +95,8 @@ BENCHMARKS = {
     "many-queues": Benchmark(3, "root ip ethtool", [Run("bench/queues " + ROUNDS)]),
     "first-to-tell": Benchmark(7, "--proxy", [Run("bench/first-to-tell --warm-up {60|3} --seconds {10|1} " + ROUNDS)]),
     "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
-    "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),
+    "drain": Benchmark(5, PACKETS, [Run("bench/packets --only drain,checksum,node --payloads 22 " + ROUNDS)]),
+    "receive": Benchmark(6, PACKETS, [Run("bench/packets --only receive --backends af_xdp,io_uring " + ROUNDS)]),
     "send-echo": Benchmark(2, PACKETS, [Run("bench/packets --only send,echo --seconds 1 " + ROUNDS)]),
     "masque": Benchmark(3, "go/masque-proxy go/masque-echo go/udp-echo go/h3-origin go/h3-fetch", [Run("bench/masque " + ROUNDS)]),
     "masque-paths": Benchmark(10, "root ip c/wan go/masque-proxy", [Run("bench/masque --only paths " + ROUNDS)]),

@@ -2,10 +2,11 @@ CFLAGS ?= -O2 -g -Wall -Wextra -Wno-unused-parameter
 BIN = ../bin/c
 XSK = $(addprefix $(BIN)/,xsk-rx xsk-tx xsk-echo)
 
-all: $(XSK) $(addprefix $(BIN)/,udp-rx uring-rx udp-tx udp-echo ping blocked wan netns-lab)
+all: $(XSK) $(addprefix $(BIN)/,udp-rx uring-rx udp-tx frame-tx udp-echo ping blocked wan netns-lab)
 
 $(XSK): xsk.h $(BIN)/xskport.skel.h
 $(XSK): LDLIBS = -lxdp -lbpf
+$(BIN)/xsk-rx: CFLAGS += -march=native
 $(BIN)/uring-rx: LDLIBS = -luring
 $(BIN)/blocked: LDLIBS = -lseccomp
 

@@ -30,6 +30,7 @@ final class Load implements AutoCloseable {
   enum Damage {
     SIGNATURE,
     PAYLOAD,
+    HEADER,
     VERSION,
     SIZE
   }
@@ -87,6 +88,7 @@ final class Load implements AutoCloseable {
     switch (flood.damage()) {
       case SIGNATURE -> out.set(ValueLayout.JAVA_LONG_UNALIGNED, at, random.nextLong());
       case PAYLOAD -> out.set(ValueLayout.JAVA_LONG_UNALIGNED, at + 500, random.nextLong());
+      case HEADER -> out.set(JAVA_BYTE, at + ShredLayout.FEC_SET_INDEX_OFFSET, (byte) 1);
       case VERSION -> out.set(JAVA_BYTE, at + ShredLayout.VERSION_OFFSET, (byte) 0);
       case SIZE -> length = 22;
     }
