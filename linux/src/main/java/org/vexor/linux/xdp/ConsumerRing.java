@@ -63,6 +63,10 @@ public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
     return entries + (long) ((consumer + ahead) & mask) * bytes;
   }
 
+  final int entriesBeforeWrap() {
+    return size - (consumer & mask);
+  }
+
   private int producerAcquire() {
     return (int) ProducerRing.INDEX.getAcquire(memory, offsets.producer());
   }

@@ -15,6 +15,14 @@ public final class FillRing extends ProducerRing {
     super(memory, offsets, size);
   }
 
+  /// Writes the UMEM offsets of `count` frames to the first reserved entries.
+  @API(status = API.Status.INTERNAL)
+  public void put(long[] addresses, int count) {
+    int first = Math.min(count, entriesBeforeWrap());
+    MemorySegment.copy(addresses, 0, memory, JAVA_LONG, slot(0, Long.BYTES), first);
+    MemorySegment.copy(addresses, first, memory, JAVA_LONG, slot(first, Long.BYTES), count - first);
+  }
+
   /// Writes a frame's UMEM offset to reserved entry `index`.
   public void put(int index, long address) {
     memory.set(JAVA_LONG, slot(index, Long.BYTES), address);

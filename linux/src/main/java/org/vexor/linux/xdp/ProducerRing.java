@@ -76,6 +76,10 @@ public abstract sealed class ProducerRing permits FillRing, TransmitRing {
     return entries + (long) ((producer + ahead) & mask) * bytes;
   }
 
+  final int entriesBeforeWrap() {
+    return size - (producer & mask);
+  }
+
   private int consumerAcquire() {
     return (int) INDEX.getAcquire(memory, offsets.consumer());
   }

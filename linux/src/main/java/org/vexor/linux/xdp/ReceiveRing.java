@@ -9,6 +9,9 @@ import org.apiguardian.api.API;
 /// The RX ring (XDP_RX_RING), with a struct xdp_desc for each received packet.
 @API(status = API.Status.MAINTAINED)
 public final class ReceiveRing extends ConsumerRing {
+  /// A copy of some descriptors, as two little-endian longs each.
+  private long[] descriptors = {};
+
   /// @param memory the ring's mapping, or memory with the same layout
   /// @param size the number of entries, a power of two
   public ReceiveRing(MemorySegment memory, RingOffsets offsets, int size) {
@@ -20,6 +23,26 @@ public final class ReceiveRing extends ConsumerRing {
   public long address(int index) {
     return memory.get(
         JAVA_LONG, slot(index, XdpLayouts.DESCRIPTOR_BYTES) + XdpLayouts.DESCRIPTOR_ADDRESS);
+  }
+
+  /// Reads the [#address] and [#length] of the first `count` available entries.
+  @API(status = API.Status.INTERNAL)
+  public void read(long[] addresses, int[] lengths, int count) {
+    if (descriptors.length < 2 * count) {
+      descriptors = new long[2 * addresses.length];
+    }
+    int first = Math.min(count, entriesBeforeWrap());
+    copy(0, first);
+    copy(first, count - first);
+    for (int i = 0; i < count; i++) {
+      addresses[i] = descriptors[2 * i];
+      lengths[i] = (int) descriptors[2 * i + 1];
+    }
+  }
+
+  private void copy(int index, int count) {
+    long offset = slot(index, XdpLayouts.DESCRIPTOR_BYTES);
+    MemorySegment.copy(memory, JAVA_LONG, offset, descriptors, 2 * index, 2 * count);
   }
 
   /// Returns the packet length of available entry `index`.

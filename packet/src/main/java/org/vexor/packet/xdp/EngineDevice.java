@@ -8,7 +8,6 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
-import org.vexor.packet.xdp.header.FrameParser;
 import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.packet.xdp.internal.OverflowBalance;
 
@@ -17,9 +16,6 @@ import org.vexor.packet.xdp.internal.OverflowBalance;
 final class EngineDevice {
   final XdpDevice device;
   final List<XdpQueue> queues;
-
-  /// Each device has its own, since the driver decides whether checksums are verified.
-  final FrameParser parser = new FrameParser(false);
 
   /// The state that the engine has applied.
   DeviceState state;

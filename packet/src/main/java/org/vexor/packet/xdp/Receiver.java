@@ -4,15 +4,18 @@ import java.lang.foreign.MemorySegment;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.internal.FilteringHandler;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueRings;
 import org.vexor.packet.xdp.header.FrameParser;
+import org.vexor.packet.xdp.header.internal.CommonHeaders;
+import org.vexor.packet.xdp.header.internal.InternetChecksum;
 
 /// Reads packets from the RX ring of an AF_XDP queue, and passes each datagram to the handler of
 /// its port. Not thread-safe. Does not allocate.
-final class Receiver {
+final class Receiver implements QueueRings.Arrival {
   /// The maximum number of packets per batch. The ring indexes are published once per batch.
   private static final int BATCH_SIZE = 64;
 
@@ -23,16 +26,20 @@ final class Receiver {
 
   private final MemorySegment frames;
   private final PortTable ports;
-  private final FrameParser parser;
+  private final CommonHeaders common = new CommonHeaders(BATCH_SIZE);
+  private final FrameParser parser = new FrameParser(/* verifyUdpChecksum= */ false);
   private final FrameDatagram datagram;
   private final int maxPayloadBytes;
   private final TrafficCounters engineCounters;
-  private final QueueRings.Arrival packetHandler = this::dispatch;
 
   /// The `System.nanoTime()` at which the current batch was read.
   private long receivedNs;
 
+  /// The position of the next packet in the current batch.
+  private int nextIndex;
+
   private int interfaceIndex;
+  private boolean verifiesChecksums;
 
   /// Creates a receiver for the ports in `ports`.
   ///
@@ -42,12 +49,10 @@ final class Receiver {
       PacketMemory memory,
       long frameTag,
       PortTable ports,
-      FrameParser parser,
       int maxPayloadBytes,
       TrafficCounters engineCounters) {
     frames = memory.segment();
     this.ports = ports;
-    this.parser = parser;
     this.maxPayloadBytes = maxPayloadBytes;
     this.engineCounters = engineCounters;
     datagram = new FrameDatagram(memory.segment(), memory.receive(), frameTag);
@@ -66,7 +71,7 @@ final class Receiver {
             .filter(master -> master.kind().equals("bond"))
             .orElse(device.link())
             .index();
-    parser.verify(ChecksumPolicy.verifies(driver, device));
+    verifiesChecksums = ChecksumPolicy.verifies(driver, device);
   }
 
   /// Refills the fill ring, and then receives until the RX ring is empty or [#MAX_PER_CYCLE] is
@@ -81,7 +86,7 @@ final class Receiver {
     while (work < MAX_PER_CYCLE && rings.available(1) > 0) {
       receivedNs = System.nanoTime();
       try {
-        work += rings.receive(BATCH_SIZE, packetHandler);
+        work += rings.receive(BATCH_SIZE, this);
       } finally {
         for (XdpPort port : ports.all()) {
           port.publishCounts();
@@ -91,33 +96,73 @@ final class Receiver {
     return work;
   }
 
-  /// Parses a packet and delivers its datagram. `address` is the packet's offset in `frames`.
-  private void dispatch(int frame, long address, int length) {
-    if (!parser.parse(frames, address, length)) {
-      engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
-      return;
+  @Override
+  public void onBatch(long[] addresses, int[] lengths, int count) {
+    common.parse(frames, addresses, lengths, count);
+    nextIndex = 0;
+  }
+
+  @Override
+  public void onPacket(int frame, long address, int length) {
+    int index = nextIndex++;
+    if (common.isValid(index)) {
+      datagram.payload(
+          frame, address + CommonHeaders.BYTES, common.payloadBytes(index), receivedNs);
+      datagram.source(0, common.sourceLow(index), common.sourcePort(index));
+      datagram.target(0, common.targetLow(index), interfaceIndex);
+      dispatch(common.targetPort(index));
+    } else {
+      onUncommonPacket(frame, address, length);
     }
-    XdpPort port = ports.find(parser.targetHigh(), parser.targetLow(), parser.targetPort());
+  }
+
+  private void onUncommonPacket(int frame, long address, int length) {
+    if (parser.parse(frames, address, length)) {
+      datagram.payload(frame, parser.payloadOffset(), parser.payloadBytes(), receivedNs);
+      datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
+      datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
+      dispatch(parser.targetPort());
+    } else {
+      engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
+    }
+  }
+
+  private void dispatch(int portNumber) {
+    XdpPort port = ports.find(datagram.targetHigh(), datagram.targetLow(), portNumber);
     if (port == null) {
       // The XDP program redirects only to open ports, so the port was closed while the packet was
       // on the ring.
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
-      return;
-    }
-    int payloadBytes = parser.payloadBytes();
-    if (payloadBytes > maxPayloadBytes) {
+    } else if (datagram.length() > maxPayloadBytes) {
       port.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
-      return;
-    }
-    if (!port.admits(parser.sourceHigh(), parser.sourceLow())) {
+    } else if (!port.admits(datagram.sourceHigh(), datagram.sourceLow())) {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
-      return;
+    } else {
+      deliver(port);
     }
-    port.countReceived(payloadBytes);
-    datagram.payload(frame, parser.payloadOffset(), payloadBytes, receivedNs);
-    datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
-    datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
-    port.rememberReplyAddress(datagram);
-    port.handler().onDatagram(port, datagram);
+  }
+
+  private void deliver(XdpPort port) {
+    FilteringHandler filter = port.filter();
+    if (filter != null && !filter.accepts(port, datagram)) {
+      port.countReceived(datagram.length());
+    } else if (verifiesChecksums && !hasValidChecksum()) {
+      engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
+    } else {
+      port.countReceived(datagram.length());
+      port.rememberReplyAddress(datagram);
+      if (filter == null) {
+        port.handler().onDatagram(port, datagram);
+      } else {
+        filter.onAccepted(port, datagram);
+      }
+    }
+  }
+
+  private boolean hasValidChecksum() {
+    long addressSum =
+        InternetChecksum.ofAddress(datagram.sourceHigh(), datagram.sourceLow())
+            + InternetChecksum.ofAddress(datagram.targetHigh(), datagram.targetLow());
+    return InternetChecksum.isValidUdp(frames, datagram.offset(), datagram.length(), addressSum);
   }
 }

@@ -111,7 +111,7 @@ public final class XdpEngine implements PacketEngine {
       each.device.startConfirmationTimeout();
       for (XdpQueue queue : each.queues) {
         int index = all.size();
-        all.add(new QueueDriver(queue, each, counters, () -> newReceiver(index, each)));
+        all.add(new QueueDriver(queue, each, counters, () -> newReceiver(index)));
       }
     }
     drivers = all.toArray(QueueDriver[]::new);
@@ -127,12 +127,11 @@ public final class XdpEngine implements PacketEngine {
   }
 
   /// The handle of a retained frame has the index of its queue in the upper half.
-  private Receiver newReceiver(int index, EngineDevice owner) {
+  private Receiver newReceiver(int index) {
     return new Receiver(
         drivers[index].queue().memory(),
         (long) index << Integer.SIZE,
         ports,
-        owner.parser,
         engineOptions.maxPayloadBytes(),
         counters);
   }

@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp;
 
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
@@ -10,6 +11,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.AskedAddresses;
+import org.vexor.packet.internal.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
@@ -24,6 +26,7 @@ final class XdpPort implements PacketPort {
   private final Endpoint local;
   private final PortOptions options;
   private final DatagramHandler handler;
+  private final @Nullable FilteringHandler filter;
   private final TrafficCounters counters;
   private final SendQueue queue;
   private final MemorySegment frames;
@@ -59,6 +62,7 @@ final class XdpPort implements PacketPort {
     this.options = options;
     allowsAllSenders = options.senders().isEmpty();
     this.handler = handler;
+    filter = handler instanceof FilteringHandler filtering ? filtering : null;
     this.counters = counters;
     this.queue = queue;
     frames = engine.memory().segment();
@@ -155,6 +159,11 @@ final class XdpPort implements PacketPort {
 
   DatagramHandler handler() {
     return handler;
+  }
+
+  /// Returns the handler if it is a [FilteringHandler].
+  @Nullable FilteringHandler filter() {
+    return filter;
   }
 
   SendQueue queue() {

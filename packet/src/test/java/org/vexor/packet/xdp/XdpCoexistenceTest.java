@@ -13,13 +13,19 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Datagram;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.internal.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.packet.xdp.header.HeaderWriter;
@@ -107,6 +113,47 @@ final class XdpCoexistenceTest {
           "both malformed frames are counted");
       assertEquals(2, xdpPort.counters().received());
       assertEquals(0, lab.socketEngine().counters().received());
+    }
+  }
+
+  /// On veth, UDP checksums are verified only in generic mode.
+  @Test
+  void aWrongUdpChecksumReachesAFilterButNoHandler() {
+    try (XdpLab lab = new XdpLab(DeviceMode.GENERIC);
+        RawSender rawSender = new RawSender(lab.hosts().right())) {
+      List<String> accepted = new ArrayList<>();
+      var filter =
+          new FilteringHandler() {
+            @Override
+            public boolean accepts(PacketPort port, Datagram datagram) {
+              return datagram.toByteArray()[0] != 'j';
+            }
+
+            @Override
+            public void onAccepted(PacketPort port, Datagram datagram) {
+              accepted.add(new String(datagram.toByteArray(), StandardCharsets.US_ASCII));
+            }
+          };
+      PacketPort plain = lab.openXdpPort("0.0.0.0", 7400);
+      PacketPort filtered =
+          XdpLab.inNamespace(
+              lab.hosts().left(),
+              () -> lab.xdp().open(PortOptions.bind(Endpoint.parse("0.0.0.0:7401")), filter));
+      for (PacketPort port : List.of(plain, filtered)) {
+        for (String text : List.of("junk", "corrupted")) {
+          byte[] frame = buildFrame(lab, port, text);
+          frame[frame.length - 1]++;
+          rawSender.send(frame);
+          rawSender.send(withVlanTag(frame));
+        }
+        rawSender.send(buildFrame(lab, port, "intact"));
+      }
+      lab.await(() -> !accepted.isEmpty(), "the last datagram is received");
+      assertEquals(List.of("intact"), accepted);
+      assertEquals(List.of("intact"), List.copyOf(lab.received()));
+      assertEquals(6, lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED));
+      assertEquals(1, plain.counters().received());
+      assertEquals(3, filtered.counters().received(), "the filter counts what it rejects");
     }
   }
 

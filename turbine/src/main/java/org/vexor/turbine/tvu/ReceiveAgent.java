@@ -1,16 +1,16 @@
 package org.vexor.turbine.tvu;
 
 import org.vexor.packet.Datagram;
-import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.internal.FilteringHandler;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 /// The first stage of a [TvuReceiver]: polls a packet engine, and filters datagrams by their shred
 /// headers. Copies only the headers, and allocates nothing.
-final class ReceiveAgent implements Stage, DatagramHandler {
+final class ReceiveAgent implements Stage, FilteringHandler {
   /// The next stage, which receives each datagram that passes the filter.
   interface Next {
     void accept(Datagram datagram, ShredView headers);
@@ -40,20 +40,26 @@ final class ReceiveAgent implements Stage, DatagramHandler {
   }
 
   @Override
-  public void onDatagram(PacketPort port, Datagram datagram) {
-    counters.countReceived();
+  public boolean accepts(PacketPort port, Datagram datagram) {
     ShredRefusal refusal =
         headers.parseHeaders(datagram.segment(), datagram.offset(), datagram.length());
     if (refusal == ShredRefusal.NONE) {
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
-      next.accept(datagram, headers);
-    } else {
-      counters.countRefused(refusal);
-      counters.recordRejectedSource(SourceKey.of(datagram));
-      floodFilter.onRejected(port, refusal);
+      return true;
     }
+    counters.countReceived();
+    counters.countRefused(refusal);
+    counters.recordRejectedSource(SourceKey.of(datagram));
+    floodFilter.onRejected(port, refusal);
+    return false;
+  }
+
+  @Override
+  public void onAccepted(PacketPort port, Datagram datagram) {
+    counters.countReceived();
+    next.accept(datagram, headers);
   }
 
   @Override

@@ -23,6 +23,9 @@ public final class QueueRings {
   /// Receives packets from the RX ring.
   @FunctionalInterface
   public interface Arrival {
+    /// Called with the first `count` offsets and lengths of a batch, before its first packet.
+    default void onBatch(long[] addresses, int[] lengths, int count) {}
+
     /// Handles a packet.
     ///
     /// @param frame the packet's frame, which is recycled after the call unless it is retained
@@ -37,10 +40,16 @@ public final class QueueRings {
 
   private static final int MAX_BATCH = 64;
 
+  private static final int CACHE_LINE_BYTES = 64;
+
   /// The offsets in the packet memory (UMEM) of the packets of the current receive batch.
   private final long[] addresses = new long[MAX_BATCH];
 
   private final int[] lengths = new int[MAX_BATCH];
+
+  /// The offsets of the frames that are being added to the fill ring.
+  private final long[] fillAddresses = new long[MAX_BATCH];
+
   private final PacketMemory memory;
   private final FrameLedger ledger;
   private final FillRing fillRing;
@@ -124,7 +133,9 @@ public final class QueueRings {
   /// @return the number of packets passed to `arrival`
   public int receive(int limit, Arrival arrival) {
     int count = receiveRing.available(Math.min(limit, MAX_BATCH));
+    receiveRing.read(addresses, lengths, count);
     prefetch(count);
+    arrival.onBatch(addresses, lengths, count);
     int delivered = 0;
     try {
       while (delivered < count) {
@@ -146,17 +157,17 @@ public final class QueueRings {
     return delivered;
   }
 
-  /// Reads the descriptors of a batch, and then loads the first byte of each packet in a tight
-  /// loop, so that the cache misses overlap.
+  /// Loads the first three cache lines of each packet, which hold all headers up to those of a
+  /// shred. The loop does nothing else, so that the cache misses overlap.
   private void prefetch(int count) {
-    for (int i = 0; i < count; i++) {
-      addresses[i] = receiveRing.address(i);
-      lengths[i] = receiveRing.length(i);
-    }
     MemorySegment frames = memory.segment();
     int sum = 0;
     for (int i = 0; i < count; i++) {
       sum += frames.get(ValueLayout.JAVA_BYTE, addresses[i]);
+      if (lengths[i] > 2 * CACHE_LINE_BYTES) {
+        sum += frames.get(ValueLayout.JAVA_BYTE, addresses[i] + CACHE_LINE_BYTES);
+        sum += frames.get(ValueLayout.JAVA_BYTE, addresses[i] + 2 * CACHE_LINE_BYTES);
+      }
     }
     prefetchSink = sum;
   }
@@ -170,20 +181,27 @@ public final class QueueRings {
             MIN_REFILL_BATCH, Math.max(1, Math.min(targetFilledFrames, receiveRing.size()) / 8))) {
       return;
     }
-    int reservedEntries = fillRing.reserve(missingCount);
-    int addedCount = 0;
-    while (addedCount < reservedEntries) {
+    int freeEntries = fillRing.reserve(missingCount);
+    while (freeEntries > 0 && fill(Math.min(freeEntries, MAX_BATCH))) {
+      freeEntries -= MAX_BATCH;
+    }
+  }
+
+  /// Adds up to `wanted` frames to the fill ring, and returns whether that many were free.
+  private boolean fill(int wanted) {
+    int count = 0;
+    while (count < wanted) {
       int frame = ledger.take();
       if (frame == FrameLedger.NONE) {
         break;
       }
       heldByKernel[frame] = true;
-      fillRing.put(addedCount++, memory.offset(frame));
+      fillAddresses[count++] = memory.offset(frame);
     }
-    if (addedCount > 0) {
-      filledCount += addedCount;
-      fillRing.submit(addedCount);
-    }
+    filledCount += count;
+    fillRing.put(fillAddresses, count);
+    fillRing.submit(count);
+    return count == wanted;
   }
 
   /// Reserves up to `entryCount` TX ring entries, and returns how many were reserved.

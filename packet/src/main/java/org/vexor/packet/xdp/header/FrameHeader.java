@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp.header;
 
 import org.apiguardian.api.API;
+import org.vexor.packet.xdp.header.internal.InternetChecksum;
 
 /// A precomputed template of the Ethernet and IP headers for one destination (the target), which
 /// [HeaderWriter] copies into each frame. Reusable. Not thread-safe.
@@ -50,8 +51,8 @@ public final class FrameHeader {
     // the IP header. For IPv4 those two are version 4, IHL 5 and TOS 0. For IPv6, HeaderWriter
     // overwrites them.
     bytes8To15 = sourceMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
-    targetAddressSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
-    sourceAddressSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);
+    targetAddressSum = InternetChecksum.ofAddress(targetHigh, targetLow);
+    sourceAddressSum = InternetChecksum.ofAddress(sourceHigh, sourceLow);
   }
 
   public boolean isIpv4() {

@@ -2,6 +2,8 @@ package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
 import org.apiguardian.api.API;
+import org.vexor.packet.xdp.header.internal.InternetChecksum;
+import org.vexor.packet.xdp.header.internal.Wire;
 
 /// A reusable parser for Ethernet frames that carry an unfragmented UDP datagram over IPv4 or IPv6,
 /// with at most one 802.1Q tag. It rejects anything else. Not thread-safe. Does not allocate.
@@ -15,8 +17,6 @@ import org.apiguardian.api.API;
 public final class FrameParser {
   /// The MF flag and the fragment offset of an IPv4 header. Any of these bits marks a fragment.
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;
-
-  private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
 
   private boolean verifyUdpChecksum;
   private boolean ipv4;
@@ -92,9 +92,9 @@ public final class FrameParser {
     }
     ipv4 = true;
     sourceHigh = 0;
-    sourceLow = IPV4_MAPPED_PREFIX | (bytes8To15 & Wire.INT_MASK);
+    sourceLow = Wire.IPV4_MAPPED_PREFIX | (bytes8To15 & Wire.INT_MASK);
     targetHigh = 0;
-    targetLow = IPV4_MAPPED_PREFIX | target;
+    targetLow = Wire.IPV4_MAPPED_PREFIX | target;
     return parseUdp(memory, ipOffset + headerBytes, ipLength - headerBytes);
   }
 
@@ -130,24 +130,17 @@ public final class FrameParser {
     if (length < Wire.UDP_BYTES || length > ipPayloadBytes || (checksum == 0 && !ipv4)) {
       return false;
     }
-    if (verifyUdpChecksum && checksum != 0 && !isChecksumValid(memory, udpOffset, length)) {
-      return false;
-    }
     sourcePort = (int) (header >>> 48);
     targetPort = (int) (header >>> 32) & 0xffff;
     payloadOffset = udpOffset + Wire.UDP_BYTES;
     payloadBytes = length - Wire.UDP_BYTES;
-    return true;
-  }
-
-  private boolean isChecksumValid(MemorySegment memory, long udpOffset, int length) {
-    long sum =
-        InternetChecksum.of(memory, udpOffset, length)
-            + InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow)
-            + InternetChecksum.ofAddress(ipv4, targetHigh, targetLow)
-            + length
-            + Wire.IPPROTO_UDP;
-    return InternetChecksum.fold(sum) == 0xffff;
+    return !verifyUdpChecksum
+        || InternetChecksum.isValidUdp(
+            memory,
+            payloadOffset,
+            payloadBytes,
+            InternetChecksum.ofAddress(sourceHigh, sourceLow)
+                + InternetChecksum.ofAddress(targetHigh, targetLow));
   }
 
   /// Returns the offset of the UDP payload in the parsed memory.

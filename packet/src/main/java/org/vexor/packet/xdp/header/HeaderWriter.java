@@ -2,6 +2,8 @@ package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
 import org.apiguardian.api.API;
+import org.vexor.packet.xdp.header.internal.InternetChecksum;
+import org.vexor.packet.xdp.header.internal.Wire;
 
 /// Writes the Ethernet, IP and UDP headers, with checksums, in front of a payload. There is one
 /// instance per source port. Does not allocate.
@@ -49,8 +51,7 @@ public final class HeaderWriter {
     this.sourceHigh = sourceHigh;
     this.sourceLow = sourceLow;
     this.sourcePort = sourcePort;
-    boolean ipv4 = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
-    sourceSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);
+    sourceSum = InternetChecksum.ofAddress(sourceHigh, sourceLow);
   }
 
   /// Sets the DSCP and ECN byte of the IP header, which is initially 0.

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.xdp.header.internal.CommonHeaders;
+import org.vexor.packet.xdp.header.internal.InternetChecksum;
+import org.vexor.packet.xdp.header.internal.Wire;
 
 /// Tests [HeaderWriter] and [FrameParser] with round trips, a known packet and corrupted frames.
 final class FrameTest {
@@ -143,6 +146,57 @@ final class FrameTest {
     assertTrue(parser.parse(memory, frameOffset - 4, 42 + 4 + 40));
     assertEquals(40, parser.payloadBytes());
     assertEquals(6, parser.targetPort());
+  }
+
+  /// Most changed headers get a new checksum, which would otherwise hide the other checks.
+  @Test
+  void theShortcutForCommonHeadersAgreesWithTheParser() {
+    var parser = new FrameParser(false);
+    var common = new CommonHeaders(1);
+    int acceptedCount = 0;
+    for (int round = 0; round < 300_000; round++) {
+      int payloadBytes = random.nextInt(24);
+      Endpoint from = new Endpoint(0, 0xffffL << 32 | random.nextLong(1L << 32), round & 0xffff);
+      int at = write(from, endpoint(true, random.nextInt(256), 65535), true, payloadBytes);
+      int changes = random.nextInt(3);
+      for (int i = 0; i < changes; i++) {
+        int offset = at + random.nextInt(12, CommonHeaders.BYTES);
+        int flips = random.nextBoolean() ? 1 << random.nextInt(8) : random.nextInt();
+        memory.set(
+            ValueLayout.JAVA_BYTE,
+            offset,
+            (byte) (memory.get(ValueLayout.JAVA_BYTE, offset) ^ flips));
+      }
+      if (random.nextInt(8) == 0) {
+        int udpBytes = random.nextInt(40);
+        memory.set(Wire.SHORT, at + 16, (short) (Wire.IPV4_BYTES + udpBytes));
+        memory.set(Wire.SHORT, at + 38, (short) udpBytes);
+        changes++;
+      }
+      if (random.nextInt(8) > 0) {
+        memory.set(Wire.SHORT, at + 24, (short) 0);
+        int sum = InternetChecksum.fold(InternetChecksum.of(memory, at + 14, Wire.IPV4_BYTES));
+        memory.set(Wire.SHORT, at + 24, (short) ~sum);
+      }
+      int frameBytes = CommonHeaders.BYTES + payloadBytes;
+      int length = random.nextInt(4) == 0 ? random.nextInt(frameBytes + 8) : frameBytes;
+      MemorySegment frame = memory.asSlice(at, length);
+      common.parse(frame, new long[] {0}, new int[] {length}, 1);
+      assertTrue(common.isValid(0) || changes > 0 || length < frameBytes);
+      if (common.isValid(0)) {
+        acceptedCount++;
+        assertTrue(parser.parse(frame, 0, length));
+        assertEquals(CommonHeaders.BYTES, parser.payloadOffset());
+        assertEquals(parser.payloadBytes(), common.payloadBytes(0));
+        assertEquals(
+            new Endpoint(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort()),
+            new Endpoint(0, common.sourceLow(0), common.sourcePort(0)));
+        assertEquals(
+            new Endpoint(parser.targetHigh(), parser.targetLow(), parser.targetPort()),
+            new Endpoint(0, common.targetLow(0), common.targetPort(0)));
+      }
+    }
+    assertTrue(acceptedCount > 50_000 && acceptedCount < 250_000, "accepted: " + acceptedCount);
   }
 
   /// Each frame is parsed as an exact slice, so any read outside it throws.

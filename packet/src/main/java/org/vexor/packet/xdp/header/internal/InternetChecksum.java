@@ -1,4 +1,4 @@
-package org.vexor.packet.xdp.header;
+package org.vexor.packet.xdp.header.internal;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 /// together before [#fold]. The arithmetic is modulo 65535, which allows two shortcuts: 16-bit
 /// words can be added two at a time as 32-bit values, and a sum of little-endian words becomes that
 /// of big-endian words when it is shifted left by eight bits.
-final class InternetChecksum {
+public final class InternetChecksum {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -19,7 +19,7 @@ final class InternetChecksum {
   /// Returns the partial sum of a range of big-endian 16-bit words. This reads eight bytes at a
   /// time, so a range that is shorter than eight bytes must be preceded by other bytes in `memory`,
   /// as a payload is by its header.
-  static long of(MemorySegment memory, long offset, int length) {
+  public static long of(MemorySegment memory, long offset, int length) {
     long lowSum = 0;
     long highSum = 0;
     int wholeLongBytes = length & -Long.BYTES;
@@ -38,15 +38,25 @@ final class InternetChecksum {
     return (lowSum + highSum) << Byte.SIZE;
   }
 
-  /// Returns the partial sum of an IP address, given as its upper and lower 64 bits. If `ipv4` is
-  /// true, the address is the lowest 32 bits of `low`.
-  static long ofAddress(boolean ipv4, long high, long low) {
-    long lower = low & Wire.INT_MASK;
-    return ipv4 ? lower : lower + (low >>> 32) + (high & Wire.INT_MASK) + (high >>> 32);
+  /// Returns the partial sum of an IP address, given as the upper and lower 64 bits of its IPv6
+  /// form. The prefix of an IPv4-mapped address is 0 modulo 65535.
+  public static long ofAddress(long high, long low) {
+    return (low & Wire.INT_MASK) + (low >>> 32) + (high & Wire.INT_MASK) + (high >>> 32);
+  }
+
+  /// Returns whether the UDP header before a payload has a correct checksum, or none.
+  ///
+  /// @param addressSum the partial sum of the source and destination addresses
+  public static boolean isValidUdp(
+      MemorySegment memory, long payloadOffset, int payloadBytes, long addressSum) {
+    int length = Wire.UDP_BYTES + payloadBytes;
+    long pseudoHeaderSum = addressSum + length + Wire.IPPROTO_UDP;
+    return memory.get(Wire.SHORT, payloadOffset - Short.BYTES) == 0
+        || fold(of(memory, payloadOffset - Wire.UDP_BYTES, length) + pseudoHeaderSum) == 0xffff;
   }
 
   /// Folds a partial sum to 16 bits. A header carries the complement of the result.
-  static int fold(long sum) {
+  public static int fold(long sum) {
     // Adding a value to itself, rotated by half its width, leaves the sum of its two halves in the
     // upper half, including the end-around carry.
     int half = (int) ((sum + Long.rotateLeft(sum, 32)) >>> 32);
