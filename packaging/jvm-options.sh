@@ -100,9 +100,11 @@ case ${1:-} in
       options="-XX:+UseZGC -Xms128m $limit"
       user_sets SoftMaxHeapSize= || options="$options -XX:SoftMaxHeapSize=400m -Dvexor.heap.adapt=true"
       archive=$archive.zgc
+    else
+      # On a small host the compiler competes with verification. Less inlining shortens compilation, but makes a flood costlier.
+      options="$options -XX:FreqInlineSize=50"
     fi
-    # On one CPU the compiler competes with verification. Less inlining shortens compilation at the same throughput.
-    options="$options -XX:FreqInlineSize=50 -XX:TrimNativeHeapInterval=10000"
+    options="$options -XX:TrimNativeHeapInterval=10000"
     # Without SHA extensions, SHA-256 needs AVX-512's rotations, which HotSpot disables on Skylake. 512 bits would lower its clock.
     case $(grep -sm1 ^flags /proc/cpuinfo) in
       *sha_ni*) ;;

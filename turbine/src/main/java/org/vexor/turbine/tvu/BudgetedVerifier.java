@@ -76,12 +76,13 @@ final class BudgetedVerifier {
       return;
     }
     if (origin != REPAIR && !budget.admits(source, nowNs)) {
-      long previousLeaves = deferred.leafMask(headers);
+      long key = deferred.key(headers);
+      long previousLeaves = deferred.leafMask(key);
       long leaves = previousLeaves | 1L << headers.leafIndex();
       if (leaves == previousLeaves
           || Long.bitCount(leaves) < SHREDS_FOR_PRIORITY
           || !budget.admitsPriority(nowNs)) {
-        deferred.add(headers, datagram, offset, leaves, source, origin, receivedNs, nowNs);
+        deferred.add(headers, datagram, offset, key, leaves, source, origin, receivedNs, nowNs);
         return;
       }
     }
@@ -108,9 +109,14 @@ final class BudgetedVerifier {
   }
 
   private void onReleased(
-      ShredView headers, MemorySegment shred, long source, int origin, long receivedNs) {
+      ShredView headers,
+      MemorySegment shreds,
+      long offset,
+      long source,
+      int origin,
+      long receivedNs) {
     if (verifier.knowsSetOf(headers)) {
-      burst.add(shred, 0, headers.length(), source, origin, receivedNs);
+      burst.add(shreds, offset, headers.length(), source, origin, receivedNs);
     } else {
       shed(source); // it matched only through a hash collision
     }

@@ -1,9 +1,7 @@
 package org.vexor.turbine.tvu;
 
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -24,23 +22,28 @@ final class DeferredShreds {
   private static final int MAX_PROBES = 8;
 
   interface Handler {
-    void onShred(ShredView headers, MemorySegment shred, long source, int origin, long receivedNs);
+    void onShred(
+        ShredView headers,
+        MemorySegment shreds,
+        long offset,
+        long source,
+        int origin,
+        long receivedNs);
   }
 
-  private static final class Entry {
-    private final MemorySegment shred =
-        MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
-    private boolean isWaiting;
-    private long key;
-    private long previous;
-    private long leafMask;
-    private long source;
-    private int origin;
-    private long receivedNs;
-    private long deferredNs;
-  }
+  // The ring is a set of arrays, which a flood writes sequentially.
+  private final boolean[] isWaiting = new boolean[CAPACITY];
+  private final long[] keys = new long[CAPACITY];
+  private final long[] previous = new long[CAPACITY];
+  private final long[] leafMasks = new long[CAPACITY];
+  private final long[] sources = new long[CAPACITY];
+  private final int[] origins = new int[CAPACITY];
+  private final long[] receivedTimesNs = new long[CAPACITY];
+  private final long[] deferredTimesNs = new long[CAPACITY];
 
-  private final List<Entry> entries = new ArrayList<>();
+  /// Allocated for the first shred, so that only a flooded node needs the memory.
+  private MemorySegment shreds = MemorySegment.NULL;
+
   private final long[] newestByBucket = new long[1 << BUCKET_BITS];
   private final ShredView view = new ShredView();
   private final LongConsumer dropped;
@@ -59,17 +62,14 @@ final class DeferredShreds {
     Arrays.fill(newestByBucket, -1);
   }
 
-  /// Returns a bit mask of the Merkle leaf indexes of the shreds that were deferred with the same
-  /// FEC set and signature as this shred.
-  long leafMask(ShredView shred) {
-    long key = key(shred);
+  /// Returns a bit mask of the Merkle leaf indexes of the shreds that were deferred with a [#key].
+  long leafMask(long key) {
     long cursor = newestByBucket[bucket(key)];
     for (int probe = 0; probe < MAX_PROBES && cursor >= tail; probe++) {
-      Entry entry = entry(cursor);
-      if (entry.key == key) {
-        return entry.leafMask;
+      if (keys[index(cursor)] == key) {
+        return leafMasks[index(cursor)];
       }
-      cursor = entry.previous;
+      cursor = previous[index(cursor)];
     }
     return 0;
   }
@@ -81,6 +81,7 @@ final class DeferredShreds {
       ShredView headers,
       MemorySegment datagram,
       long offset,
+      long key,
       long leafMask,
       long source,
       int origin,
@@ -89,20 +90,20 @@ final class DeferredShreds {
     if (head - tail == CAPACITY) {
       dropOldest();
     }
-    if (entries.size() < CAPACITY) {
-      entries.add(new Entry()); // lazily, so that only a flooded node needs the memory
+    if (head == 0) {
+      shreds = MemorySegment.ofArray(new byte[CAPACITY * ShredLayout.MAX_SHRED_BYTES]);
     }
-    Entry entry = entry(head);
-    MemorySegment.copy(datagram, offset, entry.shred, 0, headers.length());
-    entry.isWaiting = true;
-    entry.key = key(headers);
-    entry.leafMask = leafMask;
-    entry.source = source;
-    entry.origin = origin;
-    entry.receivedNs = receivedNs;
-    entry.deferredNs = nowNs;
-    entry.previous = newestByBucket[bucket(entry.key)];
-    newestByBucket[bucket(entry.key)] = head++;
+    int index = index(head);
+    MemorySegment.copy(datagram, offset, shreds, offset(index), headers.length());
+    isWaiting[index] = true;
+    keys[index] = key;
+    leafMasks[index] = leafMask;
+    sources[index] = source;
+    origins[index] = origin;
+    receivedTimesNs[index] = receivedNs;
+    deferredTimesNs[index] = nowNs;
+    previous[index] = newestByBucket[bucket(key)];
+    newestByBucket[bucket(key)] = head++;
   }
 
   /// Passes to `handler` the waiting shreds that have the same FEC set and signature as `verified`.
@@ -110,18 +111,19 @@ final class DeferredShreds {
     long key = key(verified);
     for (long cursor = newestByBucket[bucket(key)];
         cursor >= tail;
-        cursor = entry(cursor).previous) {
-      Entry entry = entry(cursor);
-      if (entry.isWaiting && entry.key == key) {
-        entry.isWaiting = false;
-        ShredRefusal _ = view.parseHeaders(entry.shred, 0, ShredLayout.MAX_SHRED_BYTES);
-        handler.onShred(view, entry.shred, entry.source, entry.origin, entry.receivedNs);
+        cursor = previous[index(cursor)]) {
+      int index = index(cursor);
+      if (isWaiting[index] && keys[index] == key) {
+        isWaiting[index] = false;
+        ShredRefusal _ = view.parseHeaders(shreds, offset(index), ShredLayout.MAX_SHRED_BYTES);
+        handler.onShred(
+            view, shreds, offset(index), sources[index], origins[index], receivedTimesNs[index]);
       }
     }
   }
 
   void expire(long nowNs) {
-    while (tail < head && nowNs - entry(tail).deferredNs >= MAX_AGE_NS) {
+    while (tail < head && nowNs - deferredTimesNs[index(tail)] >= MAX_AGE_NS) {
       dropOldest();
     }
   }
@@ -133,17 +135,22 @@ final class DeferredShreds {
   }
 
   private void dropOldest() {
-    Entry entry = entry(tail++);
-    if (entry.isWaiting) {
-      dropped.accept(entry.source);
+    int index = index(tail++);
+    if (isWaiting[index]) {
+      dropped.accept(sources[index]);
     }
   }
 
-  private Entry entry(long sequence) {
-    return entries.get((int) sequence & (CAPACITY - 1));
+  private static int index(long sequence) {
+    return (int) sequence & (CAPACITY - 1);
   }
 
-  private long key(ShredView shred) {
+  private static long offset(int index) {
+    return (long) index * ShredLayout.MAX_SHRED_BYTES;
+  }
+
+  /// Returns a hash of a shred's FEC set and signature.
+  long key(ShredView shred) {
     long key = mix(mix(seed ^ shred.slot()) ^ shred.fecSetIndex());
     for (int cursor = 0; cursor < ShredLayout.SIGNATURE_BYTES; cursor += Long.BYTES) {
       key = mix(key ^ shred.longAt(cursor));

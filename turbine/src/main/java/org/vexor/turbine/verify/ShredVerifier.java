@@ -27,6 +27,10 @@ public final class ShredVerifier {
   private final SignatureVerifier signatures;
   private final MerkleHasher hasher = new MerkleHasher();
   private final VerifiedSet[] verified;
+
+  /// The first bytes of each verified signature, which reject a forged one without a cache miss.
+  private final long[] signatureTags;
+
   private final RejectedSignature[] rejected = new RejectedSignature[REJECTED_CACHE_SIZE];
   private final byte[] leader = new byte[Pubkey.LENGTH];
   private final byte[] root = new byte[ROOT_BYTES];
@@ -53,6 +57,7 @@ public final class ShredVerifier {
     this.leaders = leaders;
     this.signatures = signatures;
     this.verified = new VerifiedSet[sets];
+    signatureTags = new long[sets];
     Arrays.setAll(verified, i -> new VerifiedSet(hasher));
     Arrays.setAll(rejected, i -> new RejectedSignature());
   }
@@ -90,7 +95,8 @@ public final class ShredVerifier {
   /// Returns whether the shred carries the verified signature of its FEC set, so that [#verify]
   /// needs no signature check. Reads only the headers.
   public boolean knowsSetOf(ShredView shred) {
-    return verified[cacheIndex(shred)].matches(shred);
+    int cacheIndex = cacheIndex(shred);
+    return signatureTags[cacheIndex] == shred.longAt(0) && verified[cacheIndex].matches(shred);
   }
 
   /// Returns a bit mask of the verified leaves of a set of 64 shreds for which [#knowsSetOf] holds.
@@ -122,6 +128,7 @@ public final class ShredVerifier {
     candidate.nodes.copyLeaf(leaf);
     VerifiedSet replaced = verified[cacheIndex];
     verified[cacheIndex] = candidate;
+    signatureTags[cacheIndex] = shred.longAt(0);
     candidate = replaced;
     return VerifyOutcome.VERIFIED;
   }
