@@ -56,9 +56,6 @@ final class ExecutingChain {
   /// The number of blocks for which a blockhash stays valid.
   static final int MAX_BLOCKHASH_AGE = 150;
 
-  /// The number of blocks whose statuses an RPC node has without searching its history.
-  private static final int STATUS_CACHE_BLOCKS = 300;
-
   static final Epochs EPOCHS = new Epochs(128, false);
   static final List<Keypair> LEADERS =
       List.of(ScriptedChain.key(1), ScriptedChain.key(2), ScriptedChain.key(3));
@@ -135,6 +132,7 @@ final class ExecutingChain {
   private final LongSupplier unixSeconds;
   private final RandomGenerator random;
   private final boolean hasShreds;
+  private final int statusCacheBlocks;
   private Block tip =
       new Block(
           new BlockRef(FIRST_SLOT - 9, Hash.ZERO),
@@ -147,7 +145,10 @@ final class ExecutingChain {
           List.of());
 
   /// @param hasShreds whether blocks are shredded, which takes most of a simulation's time
-  ExecutingChain(RandomGenerator random, boolean hasShreds, LongSupplier unixSeconds) {
+  /// @param statusCacheBlocks the blocks whose statuses an RPC node has without a search
+  ExecutingChain(
+      RandomGenerator random, boolean hasShreds, int statusCacheBlocks, LongSupplier unixSeconds) {
+    this.statusCacheBlocks = statusCacheBlocks;
     this.unixSeconds = unixSeconds;
     this.hasShreds = hasShreds;
     this.random = random;
@@ -330,7 +331,7 @@ final class ExecutingChain {
                       .filter(
                           block ->
                               params.path(1).path("searchTransactionHistory").asBoolean()
-                                  || processed.height() - block.height() <= STATUS_CACHE_BLOCKS)
+                                  || processed.height() - block.height() <= statusCacheBlocks)
                       .map(containingBlock -> status(signature, containingBlock, replayedSlot))
                       .orElse(JSON.nullNode()));
             }

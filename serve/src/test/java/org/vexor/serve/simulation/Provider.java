@@ -62,6 +62,14 @@ final class Provider {
     this.clockNs = clockNs;
   }
 
+  /// Agave keeps the statuses of 300 blocks, and other servers as few as 32. No client can find
+  /// what is missing from both those and the history.
+  static int statusCacheBlocks(long seed, Set<Limit> limits) {
+    return limits.contains(Limit.NO_HISTORY) || limits.contains(Limit.BROKEN_HISTORY)
+        ? 300
+        : new SplittableRandom(-seed).nextInt(32, 301);
+  }
+
   JsonNode call(String method, JsonNode params) throws RpcException {
     boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
     int size = params.path(0).size();

@@ -119,7 +119,10 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     faults = new SendingFaults(random.split(), limits);
     chain =
         new ExecutingChain(
-            random, kind == Sender.NODE, () -> faults.clusterTime().getEpochSecond());
+            random,
+            kind == Sender.NODE,
+            Provider.statusCacheBlocks(seed, limits),
+            () -> faults.clusterTime().getEpochSecond());
     provider =
         new Provider(
             (method, params, lagSlots) -> chain.call(method, params, rpcSlot(lagSlots)),

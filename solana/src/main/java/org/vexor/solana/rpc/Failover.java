@@ -251,14 +251,16 @@ final class Failover {
     } catch (RpcException e) {
       boolean isOutage =
           e.code() == RpcException.NO_RESPONSE || e.code() == RpcException.WRONG_CLUSTER;
-      endpoint.recordOutcome(isOutage ? Optional.of(e) : Optional.empty());
+      if (!e.isDeferred()) {
+        endpoint.recordOutcome(isOutage ? Optional.of(e) : Optional.empty());
+      }
       throw e;
     }
   }
 
   /// Called once another node has served the request, which shows that the request was valid.
   private static void demoteIfUnhealthy(RpcEndpoint endpoint, RpcException failure) {
-    if (!HEALTHY_ERRORS.contains(failure.code())) {
+    if (!HEALTHY_ERRORS.contains(failure.code()) && !failure.isDeferred()) {
       endpoint.recordOutcome(Optional.of(failure));
     }
   }

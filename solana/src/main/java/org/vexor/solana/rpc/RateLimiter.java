@@ -3,13 +3,15 @@ package org.vexor.solana.rpc;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Decides when an RPC endpoint may be called: not during a `Retry-After` pause and, for Solana's
-/// public endpoints, only within their limits per IP address (solana.com/docs/references/clusters).
-/// Thread-safe.
+/// Decides when an RPC endpoint may be called: not during a `Retry-After` pause, and only within
+/// the limits that it states for methods. Solana's public endpoints also have limits per IP address
+/// (solana.com/docs/references/clusters). Thread-safe.
 final class RateLimiter {
   private static final long CALL_WINDOW_NS = TimeUnit.SECONDS.toNanos(10);
   private static final int MAX_CALLS = 100;
@@ -17,6 +19,12 @@ final class RateLimiter {
   private static final long BYTE_WINDOW_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long MAX_BYTES = 100_000_000;
   private static final int PROXY_PERCENT = 60;
+
+  /// Ordinary calls may use this fraction of their share at once.
+  private static final int BURST_DIVISOR = 8;
+
+  /// The clients of a proxy can name any method.
+  private static final int MAX_METHODS = 256;
 
   /// A class of callers, and the share of each public limit up to which it gets permits.
   enum Caller {
@@ -37,10 +45,19 @@ final class RateLimiter {
 
   private record Response(long atNs, long bytes) {}
 
+  private static final class StatedLimit {
+    private int calls;
+
+    /// When the ordinary calls so far would have ended at an even rate.
+    private long dueNs;
+  }
+
   private final boolean isPublic;
   private final LongSupplier clockNs;
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
   private final ArrayDeque<Response> responses = new ArrayDeque<>();
+  private final Map<String, StatedLimit> statedLimits = new HashMap<>();
+  private final Map<String, Long> methodsPausedUntilNs = new HashMap<>();
   private long pausedUntilNs;
 
   RateLimiter(boolean isPublic, LongSupplier clockNs) {
@@ -49,20 +66,49 @@ final class RateLimiter {
     pausedUntilNs = clockNs.getAsLong();
   }
 
-  /// Pauses the node's own calls, at the server's request.
-  synchronized void pause(Duration duration) {
-    if (duration.compareTo(remainingPause()) > 0) {
-      pausedUntilNs = clockNs.getAsLong() + duration.toNanos();
+  /// Records the number of calls per window that the server states for a method.
+  synchronized void onMethodLimit(String method, int limit) {
+    StatedLimit stated = statedLimits.get(method);
+    if (stated == null && statedLimits.size() < MAX_METHODS) {
+      stated = new StatedLimit();
+      stated.dueNs = clockNs.getAsLong();
+      statedLimits.put(method, stated);
+    }
+    if (stated != null) {
+      stated.calls = limit;
     }
   }
 
-  synchronized Duration remainingPause() {
-    return Duration.ofNanos(Math.max(0, pausedUntilNs - clockNs.getAsLong()));
+  /// Pauses the node's own calls of a method that the server has refused. If it refuses a second
+  /// method meanwhile, the limit is taken for the whole endpoint's.
+  ///
+  /// @param isMethodLimit whether the server says that the limit is the method's own
+  synchronized void pause(String method, Duration duration, boolean isMethodLimit) {
+    long nowNs = clockNs.getAsLong();
+    methodsPausedUntilNs.values().removeIf(untilNs -> untilNs - nowNs <= 0);
+    if (duration.compareTo(remainingPause(method)) > 0) {
+      methodsPausedUntilNs.put(method, nowNs + duration.toNanos());
+    }
+    if (!isMethodLimit && methodsPausedUntilNs.size() > 1) {
+      pauseAll(duration);
+    }
+  }
+
+  synchronized void pauseAll(Duration duration) {
+    long untilNs = clockNs.getAsLong() + duration.toNanos();
+    pausedUntilNs = untilNs - pausedUntilNs > 0 ? untilNs : pausedUntilNs;
+  }
+
+  synchronized Duration remainingPause(String method) {
+    long nowNs = clockNs.getAsLong();
+    long methodNs = methodsPausedUntilNs.getOrDefault(method, nowNs) - nowNs;
+    return Duration.ofNanos(Math.max(0, Math.max(methodNs, pausedUntilNs - nowNs)));
   }
 
   /// Takes a permit and returns zero, or returns how long to wait before trying again.
   synchronized Duration tryAcquire(String method, Caller caller) {
-    if (!isPublic) {
+    StatedLimit stated = statedLimits.get(method);
+    if (!isPublic && (stated == null || caller == Caller.PROXY)) {
       return Duration.ZERO;
     }
     long nowNs = clockNs.getAsLong();
@@ -70,17 +116,33 @@ final class RateLimiter {
     responses.removeIf(response -> nowNs - response.atNs() >= BYTE_WINDOW_NS);
     int percent = caller == Caller.PROXY ? PROXY_PERCENT : caller.percent;
     List<Call> ofMethod = calls.stream().filter(call -> call.method().equals(method)).toList();
-    if (isExhausted(ofMethod, MAX_CALLS_PER_METHOD, caller)) {
+    if (isExhausted(ofMethod, stated == null ? MAX_CALLS_PER_METHOD : stated.calls, caller)) {
       return Duration.ofNanos(ofMethod.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
     }
-    if (isExhausted(calls, MAX_CALLS, caller)) {
+    if (isPublic && isExhausted(calls, MAX_CALLS, caller)) {
       return Duration.ofNanos(calls.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
     }
     if (responses.stream().mapToLong(Response::bytes).sum() >= MAX_BYTES * percent / 100) {
       return Duration.ofNanos(responses.getFirst().atNs() + BYTE_WINDOW_NS - nowNs);
     }
-    calls.add(new Call(nowNs, method, caller));
-    return Duration.ZERO;
+    long waitNs = stated != null && caller == Caller.ORDINARY ? spread(stated, nowNs) : 0;
+    if (waitNs == 0) {
+      calls.add(new Call(nowNs, method, caller));
+    }
+    return Duration.ofNanos(waitNs);
+  }
+
+  /// Spaces calls, since a poller would otherwise use its whole share at the start of each window.
+  /// Returns the time to wait, or 0 after taking a turn.
+  private static long spread(StatedLimit limit, long nowNs) {
+    int share = Math.max(1, limit.calls * Caller.ORDINARY.percent / 100);
+    long intervalNs = CALL_WINDOW_NS / share;
+    long aheadNs = Math.max(0, limit.dueNs - nowNs);
+    long waitNs = Math.max(0, aheadNs - (share - 1) / BURST_DIVISOR * intervalNs);
+    if (waitNs == 0) {
+      limit.dueNs = nowNs + aheadNs + intervalNs;
+    }
+    return waitNs;
   }
 
   /// The node's ordinary calls leave room for its clients to double their rate, up to their share.
@@ -88,8 +150,9 @@ final class RateLimiter {
     long byProxy = recent.stream().filter(call -> call.caller() == Caller.PROXY).count();
     long unusedShare = limit * PROXY_PERCENT / 100 - byProxy;
     long reserved = caller == Caller.ORDINARY ? Math.min(byProxy, unusedShare) : 0;
-    return (caller == Caller.PROXY && unusedShare <= 0)
-        || recent.size() + reserved >= limit * caller.percent / 100;
+    return !recent.isEmpty()
+        && ((caller == Caller.PROXY && unusedShare <= 0)
+            || recent.size() + reserved >= limit * caller.percent / 100);
   }
 
   synchronized void received(long bytes) {

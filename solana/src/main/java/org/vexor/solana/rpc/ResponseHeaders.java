@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/// Parses the `Date` and `Retry-After` headers. An invalid value counts as absent.
+/// Parses the headers about the time and rate limits. An invalid value counts as absent.
 final class ResponseHeaders {
   private ResponseHeaders() {}
 
@@ -31,6 +31,20 @@ final class ResponseHeaders {
                     .map(until -> Duration.between(date(headers).orElseGet(clock::instant), until))
                     .map(Duration::toSeconds))
         .map(seconds -> Duration.ofSeconds(Math.max(1, seconds)));
+  }
+
+  /// Returns the number of calls of the request's method that the server allows in ten seconds, as
+  /// Solana's public endpoints state it.
+  static Optional<Integer> methodLimit(HttpHeaders headers) {
+    return headers
+        .firstValue("x-ratelimit-method-limit")
+        .filter(text -> text.matches("[1-9][0-9]{0,5}"))
+        .map(Integer::parseInt);
+  }
+
+  /// Whether the server says that the request's method has used up its own limit.
+  static boolean isMethodExhausted(HttpHeaders headers) {
+    return headers.firstValue("x-ratelimit-method-remaining").filter("0"::equals).isPresent();
   }
 
   private static Optional<Instant> parseDate(String text) {

@@ -208,6 +208,7 @@ final class RpcEndpoint {
         request,
         post -> {
           HttpResponse<byte[]> response = exchange(post);
+          noteLimit(method, response);
           target.limiter().received(response.body().length);
           byte[] body =
               ResponseBody.decode(response.headers(), response.body(), MAX_RESPONSE_BYTES);
@@ -222,6 +223,7 @@ final class RpcEndpoint {
     boolean isStreamed = false;
     try {
       HttpResponse<InputStream> response = http.send(request, _ -> body);
+      noteLimit(method, response);
       content = ResponseBody.decode(response.headers(), body);
       byte[] start = content.readNBytes(MAX_BUFFERED_BYTES);
       if (response.statusCode() == OK && start.length > MAX_PARSED_BYTES) {
@@ -244,21 +246,25 @@ final class RpcEndpoint {
     }
   }
 
+  private void noteLimit(String method, HttpResponse<?> response) {
+    ResponseHeaders.methodLimit(response.headers())
+        .ifPresent(limit -> target.limiter().onMethodLimit(method, limit));
+  }
+
   private interface Exchange<T> {
     T run(HttpRequest request) throws IOException, InterruptedException;
   }
 
   private <T> T send(String method, String request, Exchange<T> exchange) throws RpcException {
-    Duration pause = target.limiter().remainingPause();
-    // The limit may be for one method, so the server itself answers the clients of a proxy.
+    Duration pause = target.limiter().remainingPause(method);
+    // The server itself answers the clients of a proxy.
     if (!pause.isZero() && !isProxy()) {
       throw rateLimited(method, pause);
     }
     Duration wait = target.limiter().tryAcquire(method, caller);
     if (!wait.isZero()) {
-      throw new RpcException(
-          "%s of %s: deferred to stay within the public endpoint's rate limit"
-              .formatted(method, url),
+      throw RpcException.deferred(
+          "%s of %s: deferred to stay within the endpoint's rate limit".formatted(method, url),
           wait);
     }
     try {
@@ -321,7 +327,7 @@ final class RpcEndpoint {
     if (status == TOO_MANY_REQUESTS || status == UNAVAILABLE) {
       Optional<Duration> pause = ResponseHeaders.retryAfter(response.headers(), target.clock());
       if (status == TOO_MANY_REQUESTS || pause.isPresent()) {
-        throw backOff(method, pause.orElse(DEFAULT_PAUSE));
+        throw backOff(method, pause.orElse(DEFAULT_PAUSE), response);
       }
     }
     if (status == Connector.PROXY_AUTHENTICATION_REQUIRED) {
@@ -338,7 +344,7 @@ final class RpcEndpoint {
     }
     JsonNode error = answer.path("error");
     if (error.isObject() || error.isTextual()) {
-      throw errorResponse(method, error).withHttpStatus(status);
+      throw errorResponse(method, error, response).withHttpStatus(status);
     }
     if (status != OK) {
       throw noResponse(method, "HTTP status " + status + ": " + start(body), null)
@@ -355,11 +361,11 @@ final class RpcEndpoint {
   }
 
   /// Converts a JSON-RPC error. Some providers send the error, or its code, as a string.
-  private RpcException errorResponse(String method, JsonNode error) {
+  private RpcException errorResponse(String method, JsonNode error, HttpResponse<?> response) {
     String message = error.isTextual() ? error.textValue() : error.path("message").asText();
     int code = error.path("code").asInt();
     if (Math.abs(code) % 1_000 == TOO_MANY_REQUESTS) { // 429, -32429
-      return backOff(method, DEFAULT_PAUSE);
+      return backOff(method, DEFAULT_PAUSE, response);
     }
     JsonNode data = error.path("data");
     return new RpcException(
@@ -369,10 +375,12 @@ final class RpcEndpoint {
         data.isMissingNode() ? "" : url.redact(data.toString()));
   }
 
-  private RpcException backOff(String method, Duration pause) {
+  private RpcException backOff(String method, Duration pause, HttpResponse<?> response) {
     Duration capped = pause.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause;
-    if (!isProxy()) {
-      target.limiter().pause(capped);
+    if (!isProxy() && response.statusCode() == UNAVAILABLE) {
+      target.limiter().pauseAll(capped);
+    } else if (!isProxy()) {
+      target.limiter().pause(method, capped, ResponseHeaders.isMethodExhausted(response.headers()));
     }
     return rateLimited(method, capped);
   }

@@ -39,6 +39,7 @@ public final class RpcException extends IOException {
   private final String data;
   private final Duration retryAfter;
   private int httpStatus;
+  private boolean isDeferred;
 
   public RpcException(String message, int code) {
     this(message, code, message, "");
@@ -113,6 +114,20 @@ public final class RpcException extends IOException {
   @Deprecated(since = "0.3.0")
   public String said() {
     return detail();
+  }
+
+  /// A call that was not made, to stay within a rate limit.
+  static RpcException deferred(String message, Duration wait) {
+    var deferred = new RpcException(message, wait);
+    deferred.isDeferred = true;
+    return deferred;
+  }
+
+  /// Whether the client itself put the call off, to stay within the server's rate limit. That is no
+  /// fault of the server.
+  @API(status = API.Status.INTERNAL)
+  public boolean isDeferred() {
+    return isDeferred;
   }
 
   /// Whether a search of the transaction history failed because the node has none: with Agave's own

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.rpc.RateLimiter.Caller;
 
@@ -42,6 +45,56 @@ final class RateLimiterTest {
       long _ = second < 10 ? 0 : permits("a", Caller.ORDINARY);
       nowNs += 1_000_000_000L;
     }
+  }
+
+  @Test
+  void spreadsAPollersCallsOverTheLimitThatTheServerStates() {
+    limiter.onMethodLimit("a", 10);
+    List<Long> callsMs = new ArrayList<>();
+    for (; nowNs < 12_000_000_000L; nowNs += 50_000_000) {
+      if (limiter.tryAcquire("a", Caller.ORDINARY).isZero()) {
+        callsMs.add(nowNs / 1_000_000);
+      }
+    }
+    assertEquals(LongStream.range(0, 10).map(i -> i * 1_250).boxed().toList(), callsMs);
+    assertEquals(32, permits("b", Caller.ORDINARY));
+  }
+
+  @Test
+  void twoPollersShareOneAllowance() {
+    limiter.onMethodLimit("a", 10);
+    long byProxy = 0;
+    long own = 0;
+    for (int step = 0; step < 500; step++, nowNs += 200_000_000) {
+      own += permits("a", Caller.ORDINARY);
+      byProxy += step % 10 == 0 && limiter.tryAcquire("a", Caller.PROXY).isZero() ? 1 : 0;
+    }
+    assertTrue(byProxy >= 45 && own >= 20 && byProxy + own <= 90, byProxy + " and " + own);
+  }
+
+  @Test
+  void anotherProviderIsLimitedOnlyWhereItStatesALimit() {
+    var provider = new RateLimiter(false, () -> nowNs);
+    provider.onMethodLimit("a", 1);
+    for (int i = 0; i < 500; i++) {
+      assertEquals(i == 0, provider.tryAcquire("a", Caller.ORDINARY).isZero());
+      assertEquals(Duration.ZERO, provider.tryAcquire("a", Caller.PROXY));
+      assertEquals(Duration.ZERO, provider.tryAcquire("b", Caller.ORDINARY));
+    }
+  }
+
+  @Test
+  void aRefusalPausesOtherMethodsOnlyIfTheLimitIsTheEndpoints() {
+    Duration pause = Duration.ofSeconds(10);
+    limiter.pause("a", pause, false);
+    limiter.pause("b", pause, true);
+    assertEquals(pause, limiter.remainingPause("a"));
+    assertEquals(Duration.ZERO, limiter.remainingPause("c"));
+    limiter.pause("c", pause, false);
+    assertEquals(pause, limiter.remainingPause("d"));
+    nowNs += pause.toNanos();
+    limiter.pause("a", pause, false);
+    assertEquals(Duration.ZERO, limiter.remainingPause("d"));
   }
 
   @Test

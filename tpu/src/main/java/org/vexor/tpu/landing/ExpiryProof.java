@@ -12,10 +12,12 @@ package org.vexor.tpu.landing;
 ///    covers the 300 blocks of the RPC node's status cache. The series begins at a slot at which
 ///    the lifetime was valid: a transaction can have landed at most 150 blocks before that, and not
 ///    at all if its nonce was unused.
+/// 4. **No sign of it** is in the transaction history, a simulation or the received blocks. Some
+///    RPC servers keep fewer recent statuses than Agave.
 ///
-/// A null from the transaction history proves nothing, since Agave also returns it for a hole or an
-/// error in its storage. Each response carries its own slot, so the steps may come from different
-/// RPC nodes. Not thread-safe.
+/// A null from the transaction history proves nothing alone, since Agave also returns it for a hole
+/// or an error in its storage. Each response carries its own slot, so the steps may come from
+/// different RPC nodes. Not thread-safe.
 final class ExpiryProof {
   /// Two leader windows, which a fork that the cluster skips is assumed not to outlast.
   static final int FORK_MARGIN_SLOTS = 8;

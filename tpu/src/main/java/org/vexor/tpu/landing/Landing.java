@@ -266,6 +266,12 @@ public final class Landing implements AutoCloseable {
     return service.submit(request);
   }
 
+  /// See [SendTransactionService#onAlreadyProcessed].
+  @API(status = API.Status.INTERNAL)
+  public void onAlreadyProcessed(Signature signature) {
+    service.onAlreadyProcessed(signature);
+  }
+
   /// Returns the outcome of a submitted transaction; see [SendTransactionService#outcome].
   public CompletableFuture<TransactionOutcome> outcome(Signature signature) {
     return service.outcome(signature);

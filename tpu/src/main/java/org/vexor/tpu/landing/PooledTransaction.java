@@ -106,6 +106,12 @@ final class PooledTransaction {
   /// Whether the RPC node's transaction history was searched for it.
   boolean wasSearched;
 
+  /// The slot of a block that has it, although the RPC node has returned no status since.
+  long unreportedSlot = ExpiryProof.NO_SLOT;
+
+  /// Whether something other than a status shows that it is in the chain.
+  boolean hasLanded;
+
   /// The highest slot at which its status was null.
   private long nullSlot = ExpiryProof.NO_SLOT;
 
@@ -205,7 +211,7 @@ final class PooledTransaction {
 
   /// Whether it was observed in no block throughout its lifetime.
   boolean isExpired() {
-    return proof.isCompleteAt(observedSlot);
+    return !hasLanded && proof.isCompleteAt(observedSlot);
   }
 
   /// Whether it can no longer land, but may have landed unobserved.
@@ -214,8 +220,10 @@ final class PooledTransaction {
   }
 
   String unobservedReason() {
-    return lifetime.expiryReason()
-        + ", so it can no longer land, but it may have landed earlier"
+    return (hasLanded
+            ? "it appears to have landed, but the RPC node has no status for it"
+            : lifetime.expiryReason()
+                + ", so it can no longer land, but it may have landed earlier")
         + ADVICE;
   }
 

@@ -272,6 +272,13 @@ public final class SendTransactionService implements AutoCloseable {
     return submit(request, /* isAwaited= */ false);
   }
 
+  /// Records that a simulation of a submitted transaction has failed with `AlreadyProcessed`, so
+  /// that it is never reported as expired.
+  @API(status = API.Status.INTERNAL)
+  public void onAlreadyProcessed(Signature signature) {
+    pool.onAlreadyProcessed(signature);
+  }
+
   private Submission submit(SendRequest request, boolean isAwaited) {
     long nowNs = clockNs.getAsLong();
     Optional<SlotEstimate> known =

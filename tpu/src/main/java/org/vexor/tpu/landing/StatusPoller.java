@@ -22,11 +22,21 @@ final class StatusPoller {
 
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
 
+  /// For how long a refusal to search is remembered, which is longer than a rate limit's spacing.
+  private static final long NO_HISTORY_NS = 10_000_000_000L;
+
   private final ClusterRpc rpc;
   private final StatusCache statusCache;
   private final TransactionPool pool;
   private final LifetimeChecker lifetimeChecker;
   private long heightDueNs;
+  private long noHistoryUntilNs;
+
+  /// Under a rate limit, the polls and the searches take turns, since they call the same method.
+  private boolean isSearchNext;
+
+  /// Whether the RPC node has returned statuses in the current [#poll].
+  private boolean hasStatuses;
 
   /// The slot and the block height of one block.
   private record Height(long slot, long blockHeight) {}
@@ -45,6 +55,7 @@ final class StatusPoller {
     this.pool = pool;
     lifetimeChecker = new LifetimeChecker(rpc);
     heightDueNs = nowNs;
+    noHistoryUntilNs = nowNs;
   }
 
   /// Polls the signature statuses, and then runs the other steps. If one of those fails, for
@@ -52,7 +63,8 @@ final class StatusPoller {
   ///
   /// @throws RpcException the first failure
   void poll(long nowNs) throws RpcException {
-    pollStatuses(nowNs);
+    hasStatuses = false;
+    boolean isDeferred = !isSearchNext && !run(this::pollStatuses, nowNs);
     // While no transaction is waiting for inclusion, postpone the block height request. Most
     // transactions then land before that request is due.
     if (!pool.hasPending()) {
@@ -63,10 +75,9 @@ final class StatusPoller {
         List.<PollStep>of(
             atNs -> lifetimeChecker.poll(pool.awaitedLifetimes(), atNs, pool),
             this::pollBlockHeight,
-            this::reportExpired,
-            this::searchHistory)) {
+            this::search)) {
       try {
-        step.run(nowNs);
+        isDeferred |= !run(step, nowNs);
       } catch (RpcException e) {
         failures.add(e);
       }
@@ -74,8 +85,21 @@ final class StatusPoller {
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    if (!lifetimeChecker.isFailing()) {
+    if (!lifetimeChecker.isFailing() && (hasStatuses || !isDeferred)) {
       pool.onResponse(nowNs);
+    }
+  }
+
+  /// Returns false if the client has deferred a request, which is no failure.
+  private static boolean run(PollStep step, long nowNs) throws RpcException {
+    try {
+      step.run(nowNs);
+      return true;
+    } catch (RpcException e) {
+      if (!e.isDeferred()) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -86,6 +110,8 @@ final class StatusPoller {
         return;
       }
       pool.onStatuses(signatures, statusCache.refresh(signatures, false), nowNs);
+      hasStatuses = true;
+      isSearchNext = true;
     }
   }
 
@@ -108,7 +134,18 @@ final class StatusPoller {
     pool.onBlockHeight(height.slot(), height.blockHeight());
   }
 
-  /// Reports the transactions whose [ExpiryProof] is complete, if their statuses are still null
+  private void search(long nowNs) throws RpcException {
+    try {
+      reportExpired(nowNs);
+      searchHistory(nowNs);
+      isSearchNext = false;
+    } catch (RpcException e) {
+      isSearchNext &= e.isDeferred();
+      throw e;
+    }
+  }
+
+  /// Reports the transactions whose [ExpiryProof] is complete, if the history does not have them
   /// after its end has been finalized.
   private void reportExpired(long nowNs) throws RpcException {
     List<PooledTransaction> candidates = pool.expiryCandidates();
@@ -119,10 +156,11 @@ final class StatusPoller {
     for (List<PooledTransaction> batch :
         candidates.stream()
             .filter(each -> each.proof.isCompleteAt(finalizedSlot))
-            .gather(Gatherers.windowFixed(StatusCache.MAX_SIGNATURES))
+            .gather(
+                Gatherers.windowFixed(hasHistory(nowNs) ? SEARCH_SIZE : StatusCache.MAX_SIGNATURES))
             .limit(MAX_BATCHES)
             .toList()) {
-      Absent absent = lookUp(batch, false, nowNs);
+      Absent absent = lookUp(batch, nowNs);
       List<PooledTransaction> expired =
           absent.transactions().stream()
               .filter(each -> each.proof.isCompleteAt(absent.slot()))
@@ -133,21 +171,14 @@ final class StatusPoller {
 
   /// Searches the RPC node's transaction history for transactions that may have landed unobserved.
   private void searchHistory(long nowNs) throws RpcException {
-    List<PooledTransaction> batch = pool.nextToSearch(SEARCH_SIZE);
-    try {
-      pool.onNotFound(lookUp(batch, true, nowNs).transactions());
-    } catch (RpcException e) {
-      if (!e.lacksHistory()) {
-        throw e;
-      }
-      pool.onNotFound(batch);
-    }
+    pool.onNotFound(lookUp(pool.nextToSearch(SEARCH_SIZE), nowNs).transactions());
   }
 
-  private Absent lookUp(List<PooledTransaction> batch, boolean searchesHistory, long nowNs)
-      throws RpcException {
+  private Absent lookUp(List<PooledTransaction> batch, long nowNs) throws RpcException {
     List<Signature> signatures = batch.stream().map(each -> each.signature).toList();
-    ClusterRpc.Statuses response = statusCache.refresh(signatures, searchesHistory);
+    ClusterRpc.Statuses response = fetch(signatures, nowNs);
+    hasStatuses |= !batch.isEmpty();
+    isSearchNext &= batch.isEmpty();
     pool.onStatuses(signatures, response, nowNs);
     return new Absent(
         response.slot(),
@@ -155,6 +186,23 @@ final class StatusPoller {
             .filter(i -> response.values().get(i).isEmpty())
             .mapToObj(batch::get)
             .toList());
+  }
+
+  /// Searches the history, or only the recent statuses if the RPC node has no history.
+  private ClusterRpc.Statuses fetch(List<Signature> signatures, long nowNs) throws RpcException {
+    try {
+      return statusCache.refresh(signatures, hasHistory(nowNs));
+    } catch (RpcException e) {
+      if (!e.lacksHistory()) {
+        throw e;
+      }
+      noHistoryUntilNs = nowNs + NO_HISTORY_NS;
+      return statusCache.refresh(signatures, false);
+    }
+  }
+
+  private boolean hasHistory(long nowNs) {
+    return nowNs - noHistoryUntilNs >= 0;
   }
 
   /// Returns a suffix for the expiry reason if the fee payer has no lamports, or else an empty

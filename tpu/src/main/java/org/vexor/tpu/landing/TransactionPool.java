@@ -178,6 +178,14 @@ final class TransactionPool {
     return entry != null && endExpired(entry, "reported by the caller");
   }
 
+  /// Rules out the expiry of a tracked transaction.
+  synchronized void onAlreadyProcessed(Signature signature) {
+    PooledTransaction entry = entries.get(signature);
+    if (entry != null) {
+      entry.hasLanded = true;
+    }
+  }
+
   synchronized void close() {
     List.copyOf(entries.values())
         .forEach(entry -> end(entry, EndReason.CLOSED, "the sender was closed"));
@@ -226,6 +234,10 @@ final class TransactionPool {
       while (entry.inclusion.filter(block -> isDropped(block.slot(), chain)).isPresent()) {
         dropInclusion(entry);
       }
+      entry.hasLanded |=
+          chain.isSettled(entry.unreportedSlot)
+              && !chain.skips(entry.unreportedSlot)
+              && !blocks.isSkipped(entry.unreportedSlot);
       if (!endIfFinished(entry, chain, nowNs)) {
         updateRetries(entry, nowNs);
         if (entry.reported.isEmpty()) {
@@ -342,6 +354,7 @@ final class TransactionPool {
     if (entry.isConfirmed() && slot >= block.slot() + STATUS_CACHE_SLOTS) {
       onStatus(entry, new SignatureStatus(block.slot(), block.error(), "finalized", 0), nowNs);
     } else if (!entry.isConfirmed() && slot >= block.slot() + replaySlots) {
+      entry.unreportedSlot = block.slot();
       dropInclusion(entry);
       updateRetries(entry, nowNs);
     }

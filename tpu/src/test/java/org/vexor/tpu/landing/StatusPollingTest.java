@@ -76,7 +76,39 @@ final class StatusPollingTest extends SendTransactionFixture {
     advanceSlots(200);
     failingMethod = "";
     advanceSlots(1);
+    assertEquals(Map.of(EndReason.EXPIRED, 64L), endings());
+    advanceSlots(6);
     assertEquals(Map.of(EndReason.EXPIRED, (long) POOL_SIZE), endings());
+  }
+
+  @Test
+  void aStatusThatOnlyTheHistoryHasRulesOutExpiry() {
+    archivedStatuses.put(submit(newRequest()), status(slot - 50, "finalized"));
+    advanceSlots(220);
+    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
+  }
+
+  @Test
+  void aFailedSearchIsRetriedBeforeTheVerdict() {
+    maxSearchSize = 0;
+    historyErrorCode = -32603;
+    submit(newRequest());
+    advanceSlots(260);
+    assertEquals(Map.of(), endings());
+    maxSearchSize = 16;
+    advanceSlots(1);
+    assertEquals(Map.of(EndReason.EXPIRED, 1L), endings());
+  }
+
+  @Test
+  void withoutAHistoryASimulationOrAReceivedBlockRulesOutExpiry() {
+    rpcHasHistory = false;
+    submit(newRequest());
+    service.onAlreadyProcessed(submit(newRequest()));
+    service.onBlock(slot + 1, slot, List.of(submit(newRequest())));
+    advanceSlots(1);
+    advanceBlocks(220);
+    assertEquals(Map.of(EndReason.EXPIRED, 1L, EndReason.NO_HISTORY, 2L), endings());
   }
 
   @Test

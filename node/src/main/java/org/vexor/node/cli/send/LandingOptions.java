@@ -122,9 +122,9 @@ public final class LandingOptions {
 
   /// Runs the preflight check on transactions, unless `--skip-preflight` is set.
   ///
-  /// @return the statuses of those that turn out to have landed before
-  Map<Signature, SignatureStatus> preflight(ClusterRpc clusterRpc, List<byte[]> transactions)
-      throws UserException {
+  /// @return those that turn out to have landed before, with their statuses if those are known
+  Map<Signature, Optional<SignatureStatus>> preflight(
+      ClusterRpc clusterRpc, List<byte[]> transactions) throws UserException {
     return skipsPreflight ? Map.of() : PreflightErrors.check(clusterRpc, transactions);
   }
 

@@ -26,15 +26,15 @@ final class PreflightErrors {
   private static final Set<String> FEE_ERRORS =
       Set.of("AccountNotFound", "InsufficientFundsForFee");
 
-  private final Map<Signature, SignatureStatus> landed = new ConcurrentHashMap<>();
+  private final Map<Signature, Optional<SignatureStatus>> landed = new ConcurrentHashMap<>();
 
   private PreflightErrors() {}
 
   /// Checks well-formed transactions concurrently.
   ///
-  /// @return the statuses of those that need no simulation, since they have landed before
+  /// @return those that have landed before, with their statuses if the history has them
   /// @throws UserException for the first one whose request or simulation fails
-  static Map<Signature, SignatureStatus> check(ClusterRpc rpc, List<byte[]> transactions)
+  static Map<Signature, Optional<SignatureStatus>> check(ClusterRpc rpc, List<byte[]> transactions)
       throws UserException {
     var checks = new PreflightErrors();
     var eager = new ClusterRpc(rpc.client().failFastOnRateLimit());
@@ -106,7 +106,10 @@ final class PreflightErrors {
       return failure;
     }
     // A refusal must not hide that the transaction has landed: the user might sign another.
-    if (error.equals("AlreadyProcessed") || findInHistory(rpc, signature)) {
+    if (error.equals("AlreadyProcessed")) {
+      landed.put(signature, Optional.empty());
+    }
+    if (findInHistory(rpc, signature) || landed.containsKey(signature)) {
       return Optional.empty();
     }
     if (!error.equals("BlockhashNotFound")) {
@@ -121,7 +124,7 @@ final class PreflightErrors {
     try {
       Optional<SignatureStatus> status =
           rpc.signatureStatuses(List.of(signature), true).values().getFirst();
-      status.ifPresent(found -> landed.put(signature, found));
+      status.ifPresent(_ -> landed.put(signature, status));
       return status.isPresent();
     } catch (RpcException e) {
       if (e.lacksHistory()) {

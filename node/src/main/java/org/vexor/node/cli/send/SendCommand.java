@@ -56,6 +56,8 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
   /// before sending only for this many transactions.
   private static final int MAX_HISTORY_SEARCH = 16;
 
+  private static final int BLOCKHASH_SLOTS = 150;
+
   @Spec private CommandSpec spec;
 
   @Parameters(
@@ -197,16 +199,21 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
     }
     SendOptions sendOptions = landingOptions.sendOptions();
     // Simulate all transactions first, so that none has been sent if one of them is refused.
-    landedStatuses.putAll(
+    Map<Signature, Optional<SignatureStatus>> processed =
         landingOptions.preflight(
             rpc,
             IntStream.range(0, signatures.size())
                 .filter(i -> !landedStatuses.containsKey(signatures.get(i)))
                 .mapToObj(i -> parsedTransactions.get(i).bytes())
-                .toList()));
+                .toList());
+    processed.forEach(
+        (signature, status) -> status.ifPresent(found -> landedStatuses.put(signature, found)));
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
-    // as the latest blockhash.
-    long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
+    // as the latest blockhash. The RPC node that returns it may be behind the sender's own slot.
+    long lastValidSlot =
+        Math.max(
+            new TransferCommand.BlockhashCache(rpc).current().lastValidSlot(),
+            landing.plan().estimate().map(now -> now.latest() + BLOCKHASH_SLOTS).orElse(0L));
     for (int i = 0; i < parsedTransactions.size(); i++) {
       Signature signature = signatures.get(i);
       SignatureStatus status = landedStatuses.get(signature);
@@ -215,6 +222,9 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
         landing.landedBefore(signature, status);
       } else {
         landing.submit(signature, parsedTransactions.get(i).bytes(), lastValidSlot);
+        if (status == null && processed.containsKey(signature)) {
+          landing.onAlreadyProcessed(signature);
+        }
       }
     }
     while (landing.unconfirmedCount() > 0) {

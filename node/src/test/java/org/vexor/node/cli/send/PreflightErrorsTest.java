@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -101,7 +102,13 @@ final class PreflightErrorsTest {
     assertEquals(300, acceptedCount.get(), "no request may time out and be repeated");
   }
 
-  private static Map<Signature, SignatureStatus> check(
+  @Test
+  void alreadyProcessedIsEvidenceOfLandingEvenWithoutAStatus() throws Exception {
+    var node = node(_ -> "AlreadyProcessed", JsonNodeFactory.instance.nullNode());
+    assertEquals(List.of(Optional.empty()), List.copyOf(check(node, transfer(1)).values()));
+  }
+
+  private static Map<Signature, Optional<SignatureStatus>> check(
       RpcClient.Handler node, byte[]... transactions) throws UserException {
     try (var client = RpcClient.inProcess(RpcUrl.parse("localhost"), node)) {
       return PreflightErrors.check(new ClusterRpc(client), List.of(transactions));
@@ -172,8 +179,10 @@ final class PreflightErrorsTest {
   void aTransactionThatLandedLongAgoIsNotRefused() throws Exception {
     JsonNode status =
         JsonNodeFactory.instance.objectNode().put("slot", 7).put("confirmationStatus", "finalized");
-    Map<Signature, SignatureStatus> landed =
+    Map<Signature, Optional<SignatureStatus>> landed =
         check(node(_ -> "BlockhashNotFound", status), transfer(1));
-    assertEquals(List.of(7L), landed.values().stream().map(SignatureStatus::slot).toList());
+    assertEquals(
+        List.of(7L),
+        landed.values().stream().flatMap(Optional::stream).map(SignatureStatus::slot).toList());
   }
 }
