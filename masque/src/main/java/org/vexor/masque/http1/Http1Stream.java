@@ -17,6 +17,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.internal.HalfClosedSocket;
 import org.vexor.masque.internal.ResetOnClose;
 
 /// Presents an HTTP/1.1 connection as a request stream. A TCP tunnel (plain CONNECT) can be
@@ -84,6 +85,8 @@ class Http1Stream implements RequestStream {
     isInputOpen = false;
     if (!isOutputOpen) {
       closeWhenSent();
+    } else if (allowsHalfClosure) {
+      HalfClosedSocket.closeWhenAbandoned(channel);
     }
   }
 

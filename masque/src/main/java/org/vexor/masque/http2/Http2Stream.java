@@ -28,6 +28,7 @@ import org.vexor.masque.http.StreamListener;
 final class Http2Stream implements ServerStream {
   private final Http2StreamChannel channel;
   private Optional<StreamListener> listener = Optional.empty();
+  private Runnable onSuccess = () -> {};
   private boolean isOutputOpen = true;
   private boolean isResetRequested;
   private boolean responded;
@@ -42,6 +43,11 @@ final class Http2Stream implements ServerStream {
 
   void listener(StreamListener newListener) {
     listener = Optional.of(newListener);
+  }
+
+  /// Sets a task that runs if the request gets a successful response.
+  void onSuccess(Runnable task) {
+    onSuccess = task;
   }
 
   Optional<StreamListener> listener() {
@@ -69,6 +75,9 @@ final class Http2Stream implements ServerStream {
       throw new IllegalStateException("the response was already sent");
     }
     responded = true;
+    if (head.isSuccess()) {
+      onSuccess.run();
+    }
     if (isOutputOpen && channel.isActive()) {
       isOutputOpen = !last;
       var _ =

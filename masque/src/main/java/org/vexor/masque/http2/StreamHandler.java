@@ -39,8 +39,11 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     return new StreamHandler(connection, channel) {
       @Override
       void headers(Http2HeadersFrame frame) {
-        stream()
-            .listener(requestHandler.request(stream(), HeaderSections.request(frame.headers())));
+        RequestHead head = HeaderSections.request(frame.headers());
+        if (head.method().equals(RequestHead.CONNECT)) {
+          stream().onSuccess(connection::onTunnelGranted);
+        }
+        stream().listener(requestHandler.request(stream(), head));
       }
 
       @Override
@@ -189,6 +192,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof Http2ResetFrame reset) {
+      connection.onReset();
       readRemainingFrames(() -> onReset(reset.errorCode()));
     } else if (event instanceof Http2GoAwayFrame) {
       onGoAway();
@@ -207,6 +211,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     LOG.log(System.Logger.Level.DEBUG, () -> "exception on stream " + context.channel(), cause);
+    connection.onReset();
     var _ = context.close();
   }
 

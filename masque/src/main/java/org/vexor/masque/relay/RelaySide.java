@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
@@ -32,45 +33,66 @@ final class RelaySide implements StreamListener {
   /// Covers the megabytes that socket buffers and stream windows can hold.
   private static final long MAX_LINGER_SECONDS = 600;
 
+  private enum State {
+    OPEN,
+    FIN_RECEIVED,
+    FIN_SENT,
+
+    /// The peer has stopped reading, and may still send.
+    STOPPED,
+
+    /// The peer has sent its FIN, and stopped reading.
+    GONE,
+
+    /// A FIN has passed in both directions.
+    FINISHED,
+    RESET
+  }
+
   private final RequestStream stream;
   private final StreamError error;
   private final RelaySide near;
   private final RelaySide other;
-  private final TcpRelay.Outcome outcome;
 
-  /// Whether reading from the other stream is paused until this stream is writable again.
-  private boolean isBackPressured;
+  /// Whether the stream is a TCP connection, so that no further relay follows.
+  private final boolean isSocket;
 
-  /// Whether this stream's peer has stopped reading.
-  private boolean isStopped;
+  /// Present on the near side, until the outcome is reported.
+  private Optional<TcpRelay.Outcome> outcome = Optional.empty();
 
-  private boolean isFinReceived;
-  private boolean isFinSent;
-  private boolean isReset;
-  private boolean isReported;
+  private State state = State.OPEN;
   private Optional<Future<?>> linger = Optional.empty();
   private long bytesWritten;
   private long bytesRead;
 
-  /// When the slowest reader would have all bytes that were written, within [#MAX_DELIVERY_NS].
-  private long deliveredByNs = System.nanoTime();
+  /// For how long after `writtenNs` the slowest reader would still be reading, within
+  /// [#MAX_DELIVERY_NS].
+  private long deliveryNs;
+
+  private long writtenNs;
 
   /// Creates the near side, which reports the outcome, and its [#other] side.
   ///
   /// @param error resets `stream` if `far` fails
-  RelaySide(RequestStream stream, StreamError error, RequestStream far, TcpRelay.Outcome outcome) {
+  RelaySide(
+      RequestStream stream,
+      StreamError error,
+      RequestStream far,
+      boolean isFarASocket,
+      TcpRelay.Outcome outcome) {
     this.stream = stream;
     this.error = error;
-    this.outcome = outcome;
+    this.outcome = Optional.of(outcome);
+    isSocket = false;
     near = this;
-    other = new RelaySide(far, this);
+    other = new RelaySide(far, isFarASocket, this);
   }
 
-  private RelaySide(RequestStream stream, RelaySide near) {
+  private RelaySide(RequestStream stream, boolean isSocket, RelaySide near) {
     this.stream = stream;
+    this.isSocket = isSocket;
     this.near = near;
     error = StreamError.CONNECT;
-    outcome = near.outcome;
     other = near;
   }
 
@@ -92,16 +114,17 @@ final class RelaySide implements StreamListener {
   }
 
   private boolean isSending() {
-    return !isStopped && !isFinSent && stream.isOpen();
+    return (state == State.OPEN || state == State.FIN_RECEIVED) && stream.isOpen();
   }
 
   private void write(ByteBuf bytes) {
     if (isSending()) {
       bytesWritten += bytes.readableBytes();
-      long nowNs = System.nanoTime();
+      long nowNs = nowNs();
       long readNs =
           TimeUnit.SECONDS.toNanos(bytes.readableBytes()) / SLOWEST_READER_BYTES_PER_SECOND;
-      deliveredByNs = nowNs + Math.min(MAX_DELIVERY_NS, remainingDeliveryNs(nowNs) + readNs);
+      deliveryNs = Math.min(MAX_DELIVERY_NS, remainingDeliveryNs(nowNs) + readNs);
+      writtenNs = nowNs;
       stream.write(bytes);
     } else {
       bytes.release();
@@ -116,32 +139,44 @@ final class RelaySide implements StreamListener {
   private void flush() {
     stream.flush();
     if (isSending() && !stream.isWritable()) {
-      isBackPressured = true;
       other.run(() -> other.stream.setReading(false));
     }
   }
 
   @Override
   public void writable() {
-    if (isBackPressured && !isReset) {
-      isBackPressured = false;
+    if (state != State.RESET) {
       other.run(() -> other.stream.setReading(true));
     }
   }
 
   @Override
   public void finished() {
-    if (!isFinReceived && !isReset) {
-      isFinReceived = true;
+    State next =
+        switch (state) {
+          case OPEN -> State.FIN_RECEIVED;
+          case FIN_SENT -> State.FINISHED;
+          case STOPPED -> State.GONE;
+          case FIN_RECEIVED, GONE, FINISHED, RESET -> state;
+        };
+    if (next != state) {
+      state = next;
       other.run(other::finish);
-      endIfDone("finished");
+      enter(state, "finished");
     }
   }
 
   private void finish() {
-    isFinSent = true;
-    stream.finish();
-    endIfDone("finished");
+    if (state != State.RESET) {
+      // Before the call, which can close the stream.
+      state = isFinReceived() ? State.FINISHED : State.FIN_SENT;
+      stream.finish();
+      enter(state, "finished");
+    }
+  }
+
+  private boolean isFinReceived() {
+    return state == State.FIN_RECEIVED || state == State.GONE || state == State.FINISHED;
   }
 
   /// The other side's bytes are discarded from now on, since a blocked writer might never read.
@@ -151,9 +186,10 @@ final class RelaySide implements StreamListener {
   }
 
   private void stopSending(String reason) {
-    isStopped = true;
-    writable();
-    endIfDone(reason);
+    if (state == State.OPEN || state == State.FIN_RECEIVED) {
+      writable();
+      enter(state == State.OPEN ? State.STOPPED : State.GONE, reason);
+    }
   }
 
   @Override
@@ -164,17 +200,18 @@ final class RelaySide implements StreamListener {
 
   @Override
   public void closed() {
-    if (isFinReceived) {
+    if (isFinReceived()) {
       stopSending("closed");
     } else {
       fail("closed");
     }
   }
 
-  private void endIfDone(String reason) {
-    if (isFinReceived && isFinSent) {
+  private void enter(State next, String reason) {
+    state = next;
+    if (next == State.FINISHED) {
       end("finished", false);
-    } else if (isFinReceived && isStopped) {
+    } else if (next == State.GONE) {
       if (this == near) {
         end(reason, false);
       }
@@ -189,11 +226,11 @@ final class RelaySide implements StreamListener {
   /// of bytes. A program that only writes has been sent few bytes and is told soon. A program that
   /// reads sees the FIN.
   private void lingerAndStopReceiving() {
-    if (isFinReceived || isReset || linger.isPresent()) {
+    if (state != State.FIN_SENT || linger.isPresent()) {
       return;
     }
-    if (stream instanceof SocketStream) {
-      stream.stopReceiving(error); // this is the last relay
+    if (isSocket) {
+      stream.stopReceiving(error);
       return;
     }
     linger =
@@ -201,7 +238,13 @@ final class RelaySide implements StreamListener {
             TimeUnit.SECONDS.toNanos(lingerSeconds(bytesWritten)),
             () -> {
               end("closed", this == near);
-              stream.stopReceiving(error);
+              // Over HTTP/1.1 only a reset tells the peer at once. So few bytes have reached it.
+              if (stream.version() == HttpVersion.HTTP_1_1
+                  && bytesWritten < SLOWEST_READER_BYTES_PER_SECOND) {
+                stream.abort(error);
+              } else {
+                stream.stopReceiving(error);
+              }
             });
   }
 
@@ -211,28 +254,29 @@ final class RelaySide implements StreamListener {
   }
 
   private void fail(String reason) {
-    isStopped = true;
-    if (!isReset) {
-      isReset = true;
+    if (state != State.RESET) {
+      state = State.RESET;
       other.run(other::reset);
       end(reason, this != near);
     }
   }
 
   private void reset() {
-    if (!isReset) {
-      isReset = true;
+    if (state != State.RESET) {
+      state = State.RESET;
       stream.flush();
       // Discarding would let an upload to the failed peer seem to succeed.
       stream.setReading(false);
-      var _ =
-          schedule(
-              remainingDeliveryNs(System.nanoTime()) + RESET_DELAY_NS, () -> stream.abort(error));
+      var _ = schedule(remainingDeliveryNs(nowNs()) + RESET_DELAY_NS, () -> stream.abort(error));
     }
   }
 
   private long remainingDeliveryNs(long nowNs) {
-    return Math.max(0, deliveredByNs - nowNs);
+    return deliveryNs == 0 ? 0 : Math.max(0, deliveryNs - (nowNs - writtenNs));
+  }
+
+  private long nowNs() {
+    return stream.eventLoop().ticker().nanoTime();
   }
 
   /// An event loop that shuts down closes its channels instead, which resets the unfinished ones.
@@ -248,9 +292,8 @@ final class RelaySide implements StreamListener {
   }
 
   private void report(String reason, boolean hasFarSideFailed) {
-    if (!isReported) {
-      isReported = true;
-      outcome.over(reason, hasFarSideFailed, bytesRead, bytesWritten);
-    }
+    Optional<TcpRelay.Outcome> unreported = outcome;
+    outcome = Optional.empty();
+    unreported.ifPresent(each -> each.over(reason, hasFarSideFailed, bytesRead, bytesWritten));
   }
 }

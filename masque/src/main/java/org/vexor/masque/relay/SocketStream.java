@@ -17,6 +17,7 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.internal.HalfClosedSocket;
 import org.vexor.masque.internal.LoopTasks;
 import org.vexor.masque.internal.ResetOnClose;
 
@@ -220,6 +221,7 @@ final class SocketStream implements RequestStream {
           post(listener::finished);
         }
         onInputClosed();
+        HalfClosedSocket.closeWhenAbandoned(channel);
       }
     }
 

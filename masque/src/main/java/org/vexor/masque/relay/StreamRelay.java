@@ -19,7 +19,7 @@ public final class StreamRelay {
   /// @param far the stream towards the target
   /// @param outcome notified when the tunnel ends, on the event loop of the client's stream
   public StreamRelay(RequestStream near, RequestStream far, TcpRelay.Outcome outcome) {
-    this.near = new RelaySide(near, StreamError.CONNECT, far, outcome);
+    this.near = new RelaySide(near, StreamError.CONNECT, far, /* isFarASocket= */ false, outcome);
   }
 
   /// The listener for the client's stream.

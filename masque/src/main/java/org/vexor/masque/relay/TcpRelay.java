@@ -37,7 +37,7 @@ public final class TcpRelay implements StreamListener {
       RequestStream stream, Channel connection, StreamError connectionError, Outcome outcome) {
     this.outcome = outcome;
     socket = new SocketStream(connection, stream.eventLoop());
-    near = new RelaySide(stream, connectionError, socket, this::onEnded);
+    near = new RelaySide(stream, connectionError, socket, /* isFarASocket= */ true, this::onEnded);
     socket.setListener(near.other());
   }
 
