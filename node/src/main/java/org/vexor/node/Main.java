@@ -72,6 +72,8 @@ public final class Main {
     HeapTrimmer.startIfEnabled();
     SoftHeapLimit.startIfEnabled();
     preferLibraryPath();
+    // With the default of 16 KiB, a long RPC response changes threads four times as often.
+    setIfAbsent("jdk.httpclient.bufsize", "65536");
     SystemTrust.install();
     Connector.install(new OutboundRouter(System.getenv()));
     // systemd ends a start that hangs with SIGTERM, which otherwise is an orderly exit.

@@ -207,7 +207,18 @@ public final class Connector {
   ///
   /// @param usesTls false saves loading the trust store, which takes longer than the first requests
   public HttpClient httpClient(boolean usesTls, Duration connectTimeout) {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(connectTimeout);
+    return httpClient(HttpClient.newBuilder(), usesTls, connectTimeout);
+  }
+
+  /// Like [#httpClient(boolean, Duration)], but the client does all its work on one thread, which
+  /// saves waking others. Its body subscribers must not block, so it is not for WebSockets.
+  public HttpClient singleThreadedHttpClient(boolean usesTls, Duration connectTimeout) {
+    return httpClient(HttpClient.newBuilder().executor(Runnable::run), usesTls, connectTimeout);
+  }
+
+  private HttpClient httpClient(
+      HttpClient.Builder builder, boolean usesTls, Duration connectTimeout) {
+    builder.connectTimeout(connectTimeout);
     if (!usesTls) {
       try {
         SSLContext withoutTrust = SSLContext.getInstance("TLS");

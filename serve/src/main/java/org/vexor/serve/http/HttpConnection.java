@@ -29,7 +29,13 @@ import java.util.function.Supplier;
 /// it over.
 final class HttpConnection extends SerialHandler {
   private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());
-  private static final int CHUNK_BYTES = 32 << 10;
+
+  /// Holds most responses whole.
+  private static final int FIRST_CHUNK_BYTES = 64 << 10;
+
+  /// Each chunk costs two thread switches, and each streaming connection holds one.
+  private static final int CHUNK_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() >> 12, FIRST_CHUNK_BYTES, 256 << 10);
 
   private final HttpSite site;
   private final HttpLimits limits;
@@ -143,8 +149,8 @@ final class HttpConnection extends SerialHandler {
     boolean isComplete = false;
     try (body) {
       boolean isOpen = writeAndWait(context, 0, head);
+      byte[] chunk = new byte[FIRST_CHUNK_BYTES];
       while (isOpen && !isComplete) {
-        byte[] chunk = new byte[CHUNK_BYTES];
         int length = body.readNBytes(chunk, 0, chunk.length);
         ByteBuf content = Unpooled.wrappedBuffer(chunk, 0, length);
         boolean isLast = length < chunk.length;
@@ -154,6 +160,7 @@ final class HttpConnection extends SerialHandler {
                 length,
                 isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content));
         isComplete = isOpen && isLast;
+        chunk = isLast || chunk.length == CHUNK_BYTES ? chunk : new byte[CHUNK_BYTES];
       }
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "aborted a streamed response: " + e.getMessage());

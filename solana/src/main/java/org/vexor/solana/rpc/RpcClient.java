@@ -67,7 +67,7 @@ public final class RpcClient implements AutoCloseable {
     mapper = new JsonMapper();
     ids = new AtomicLong();
     HttpClient client =
-        Connector.SYSTEM.httpClient(
+        Connector.SYSTEM.singleThreadedHttpClient(
             shared.targets().stream().anyMatch(target -> target.url().isEncrypted()), timeout);
     failover =
         new Failover(
