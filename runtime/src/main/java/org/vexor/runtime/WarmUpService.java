@@ -55,7 +55,12 @@ final class WarmUpService implements Service {
     node.warmUps.forEach(this::submit);
     submit(
         stop -> {
-          long _ = WarmUp.run(node.config.threading, stop);
+          Sha256Lanes.calibrate(stop);
+          // Real shreds compile the same code, and need the CPU time, above all after a restart.
+          long _ =
+              WarmUp.run(
+                  node.config.threading,
+                  () -> stop.getAsBoolean() || node.receiver().newestSlot() >= 0);
           node.log()
               .named("tvu")
               .log(System.Logger.Level.DEBUG, "SHA-256 uses " + Sha256Lanes.selected());
