@@ -3,6 +3,8 @@ package org.vexor.runtime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -21,7 +23,6 @@ import org.vexor.runtime.internal.CpuShortage;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.internal.QueueDelay;
 import org.vexor.runtime.status.BackendRows;
-import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.FormatWatch;
 import org.vexor.runtime.status.TvuRow;
@@ -30,6 +31,7 @@ import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.TvuWatch;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
+import org.vexor.tpu.leader.SlotClock;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
@@ -89,7 +91,8 @@ final class TvuService extends ReportingService {
         new QueueDelay(
             node.environment()::nanoTime,
             receiver::newestSlot,
-            () -> receiver.engine().counters().received());
+            () -> receiver.engine().counters().received(),
+            () -> nominalSlotNs(node));
     addWorkers(node, engines, senders);
     node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
     watch =
@@ -168,7 +171,7 @@ final class TvuService extends ReportingService {
             queueDelay::delayNs,
             () -> queueDrops.getAsLong() + bufferDrops(),
             () -> CpuLimits.read(Path.of("/")));
-    watch.receiveHealth().includeQueues(queueDelay::arrivingSlot, cpu::delay);
+    watch.receiveHealth().includeQueues(queueDelay::arrivingSlot, cpu::problem);
     node.supervisor().everySecond(queueDelay::tick);
     node.supervisor().everySecond(cpu::tick);
     node.supervisor().everySecond(watch::tick);
@@ -180,7 +183,7 @@ final class TvuService extends ReportingService {
     rows.add(
         () ->
             row.status().stream()
-                .map(each -> explain(overload.apply(each, CpuShortage.ADD_CPU), cpu))
+                .map(each -> overload.apply(each, CpuShortage.ADD_CPU))
                 .map(repairShare::apply)
                 .toList());
     node.epochs()
@@ -197,15 +200,14 @@ final class TvuService extends ReportingService {
         + counters.dropped(DropReason.RECEIVE_NO_FRAME);
   }
 
-  private static ComponentStatus explain(ComponentStatus row, CpuShortage cpu) {
-    Problem problem = cpu.explain(new Problem(row.reason(), row.action()));
-    return new ComponentStatus(
-        row.component(),
-        row.state(),
-        problem.reason(),
-        row.performance(),
-        problem.action(),
-        row.metrics());
+  private static long nominalSlotNs(NodeContext node) {
+    OptionalLong slotMs =
+        node.epochs()
+            .map(epochs -> epochs.clusterParameters().slotMs())
+            .orElse(OptionalLong.empty());
+    return slotMs.isPresent()
+        ? TimeUnit.MILLISECONDS.toNanos(slotMs.getAsLong())
+        : SlotClock.DEFAULT_SLOT_NS;
   }
 
   private static List<PacketEngine> engines(NodeContext node) throws ConfigException {

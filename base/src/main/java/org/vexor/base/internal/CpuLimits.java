@@ -44,7 +44,8 @@ public final class CpuLimits {
     Matcher mount =
         (isV1 ? V1_MOUNT : V2_MOUNT).matcher(text(root, Path.of("/proc/self/mountinfo")));
     List<Limit> limits = new ArrayList<>();
-    if (own.find() && mount.find()) {
+    boolean isMember = own.find();
+    while (isMember && limits.isEmpty() && mount.find()) {
       // A container without a cgroup namespace mounts only its own part of the hierarchy.
       Path top = Path.of(mount.group(1));
       for (Path cgroup = Path.of(own.group(1));

@@ -11,9 +11,9 @@ import org.vexor.base.internal.CpuLimits.Limit;
 /// Detects that the receiver is short of CPU time, and whether a cgroup's limit is the cause. One
 /// thread calls [#tick]; the other methods are thread-safe.
 public final class CpuShortage {
-  /// The fix for delayed or dropped shreds, unless [#explain] knows a better one.
+  /// The fix for delayed or dropped shreds, unless a limit is known to be the cause.
   public static final String ADD_CPU =
-      "add CPU: stop other programs, use a faster host, or spread the work over more cores with"
+      "add CPU: raise any CPU limit, stop other programs, or spread the work over more cores with"
           + " --threads dedicated, --verify-threads N or --receive-threads N";
 
   private static final String RAISE_LIMIT =
@@ -22,30 +22,28 @@ public final class CpuShortage {
 
   private static final long MAX_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// A problem needs this many delayed ticks among the last ten, so that one pause is none.
-  private static final int MIN_DELAYED_TICKS = 3;
+  /// A problem needs a shortage in this many of the last ten ticks, so that one pause is none.
+  private static final int MIN_SHORT_TICKS = 3;
 
   private static final int TICK_MASK = (1 << 10) - 1;
 
   /// A limit is the cause if it throttled at least one period in this many.
   private static final int THROTTLED_PERIOD_RATIO = 10;
 
-  /// As long as the TVU's row reports a drop.
-  private static final int THROTTLING_TICKS = 60;
-
   private final LongSupplier delayNs;
   private final LongSupplier drops;
   private final Supplier<List<Limit>> limits;
   private List<Limit> previousLimits = List.of();
   private long previousDrops;
-  private int delayedTickBits;
-  private int ticksSinceThrottling;
-  private volatile Optional<Problem> delay = Optional.empty();
-  private volatile Optional<String> throttling = Optional.empty();
+  // One bit for each of the last ten ticks.
+  private int lateOrLossyTicks;
+  private int shortTicks;
+
+  private volatile Optional<Problem> problem = Optional.empty();
 
   /// @param delayNs supplies the [QueueDelay]
   /// @param drops supplies the number of packets that were dropped at a full queue
-  /// @param limits called only while shreds are delayed or dropped
+  /// @param limits called only if shreds were recently delayed or dropped
   public CpuShortage(LongSupplier delayNs, LongSupplier drops, Supplier<List<Limit>> limits) {
     this.delayNs = delayNs;
     this.drops = drops;
@@ -56,54 +54,55 @@ public final class CpuShortage {
   public void tick() {
     long waitNs = delayNs.getAsLong();
     boolean isDelayed = waitNs >= MAX_DELAY_NS;
-    delayedTickBits = (delayedTickBits << 1 | (isDelayed ? 1 : 0)) & TICK_MASK;
-    if (++ticksSinceThrottling > THROTTLING_TICKS) {
-      throttling = Optional.empty();
-    }
     long dropsNow = drops.getAsLong();
-    if (isDelayed || dropsNow > previousDrops) {
-      findThrottling(limits.get());
-    }
+    boolean isDropping = dropsNow > previousDrops;
     previousDrops = dropsNow;
-    if (Integer.bitCount(delayedTickBits) < MIN_DELAYED_TICKS) {
-      delay = Optional.empty();
-    } else if (isDelayed) {
-      String reason =
-          String.format(Locale.ROOT, "shreds waited about %.1f s for the CPU", waitNs / 1e9);
-      delay = Optional.of(new Problem(reason, ADD_CPU));
+    lateOrLossyTicks = record(lateOrLossyTicks, isDelayed || isDropping);
+    List<Limit> current = lateOrLossyTicks == 0 ? List.of() : limits.get();
+    Optional<Limit> throttling = current.stream().filter(this::hasThrottled).findFirst();
+    previousLimits = current;
+    // A small buffer overflows before its shreds have waited long.
+    boolean isShort = isDelayed || (isDropping && throttling.isPresent());
+    shortTicks = record(shortTicks, isShort);
+    if (Integer.bitCount(shortTicks) < MIN_SHORT_TICKS) {
+      problem = Optional.empty();
+    } else if (isShort) {
+      String effect =
+          isDelayed
+              ? String.format(Locale.ROOT, "shreds waited about %.1f s for the CPU", waitNs / 1e9)
+              : "shreds were dropped at a full buffer";
+      problem =
+          throttling
+              .map(limit -> new Problem(effect + "; " + describe(limit), RAISE_LIMIT))
+              .or(() -> Optional.of(new Problem(effect, ADD_CPU)));
     }
   }
 
-  private void findThrottling(List<Limit> current) {
-    for (Limit limit : current) {
-      Optional<Limit> before =
-          previousLimits.stream().filter(each -> each.cgroup().equals(limit.cgroup())).findAny();
-      long periods = limit.periods() - before.map(Limit::periods).orElse(0L);
-      long throttled = limit.throttledPeriods() - before.map(Limit::throttledPeriods).orElse(0L);
-      if (throttled > 0 && throttled * THROTTLED_PERIOD_RATIO >= periods) {
-        ticksSinceThrottling = 0;
-        throttling =
-            Optional.of(
-                String.format(
-                    Locale.ROOT,
-                    "the node was throttled by the CPU limit of %.2f cores in cgroup %s",
-                    limit.cores(),
-                    limit.cgroup()));
+  private static int record(int tickBits, boolean value) {
+    return (tickBits << 1 | (value ? 1 : 0)) & TICK_MASK;
+  }
+
+  private boolean hasThrottled(Limit now) {
+    for (Limit before : previousLimits) {
+      if (before.cgroup().equals(now.cgroup())) {
+        long throttled = now.throttledPeriods() - before.throttledPeriods();
+        return throttled > 0
+            && throttled * THROTTLED_PERIOD_RATIO >= now.periods() - before.periods();
       }
     }
-    previousLimits = current;
+    return false;
   }
 
-  /// Returns by how much, and why, shreds have been delayed in the last ten seconds.
-  public Optional<Problem> delay() {
-    return delay.map(this::explain);
+  private static String describe(Limit limit) {
+    return String.format(
+        Locale.ROOT,
+        "the node was throttled by the CPU limit of %.2f cores in cgroup %s",
+        limit.cores(),
+        limit.cgroup());
   }
 
-  /// If the problem's fix is [#ADD_CPU] and a limit is the cause, returns one that names the limit.
-  public Problem explain(Problem problem) {
-    return throttling
-        .filter(_ -> problem.action().equals(ADD_CPU))
-        .map(cause -> new Problem(problem.reason() + "; " + cause, RAISE_LIMIT))
-        .orElse(problem);
+  /// Returns how, and why, the receiver has been short of CPU time in the last ten seconds.
+  public Optional<Problem> problem() {
+    return problem;
   }
 }

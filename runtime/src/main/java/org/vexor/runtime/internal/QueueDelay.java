@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.vexor.tpu.leader.SlotClock;
 
 /// Estimates how long shreds wait in the rings, sockets and queues before they are verified.
 ///
@@ -30,18 +29,25 @@ public final class QueueDelay {
   private final LongSupplier clockNs;
   private final LongSupplier newestSlot;
   private final LongSupplier packets;
+  private final LongSupplier nominalSlotNs;
   private final List<AtomicLong> idleTimesNs = new ArrayList<>();
   private long tickNs;
   private long slotAtTick = -1;
   private long packetsAtTick;
-  private double measuredNs = SlotClock.DEFAULT_SLOT_NS;
-  private double measuredSlots = 1;
+  private double measuredNs;
+  private double measuredSlots;
   private volatile long delayNs;
   private volatile long arrivingSlot = -1;
 
   /// @param newestSlot supplies the slot of the newest verified shred, or -1
   /// @param packets supplies the number of packets that were read
-  public QueueDelay(LongSupplier clockNs, LongSupplier newestSlot, LongSupplier packets) {
+  /// @param nominalSlotNs supplies the slot time for a node that has never kept up to measure it
+  public QueueDelay(
+      LongSupplier clockNs,
+      LongSupplier newestSlot,
+      LongSupplier packets,
+      LongSupplier nominalSlotNs) {
+    this.nominalSlotNs = nominalSlotNs;
     this.clockNs = clockNs;
     this.newestSlot = newestSlot;
     this.packets = packets;
@@ -105,7 +111,7 @@ public final class QueueDelay {
   }
 
   private double slotNs() {
-    return measuredNs / measuredSlots;
+    return (measuredNs + (double) nominalSlotNs.getAsLong()) / (measuredSlots + 1);
   }
 
   public long delayNs() {

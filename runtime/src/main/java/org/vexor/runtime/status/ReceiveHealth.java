@@ -165,7 +165,7 @@ public final class ReceiveHealth {
         ? Optional.empty()
         : Optional.of(
             new Problem(
-                "the shreds are %d slots behind the RPC node".formatted(lagSlots),
+                "the shreds are %d slots behind the cluster".formatted(lagSlots),
                 "check the source of the shreds"));
   }
 

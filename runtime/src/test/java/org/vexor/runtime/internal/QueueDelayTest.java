@@ -27,7 +27,8 @@ final class QueueDelayTest {
   private int capacity;
   private int junkPerStep;
 
-  private final QueueDelay delay = new QueueDelay(() -> nowNs, () -> newestSlot, () -> packets);
+  private final QueueDelay delay =
+      new QueueDelay(() -> nowNs, () -> newestSlot, () -> packets, () -> slotNs);
   private final Agent stage =
       delay.watch(
           new Agent() {
@@ -62,6 +63,14 @@ final class QueueDelayTest {
     run(10, SHREDS_PER_STEP, 100);
     assertEquals(0, delay.delayNs());
     assertEquals(newestSlot, delay.arrivingSlot());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 400})
+  void followsTheDelayOfAReceiverThatNeverKeptUp(int slotMs) throws Exception {
+    slotNs = slotMs * 1_000_000L;
+    run(60, SHREDS_PER_STEP, 45);
+    assertEquals(6e9, delay.delayNs(), 1e9);
   }
 
   @Test
