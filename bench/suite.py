@@ -74,7 +74,7 @@ class Benchmark(NamedTuple):
 
 ROUNDS = "--rounds {3|1}"
 CACHE = "--cache target/bench/blocks"
-LOAD = "bench/tvu --warm-up {12|1} --seconds"
+LOAD = "bench/tvu --warm-up {6|1} --seconds"
 STREAMS = "bench/streams --warm-up {50|2} --seconds {12|1} " + ROUNDS
 PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/frame-tx c/udp-echo c/uring-rx c/ping"
 TPU = "rust/tpu-server rust/tpu-client"

@@ -101,7 +101,7 @@ case ${1:-} in
       user_sets SoftMaxHeapSize= || options="$options -XX:SoftMaxHeapSize=400m -Dvexor.heap.adapt=true"
       archive=$archive.zgc
     else
-      # On a small host the compiler competes with verification. Less inlining shortens compilation, but makes a flood costlier.
+      # Mostly a small host, where the compiler competes with verification. Less inlining shortens compilation, but makes a flood costlier.
       options="$options -XX:FreqInlineSize=50"
     fi
     options="$options -XX:TrimNativeHeapInterval=10000"

@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// [PacketEngine].
 ///
 /// A handler may send on any port of the engine and may close ports. It must not call
-/// [PacketEngine#doWork] or [PacketEngine#await].
+/// [PacketEngine#doWork], [PacketEngine#await] or [PacketEngine#close].
 @FunctionalInterface
 @API(status = API.Status.STABLE)
 public interface DatagramHandler {

@@ -36,7 +36,7 @@ public final class TvuBench implements Callable<Integer> {
   private static final int SEARCH_STEPS = 6;
 
   /// A cluster sends nothing until gossip has spread the node's address.
-  private static final long JOIN_MS = 2000;
+  private static final long JOIN_MS = 8000;
 
   @Option(names = "--backend", split = ",", description = "Backends: af_xdp, io_uring, udp")
   private List<String> backends = List.of("af_xdp");
@@ -54,7 +54,7 @@ public final class TvuBench implements Callable<Integer> {
   private int seconds = 8;
 
   @Option(names = "--warm-up", description = "Seconds at mainnet's rate before the measurement")
-  private int warmUp = 12;
+  private int warmUp = 6;
 
   @Option(
       names = "--junk",
