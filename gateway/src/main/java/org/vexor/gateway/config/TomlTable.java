@@ -3,6 +3,7 @@ package org.vexor.gateway.config;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.nio.file.Files;
@@ -328,16 +329,21 @@ public final class TomlTable {
   }
 
   private Optional<Long> number(String key, long max) throws ConfigException {
-    Optional<JsonNode> value = get(key);
+    Optional<JsonNode> value = get(key).map(TomlTable::unquoteInteger);
     if (value.isPresent()
         && !(value.get().canConvertToLong()
             && value.get().canConvertToExactIntegral()
             && value.get().asLong() >= 0
             && value.get().asLong() <= max)) {
-      throw typeError(
-          key, "an integer from 0 to " + max + (value.get().isTextual() ? ", without quotes" : ""));
+      throw typeError(key, "an integer from 0 to " + max);
     }
     return value.map(JsonNode::asLong);
+  }
+
+  private static JsonNode unquoteInteger(JsonNode value) {
+    return value.isTextual() && value.textValue().matches("[0-9]{1,18}")
+        ? LongNode.valueOf(Long.parseLong(value.textValue()))
+        : value;
   }
 
   /// A duration in seconds, which may have a fraction.

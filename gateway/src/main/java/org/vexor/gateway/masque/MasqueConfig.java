@@ -176,7 +176,7 @@ public record MasqueConfig(
         host.orElseThrow(
             () ->
                 new ConfigException(
-                    "no MASQUE proxy address: set --proxy URL, or proxy_host in [masque]"));
+                    "no MASQUE proxy address: set --masque-proxy-host HOST or --proxy URL, or proxy_host in [masque]"));
     if (port < 1 || port > 0xffff) {
       throw new ConfigException("MASQUE proxy port " + port + ": must be between 1 and 65535");
     }

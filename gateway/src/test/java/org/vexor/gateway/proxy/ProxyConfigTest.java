@@ -88,6 +88,8 @@ final class ProxyConfigTest {
           [proxy]\\nlisten = 5                  | proxy.listen is not a quoted string
           [proxy]\\ncores = -1                  | proxy.cores is not an integer
           [proxy]\\nallow = "10.0.0.0/8"        | proxy.allow is not an array
+          [proxy]\\ncores = "-1"                | proxy.cores is not an integer
+          [proxy.limits]\\ntunnels = "0"        | tunnels must be positive
           [proxy]\\nallow = [7]                 | proxy.allow is not an array
           [proxy]\\nallow = ["10.0.0.1/8"]      | bits set beyond
           [proxy]\\ntransports = ["sctp"]       | is not one of udp, tcp

@@ -120,6 +120,8 @@ public final class RunCommand
       }
       addresses.await(startup::setWaitReason);
       proxy.awaitUsable(startup::setWaitReason, ProcessLog.of(messages));
+      // An invalid setting or file of the proxy must end the command before XDP is attached.
+      var _ = proxy.await();
       Optional<VexorNode> started = signals.start(nodeConfig, proxy.usage().hasBoundPorts());
       if (started.isEmpty()) {
         return 0;
