@@ -10,7 +10,6 @@ import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
 import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
 import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
 import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2GoAwayFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
@@ -43,15 +42,6 @@ public final class Http2Connection {
   /// (RFC 9113 §6.9.2).
   private static final int INITIAL_CONNECTION_WINDOW_BYTES = 65_535;
 
-  /// The number of streams that either side may reset per [#RESET_WINDOW_SECONDS] before a server
-  /// closes the connection. Each refused or cancelled tunnel is one.
-  private static final int MAX_RESETS = 50_000;
-
-  /// The same for a client that has not been granted a tunnel, and so may be unauthenticated.
-  private static final int MAX_RESETS_WITHOUT_TUNNEL = 2_000;
-
-  private static final int RESET_WINDOW_SECONDS = 10;
-
   /// Closes any stream that a server opens, because the client disables server push.
   private static final ChannelHandler PUSHED_STREAM_CLOSER =
       new ChannelInitializer<>() {
@@ -82,10 +72,6 @@ public final class Http2Connection {
 
   private long queueHeadSinceNs;
 
-  private int resetLimit = Integer.MAX_VALUE;
-  private int resets;
-  private long resetWindowStartNs = lastReceivedNs;
-
   private Http2Connection(Channel channel) {
     this.channel = channel;
   }
@@ -108,19 +94,24 @@ public final class Http2Connection {
             .connectProtocolEnabled(options.extendedConnect())
             .maxConcurrentStreams(options.streams());
     var connection = new Http2Connection(channel);
-    connection.resetLimit = MAX_RESETS_WITHOUT_TUNNEL;
+    var resets = new ResetLimit();
     var streamHandler =
         new ChannelInitializer<Http2StreamChannel>() {
           @Override
           protected void initChannel(Http2StreamChannel stream) {
-            stream.pipeline().addLast(StreamHandler.server(connection, stream, requestHandler));
+            stream
+                .pipeline()
+                .addLast(
+                    StreamHandler.server(
+                        connection, stream, requestHandler, resets::onTunnelGranted));
           }
         };
     connection.installHandlers(
         Http2FrameCodecBuilder.forServer()
             .initialSettings(localSettings)
-            .encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
-            .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS),
+            .frameLogger(resets)
+            .encoderEnforceMaxRstFramesPerWindow(0, 0)
+            .decoderEnforceMaxRstFramesPerWindow(0, 0),
         streamHandler,
         options);
     return connection;
@@ -293,25 +284,6 @@ public final class Http2Connection {
 
   void streamOpened(StreamHandler stream) {
     openStreams.add(stream);
-  }
-
-  /// Leaves the limit on resets to the codec, whose own cannot change.
-  void onTunnelGranted() {
-    resetLimit = Integer.MAX_VALUE;
-  }
-
-  /// Counts a stream that the peer has reset, or that this side resets for the peer's error.
-  void onReset() {
-    long nowNs = System.nanoTime();
-    if (nowNs - resetWindowStartNs >= TimeUnit.SECONDS.toNanos(RESET_WINDOW_SECONDS)) {
-      resetWindowStartNs = nowNs;
-      resets = 0;
-    }
-    if (resets++ == resetLimit) {
-      var _ = channel.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.ENHANCE_YOUR_CALM));
-      // From the head of the pipeline, since the codec would wait for the open streams.
-      var _ = channel.pipeline().context(Http2FrameCodec.class).close();
-    }
   }
 
   void streamClosed(StreamHandler stream) {

@@ -35,13 +35,16 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   /// Creates the handler for a stream that a client opened, which passes on the client's request.
   static StreamHandler server(
-      Http2Connection connection, Http2StreamChannel channel, RequestHandler requestHandler) {
+      Http2Connection connection,
+      Http2StreamChannel channel,
+      RequestHandler requestHandler,
+      Runnable onTunnelGranted) {
     return new StreamHandler(connection, channel) {
       @Override
       void headers(Http2HeadersFrame frame) {
         RequestHead head = HeaderSections.request(frame.headers());
         if (head.method().equals(RequestHead.CONNECT)) {
-          stream().onSuccess(connection::onTunnelGranted);
+          stream().onSuccess(onTunnelGranted);
         }
         stream().listener(requestHandler.request(stream(), head));
       }
@@ -192,7 +195,6 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof Http2ResetFrame reset) {
-      connection.onReset();
       readRemainingFrames(() -> onReset(reset.errorCode()));
     } else if (event instanceof Http2GoAwayFrame) {
       onGoAway();
@@ -211,7 +213,6 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     LOG.log(System.Logger.Level.DEBUG, () -> "exception on stream " + context.channel(), cause);
-    connection.onReset();
     var _ = context.close();
   }
 

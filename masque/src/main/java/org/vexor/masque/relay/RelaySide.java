@@ -33,6 +33,9 @@ final class RelaySide implements StreamListener {
   /// Covers the megabytes that socket buffers and stream windows can hold.
   private static final long MAX_LINGER_SECONDS = 600;
 
+  /// A closed socket that is sent nothing is detected no sooner after its FIN.
+  private static final long MIN_ABANDONED_SECONDS = 55;
+
   private enum State {
     OPEN,
     FIN_RECEIVED,
@@ -70,6 +73,7 @@ final class RelaySide implements StreamListener {
   private long deliveryNs;
 
   private long writtenNs;
+  private long finSentNs;
 
   /// Creates the near side, which reports the outcome, and its [#other] side.
   ///
@@ -168,6 +172,7 @@ final class RelaySide implements StreamListener {
 
   private void finish() {
     if (state != State.RESET) {
+      finSentNs = nowNs();
       // Before the call, which can close the stream.
       state = isFinReceived() ? State.FINISHED : State.FIN_SENT;
       stream.finish();
@@ -233,14 +238,18 @@ final class RelaySide implements StreamListener {
       stream.stopReceiving(error);
       return;
     }
+    long waitedSeconds = TimeUnit.NANOSECONDS.toSeconds(nowNs() - finSentNs);
+    long seconds = lingerSeconds(bytesWritten);
+    // Over HTTP/1.1, the next relay would take another minute to notice a clean close.
+    boolean resets =
+        stream.version() == HttpVersion.HTTP_1_1
+            && waitedSeconds >= Math.max(seconds, MIN_ABANDONED_SECONDS);
     linger =
         schedule(
-            TimeUnit.SECONDS.toNanos(lingerSeconds(bytesWritten)),
+            TimeUnit.SECONDS.toNanos(Math.max(MIN_LINGER_SECONDS, seconds - waitedSeconds)),
             () -> {
               end("closed", this == near);
-              // Over HTTP/1.1 only a reset tells the peer at once. So few bytes have reached it.
-              if (stream.version() == HttpVersion.HTTP_1_1
-                  && bytesWritten < SLOWEST_READER_BYTES_PER_SECOND) {
+              if (resets) {
                 stream.abort(error);
               } else {
                 stream.stopReceiving(error);
@@ -248,7 +257,7 @@ final class RelaySide implements StreamListener {
             });
   }
 
-  static long lingerSeconds(long bytesWritten) {
+  private static long lingerSeconds(long bytesWritten) {
     return Math.min(
         MAX_LINGER_SECONDS, MIN_LINGER_SECONDS + bytesWritten / SLOWEST_READER_BYTES_PER_SECOND);
   }

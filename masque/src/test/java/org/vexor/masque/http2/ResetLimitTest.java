@@ -1,10 +1,15 @@
 package org.vexor.masque.http2;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.http.FieldLines;
@@ -43,6 +48,21 @@ final class ResetLimitTest {
     }
     assertEquals(staysOpen, serverChannel.isOpen());
     boolean _ = clientChannel.finishAndReleaseAll();
+    boolean _ = serverChannel.finishAndReleaseAll();
+  }
+
+  @Test
+  void malformedRequestsCountToo() {
+    var _ = Http2Connection.server(serverChannel, Http2Options.SERVER, (_, _) -> Unheard.STREAM);
+    ByteBuf frames = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());
+    frames.writeMedium(0).writeByte(Http2FrameTypes.SETTINGS).writeByte(0).writeInt(0);
+    for (int stream = 1; stream < 2 * 2_100; stream += 2) {
+      // END_HEADERS, and the pseudo-header ":method: GET" twice.
+      frames.writeMedium(2).writeByte(Http2FrameTypes.HEADERS).writeByte(4).writeInt(stream);
+      frames.writeShort(0x8282);
+    }
+    boolean _ = serverChannel.writeInbound(frames);
+    assertFalse(serverChannel.isOpen());
     boolean _ = serverChannel.finishAndReleaseAll();
   }
 

@@ -75,18 +75,21 @@ final class RelaySideTest {
 
   @ParameterizedTest
   @CsvSource({
-    "HTTP_3, 100, 2, near stops receiving",
-    "HTTP_1_1, 100, 2, near reset",
-    "HTTP_1_1, 4000000, 252, near stops receiving",
-    "HTTP_2, 10000000, 600, near stops receiving"
+    "HTTP_3, 100, 0, 2, near stops receiving",
+    "HTTP_3, 1000000, 70, 2, near stops receiving",
+    "HTTP_2, 10000000, 0, 600, near stops receiving",
+    "HTTP_1_1, 100, 10, 2, near stops receiving",
+    "HTTP_1_1, 1000000, 70, 2, near reset",
+    "HTTP_1_1, 4000000, 70, 182, near stops receiving"
   })
   void aStreamIsReleasedOnceTheBytesOfAClosedSocketHaveBeenDelivered(
-      HttpVersion http, int length, long seconds, String ending) {
+      HttpVersion http, int length, long secondsUntilClosed, long seconds, String ending) {
     version = http;
     far.data(bytes(length));
     far.finished();
+    assertAfter(secondsUntilClosed * 1_000, "near " + length + " B", "near FIN");
     far.closed();
-    assertAfter(seconds * 1_000 - 1, "near " + length + " B", "near FIN", "near reads");
+    assertAfter(seconds * 1_000 - 1, "near reads");
     assertAfter(1, "over: closed, far", ending);
   }
 
