@@ -63,7 +63,9 @@ final class SignaturePoller {
         failure = Optional.empty();
       }
     } catch (IOException e) {
-      failure = Optional.of(String.valueOf(e.getMessage()));
+      if (!(e instanceof RpcException call && call.isDeferred())) {
+        failure = Optional.of(String.valueOf(e.getMessage()));
+      }
       if (e instanceof RpcException error && error.retryAfter().isPresent()) {
         isRateLimited = true;
         var _ = scheduler.schedule(error.retryAfter().get(), () -> isRateLimited = false);

@@ -76,8 +76,9 @@ final class Failover {
   }
 
   /// See [RpcClient#forProxy].
-  Failover forProxy(Duration timeout) {
-    return new Failover(endpoints.stream().map(endpoint -> endpoint.forProxy(timeout)).toList());
+  Failover forProxy(RateLimiter.Caller caller, Duration timeout) {
+    return new Failover(
+        endpoints.stream().map(endpoint -> endpoint.forProxy(caller, timeout)).toList());
   }
 
   /// Tries the nodes until one gives a conclusive result. Otherwise returns the first result, or
@@ -87,9 +88,10 @@ final class Failover {
     List<T> inconclusive = new ArrayList<>();
     Optional<RpcException> rejection = Optional.empty();
     for (RpcEndpoint endpoint : inOrder()) {
-      boolean lacksMethod =
-          failures.values().stream().anyMatch(e -> e.code() == RpcException.METHOD_NOT_FOUND);
-      if (endpoint.isDown() && (rejection.isPresent() || lacksMethod || !inconclusive.isEmpty())) {
+      boolean isAnotherUp =
+          failures.values().stream()
+              .anyMatch(e -> e.code() == RpcException.METHOD_NOT_FOUND || e.isDeferred());
+      if (endpoint.isDown() && (rejection.isPresent() || isAnotherUp || !inconclusive.isEmpty())) {
         break; // not worth risking a timeout once another node has responded
       }
       try {

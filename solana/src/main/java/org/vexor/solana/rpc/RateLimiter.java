@@ -3,6 +3,7 @@ package org.vexor.solana.rpc;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,9 @@ final class RateLimiter {
   private static final long BYTE_WINDOW_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long MAX_BYTES = 100_000_000;
   private static final int PROXY_PERCENT = 60;
+  private static final int PROXY_POLL_PERCENT = 25;
 
-  /// Ordinary calls may use this fraction of their share at once.
+  /// Spread calls may use this fraction of their share at once.
   private static final int BURST_DIVISOR = 8;
 
   /// The clients of a proxy can name any method.
@@ -30,6 +32,9 @@ final class RateLimiter {
   enum Caller {
     /// The clients of a proxy, who together get at most [#PROXY_PERCENT].
     PROXY(90),
+
+    /// The polls that a proxy makes for its clients, within their share.
+    PROXY_POLL(90),
     ORDINARY(80),
     /// The remaining 5 % are a margin for jitter.
     PRIORITY(95);
@@ -38,6 +43,10 @@ final class RateLimiter {
 
     Caller(int percent) {
       this.percent = percent;
+    }
+
+    boolean isProxy() {
+      return this == PROXY || this == PROXY_POLL;
     }
   }
 
@@ -48,8 +57,8 @@ final class RateLimiter {
   private static final class StatedLimit {
     private int calls;
 
-    /// When the ordinary calls so far would have ended at an even rate.
-    private long dueNs;
+    /// When each class's calls so far would have ended at an even rate.
+    private final Map<Caller, Long> dueNs = new EnumMap<>(Caller.class);
   }
 
   private final boolean isPublic;
@@ -68,14 +77,8 @@ final class RateLimiter {
 
   /// Records the number of calls per window that the server states for a method.
   synchronized void onMethodLimit(String method, int limit) {
-    StatedLimit stated = statedLimits.get(method);
-    if (stated == null && statedLimits.size() < MAX_METHODS) {
-      stated = new StatedLimit();
-      stated.dueNs = clockNs.getAsLong();
-      statedLimits.put(method, stated);
-    }
-    if (stated != null) {
-      stated.calls = limit;
+    if (statedLimits.size() < MAX_METHODS || statedLimits.containsKey(method)) {
+      statedLimits.computeIfAbsent(method, _ -> new StatedLimit()).calls = limit;
     }
   }
 
@@ -114,7 +117,7 @@ final class RateLimiter {
     long nowNs = clockNs.getAsLong();
     calls.removeIf(call -> nowNs - call.atNs() >= CALL_WINDOW_NS);
     responses.removeIf(response -> nowNs - response.atNs() >= BYTE_WINDOW_NS);
-    int percent = caller == Caller.PROXY ? PROXY_PERCENT : caller.percent;
+    int percent = caller.isProxy() ? PROXY_PERCENT : caller.percent;
     List<Call> ofMethod = calls.stream().filter(call -> call.method().equals(method)).toList();
     if (isExhausted(ofMethod, stated == null ? MAX_CALLS_PER_METHOD : stated.calls, caller)) {
       return Duration.ofNanos(ofMethod.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
@@ -125,7 +128,8 @@ final class RateLimiter {
     if (responses.stream().mapToLong(Response::bytes).sum() >= MAX_BYTES * percent / 100) {
       return Duration.ofNanos(responses.getFirst().atNs() + BYTE_WINDOW_NS - nowNs);
     }
-    long waitNs = stated != null && caller == Caller.ORDINARY ? spread(stated, nowNs) : 0;
+    boolean isSpread = caller == Caller.ORDINARY || caller == Caller.PROXY_POLL;
+    long waitNs = stated != null && isSpread ? spread(stated, caller, nowNs) : 0;
     if (waitNs == 0) {
       calls.add(new Call(nowNs, method, caller));
     }
@@ -134,24 +138,25 @@ final class RateLimiter {
 
   /// Spaces calls, since a poller would otherwise use its whole share at the start of each window.
   /// Returns the time to wait, or 0 after taking a turn.
-  private static long spread(StatedLimit limit, long nowNs) {
-    int share = Math.max(1, limit.calls * Caller.ORDINARY.percent / 100);
-    long intervalNs = CALL_WINDOW_NS / share;
-    long aheadNs = Math.max(0, limit.dueNs - nowNs);
+  private static long spread(StatedLimit limit, Caller caller, long nowNs) {
+    int percent = caller.isProxy() ? PROXY_POLL_PERCENT : caller.percent;
+    int share = Math.max(1, limit.calls * percent / 100);
+    long intervalNs = CALL_WINDOW_NS * 100 / ((long) limit.calls * percent);
+    long aheadNs = Math.max(0, limit.dueNs.getOrDefault(caller, nowNs) - nowNs);
     long waitNs = Math.max(0, aheadNs - (share - 1) / BURST_DIVISOR * intervalNs);
     if (waitNs == 0) {
-      limit.dueNs = nowNs + aheadNs + intervalNs;
+      limit.dueNs.put(caller, nowNs + aheadNs + intervalNs);
     }
     return waitNs;
   }
 
   /// The node's ordinary calls leave room for its clients to double their rate, up to their share.
   private static boolean isExhausted(Collection<Call> recent, int limit, Caller caller) {
-    long byProxy = recent.stream().filter(call -> call.caller() == Caller.PROXY).count();
+    long byProxy = recent.stream().filter(call -> call.caller().isProxy()).count();
     long unusedShare = limit * PROXY_PERCENT / 100 - byProxy;
     long reserved = caller == Caller.ORDINARY ? Math.min(byProxy, unusedShare) : 0;
     return !recent.isEmpty()
-        && ((caller == Caller.PROXY && unusedShare <= 0)
+        && ((caller.isProxy() && unusedShare <= 0)
             || recent.size() + reserved >= limit * caller.percent / 100);
   }
 

@@ -144,7 +144,13 @@ public final class RpcClient implements AutoCloseable {
   ///
   /// @param timeout for the response of one URL; the connect timeout is unchanged
   public RpcClient forProxy(Duration timeout) {
-    return new RpcClient(this, failover.forProxy(timeout));
+    return new RpcClient(this, failover.forProxy(RateLimiter.Caller.PROXY, timeout));
+  }
+
+  /// Like [#forProxy], for the proxy's own polls, which get at most a quarter of a stated limit.
+  @API(status = API.Status.INTERNAL)
+  public RpcClient forProxyPolls(Duration timeout) {
+    return new RpcClient(this, failover.forProxy(RateLimiter.Caller.PROXY_POLL, timeout));
   }
 
   /// Returns the first URL, including API keys. Do not log it.

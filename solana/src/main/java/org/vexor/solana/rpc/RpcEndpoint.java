@@ -91,12 +91,12 @@ final class RpcEndpoint {
   }
 
   /// See [RpcClient#forProxy].
-  RpcEndpoint forProxy(Duration responseTimeout) {
-    return new RpcEndpoint(target, RateLimiter.Caller.PROXY, responseTimeout, http, mapper);
+  RpcEndpoint forProxy(RateLimiter.Caller proxy, Duration responseTimeout) {
+    return new RpcEndpoint(target, proxy, responseTimeout, http, mapper);
   }
 
   private boolean isProxy() {
-    return caller == RateLimiter.Caller.PROXY;
+    return caller.isProxy();
   }
 
   RpcUrl url() {

@@ -61,15 +61,19 @@ final class RateLimiterTest {
   }
 
   @Test
-  void twoPollersShareOneAllowance() {
+  void twoPollersShareOneAllowanceWithAWallet() {
     limiter.onMethodLimit("a", 10);
-    long byProxy = 0;
+    long polls = 0;
+    long byWallet = 0;
     long own = 0;
     for (int step = 0; step < 500; step++, nowNs += 200_000_000) {
       own += permits("a", Caller.ORDINARY);
-      byProxy += step % 10 == 0 && limiter.tryAcquire("a", Caller.PROXY).isZero() ? 1 : 0;
+      polls += step % 5 == 0 ? permits("a", Caller.PROXY_POLL) : 0;
+      byWallet += step % 20 == 7 && limiter.tryAcquire("a", Caller.PROXY).isZero() ? 1 : 0;
     }
-    assertTrue(byProxy >= 45 && own >= 20 && byProxy + own <= 90, byProxy + " and " + own);
+    assertTrue(
+        polls >= 22 && byWallet >= 23 && own >= 10 && polls + byWallet + own <= 90,
+        List.of(polls, byWallet, own)::toString);
   }
 
   @Test
@@ -79,6 +83,7 @@ final class RateLimiterTest {
     for (int i = 0; i < 500; i++) {
       assertEquals(i == 0, provider.tryAcquire("a", Caller.ORDINARY).isZero());
       assertEquals(Duration.ZERO, provider.tryAcquire("a", Caller.PROXY));
+      assertFalse(provider.tryAcquire("a", Caller.PROXY_POLL).isZero());
       assertEquals(Duration.ZERO, provider.tryAcquire("b", Caller.ORDINARY));
     }
   }

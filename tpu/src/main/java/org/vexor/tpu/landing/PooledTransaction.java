@@ -228,7 +228,7 @@ final class PooledTransaction {
   }
 
   boolean needsSearch() {
-    return hasEndedUnobserved() || (proof.isUnrecognized() && !wasSearched);
+    return hasEndedUnobserved() || ((proof.isUnrecognized() || hasLanded) && !wasSearched);
   }
 
   /// Returns why it is not tracked after its last retry; empty if a result can still be expected.

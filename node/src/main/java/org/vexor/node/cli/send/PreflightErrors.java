@@ -108,8 +108,9 @@ final class PreflightErrors {
     // A refusal must not hide that the transaction has landed: the user might sign another.
     if (error.equals("AlreadyProcessed")) {
       landed.put(signature, Optional.empty());
+      return Optional.empty();
     }
-    if (findInHistory(rpc, signature) || landed.containsKey(signature)) {
+    if (findInHistory(rpc, signature)) {
       return Optional.empty();
     }
     if (!error.equals("BlockhashNotFound")) {

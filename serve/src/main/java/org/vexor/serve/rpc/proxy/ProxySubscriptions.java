@@ -45,7 +45,7 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   ProxySubscriptions(NodeContext node, SendingService sending) {
     this.node = node;
     this.sending = sending;
-    rpc = new ClusterRpc(node.rpcClient().orElseThrow().forProxy(POLL_TIMEOUT));
+    rpc = new ClusterRpc(node.rpcClient().orElseThrow().forProxyPolls(POLL_TIMEOUT));
     socket =
         new UpstreamSocket(
             node.rpcClient().orElseThrow(), node.log().named("rpc"), node.environment()::nanoTime);
