@@ -60,7 +60,7 @@ user_overrides() {
 }
 
 # Tests whether ZGC has two CPUs and a heap of 1.5 GiB with the options in $1, and whether the user's options allow it.
-# The JVM is asked, because it knows a container's limits.
+# If so, prints the number of CPUs. The JVM is asked, because it knows a container's limits.
 zgc_fits() {
   if ! user_sets +UseZGC && { user_selects_collector || user_sets -UseZGC :G1 MaxGCPauseMillis= NewSize= NewRatio= -Xmn HeapFreeRatio= +UseCompressedOops; }; then
     return 1
@@ -84,7 +84,7 @@ zgc_fits() {
         'Max Capacity:') heap=${third%M} ;;
       esac
     done
-    [ "$cpus" -ge 2 ] && [ "$heap" -ge 1536 ]
+    [ "$cpus" -ge 2 ] && [ "$heap" -ge 1536 ] && echo "$cpus"
   }
 }
 
@@ -96,14 +96,13 @@ limit='-XX:MaxRAMPercentage=45 -XX:ErgoHeapSizeLimit=2g'
 options="$growth $limit"
 case ${1:-} in
   run)
-    if zgc_fits "$limit"; then
+    if cpus=$(zgc_fits "$limit"); then
       options="-XX:+UseZGC -Xms128m $limit"
       user_sets SoftMaxHeapSize= || options="$options -XX:SoftMaxHeapSize=400m -Dvexor.heap.adapt=true"
       archive=$archive.zgc
-    else
-      # Mostly a small host, where the compiler competes with verification. Less inlining shortens compilation, but makes a flood costlier.
-      options="$options -XX:FreqInlineSize=50"
     fi
+    # With few CPUs, the compiler competes with verification after a start. Less inlining shortens compilation, but makes a flood costlier.
+    [ "${cpus:-0}" -ge 4 ] || options="$options -XX:FreqInlineSize=50"
     options="$options -XX:TrimNativeHeapInterval=10000"
     # Without SHA extensions, SHA-256 needs AVX-512's rotations, which HotSpot disables on Skylake. 512 bits would lower its clock.
     case $(grep -sm1 ^flags /proc/cpuinfo) in

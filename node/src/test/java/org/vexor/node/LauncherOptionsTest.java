@@ -57,6 +57,7 @@ final class LauncherOptionsTest {
     "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=2 -Xms512m -Xmx2g, -XX:+UseZGC",
     "run, JAVA_TOOL_OPTIONS, -Xmx100m, -XX:MaxHeapSize=104857600",
     "run, JAVA_TOOL_OPTIONS, -XX:MaxVectorSize=16, -XX:MaxVectorSize=16",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=2 -XX:MaxRAM=8g, -XX:FreqInlineSize=50",
     "run, JAVA_TOOL_OPTIONS, -Xms32m, -XX:InitialHeapSize=33554432",
     "run, _JAVA_OPTIONS, -XX:MinHeapFreeRatio=60, -XX:MinHeapFreeRatio=60"
   })
