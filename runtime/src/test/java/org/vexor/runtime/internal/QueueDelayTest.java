@@ -56,9 +56,9 @@ final class QueueDelayTest {
     assertEquals(0, delay.delayNs());
 
     run(20, SHREDS_PER_STEP, 30);
-    assertEquals(8e9, nowNs - socket.element().arrivalNs(), 1e8);
-    assertEquals(8e9, delay.delayNs(), 1e9);
-    assertEquals(clusterNs / slotNs, delay.arrivingSlot(), 4.0);
+    assertEquals(8e9, (double) (nowNs - socket.element().arrivalNs()), 1e8);
+    assertEquals(8e9, (double) delay.delayNs(), 1e9);
+    assertTrue(Math.abs(clusterNs / slotNs - delay.arrivingSlot()) <= 4);
 
     run(10, SHREDS_PER_STEP, 100);
     assertEquals(0, delay.delayNs());
@@ -70,7 +70,7 @@ final class QueueDelayTest {
   void followsTheDelayOfAReceiverThatNeverKeptUp(int slotMs) throws Exception {
     slotNs = slotMs * 1_000_000L;
     run(60, SHREDS_PER_STEP, 45);
-    assertEquals(6e9, delay.delayNs(), 1e9);
+    assertEquals(6e9, (double) delay.delayNs(), 1e9);
   }
 
   @Test
