@@ -111,7 +111,7 @@ final class SendingInvariants {
     Signature signature = transaction.signatures().getFirst();
     var request =
         new Submitted(transaction, isIgnored, origin, chain.tip().height(), faults.nowNs());
-    request.hasLanded = isOld(signature);
+    request.hasLanded = isOld(signature) || chain.tip().findBlockWith(signature).isPresent();
     request.unreportedSlots = (faults.nowNs() - lastSlotNs) / SlotClock.DEFAULT_SLOT_NS;
     submitted.put(signature, request);
   }

@@ -293,6 +293,15 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     if (isOld) {
       block.errors().put(signature, "");
     }
+    // Bytes that have landed, and are sent again while their blockhash is valid.
+    if (!isOld && !usesNonce && blockAge > 30 && bytes[0] % 4 == 0) {
+      chain
+          .tip()
+          .ancestry()
+          .filter(each -> each.parent() != null && each.parent().ref().equals(block.ref()))
+          .findFirst()
+          .ifPresent(child -> child.errors().put(signature, ""));
+    }
     // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
     if (usesNonce) {
       chain.addNonce(
