@@ -192,8 +192,10 @@ final class RelaySide implements StreamListener {
 
   private void stopSending(String reason) {
     if (state == State.OPEN || state == State.FIN_RECEIVED) {
+      // First, since the other side may pass on more bytes at once.
+      state = state == State.OPEN ? State.STOPPED : State.GONE;
       writable();
-      enter(state == State.OPEN ? State.STOPPED : State.GONE, reason);
+      enter(state, reason);
     }
   }
 

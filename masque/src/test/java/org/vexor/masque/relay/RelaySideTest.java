@@ -23,6 +23,7 @@ final class RelaySideTest {
   private final List<String> events = new ArrayList<>();
   private HttpVersion version = HttpVersion.HTTP_3;
   private boolean isWritable = true;
+  private Runnable onReading = () -> {};
 
   private final RelaySide near =
       new RelaySide(
@@ -97,8 +98,12 @@ final class RelaySideTest {
   void aPeerThatStopsReadingUnblocksTheOtherAndMayStillSend() {
     isWritable = false;
     near.dataRead();
+    onReading =
+        () -> {
+          near.data(bytes(10));
+          near.dataRead();
+        };
     far.stopped();
-    near.data(bytes(10));
     far.data(bytes(20));
     assertAfter(3_600_000, "near pauses", "near reads", "near 20 B");
   }
@@ -154,6 +159,9 @@ final class RelaySideTest {
     @Override
     public void setReading(boolean reading) {
       events.add(name + (reading ? " reads" : " pauses"));
+      if (reading) {
+        onReading.run();
+      }
     }
 
     @Override
