@@ -12,13 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.internal.StoredFiles;
 import org.vexor.packet.PortException;
-import org.vexor.packet.xdp.internal.LinkReset;
+import org.vexor.packet.xdp.internal.ProcessGuard;
+import org.vexor.packet.xdp.internal.ResetGuard;
 import org.vexor.runtime.io.FileFailure;
 
 /// Keeps a service that is restarted in a loop from resetting its NIC at every start. A file counts
 /// the resets by consecutive starts, and an orderly exit empties it. A second file marks a faulty
 /// link. Thread-safe.
-public final class FailedStarts implements LinkReset.Guard {
+public final class FailedStarts implements ResetGuard {
   private static final System.Logger LOG = System.getLogger(FailedStarts.class.getName());
   private static final int MAX_RESETS = 3;
 
@@ -45,7 +46,7 @@ public final class FailedStarts implements LinkReset.Guard {
             unitDirectory.isEmpty()
                 ? StatusDirectory.ofThisUser()
                 : new StatusDirectory(Path.of(unitDirectory, "xdp")));
-    LinkReset.install(guard);
+    ProcessGuard.install(guard);
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(

@@ -28,7 +28,7 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.NicLayout;
-import org.vexor.packet.xdp.internal.LinkReset;
+import org.vexor.packet.xdp.internal.BondMembers;
 import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on an [XdpTarget], layered on the
@@ -119,7 +119,7 @@ final class XdpCandidate implements Candidate {
   }
 
   private static Optional<Probe.Unsupported> whySpared(DeviceFacts member) {
-    return LinkReset.whySpared(member.link().name())
+    return BondMembers.whySpared(member.link().name())
         .map(reason -> new Probe.Unsupported(Cause.LINK_DOWN, reason.outcome(), reason.remedy()));
   }
 

@@ -13,7 +13,7 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.DriverPolicy;
-import org.vexor.packet.xdp.internal.LinkReset;
+import org.vexor.packet.xdp.internal.ProcessGuard;
 
 /// The devices to which a selection attaches XDP: the chosen interface or, in native mode, the
 /// members of a bond. A program on the bond itself cannot redirect to a socket in that mode.
@@ -27,7 +27,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   ///
   /// @throws PortException if no interface can be chosen
   static XdpTarget of(Selection selection) {
-    LinkReset.awaitEarlierResets(XdpTarget::readNetwork, selection.bind().isIpv4());
+    ProcessGuard.awaitEarlierResets(selection.bind().isIpv4());
     NetworkSnapshot network = readNetwork();
     return switch (choose(selection, network)) {
       case InterfaceChoice.None none -> throw new PortException(none.outcome(), none.remedy());

@@ -15,6 +15,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.packet.xdp.internal.OverflowBalance;
+import org.vexor.packet.xdp.internal.ProcessGuard;
 
 /// A network interface on which this process's engines use AF_XDP.
 ///
@@ -103,6 +104,7 @@ public final class XdpDevice {
       if (isFirstEngine) {
         new LinkReset(key.name)
             .attach(
+                ProcessGuard.get(),
                 () -> {
                   supervisor.add(member);
                   supervisor.start();

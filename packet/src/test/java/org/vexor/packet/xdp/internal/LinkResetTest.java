@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +29,8 @@ final class LinkResetTest {
   /// Installs a guard by which the previous process has reset `v0`.
   @BeforeEach
   void installGuard() {
-    LinkReset.install(
-        new LinkReset.Guard() {
+    ProcessGuard.install(
+        new ResetGuard() {
           @Override
           public boolean hasReset(String name) {
             return name.equals("v0");
@@ -56,7 +55,7 @@ final class LinkResetTest {
 
   @AfterEach
   void removeGuard() {
-    LinkReset.install(new LinkReset.Guard() {});
+    ProcessGuard.install(ResetGuard.NONE);
   }
 
   @Test
@@ -90,7 +89,7 @@ final class LinkResetTest {
       CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
           .execute(() -> hosts.right().ip("link", "set", "v0", "up"));
 
-      LinkReset.awaitEarlierResets(reader::read, true);
+      ProcessGuard.awaitEarlierResets(true);
       assertTrue(reader.read().link("v0").orElseThrow().hasCarrier());
     }
   }
@@ -98,12 +97,11 @@ final class LinkResetTest {
   @Test
   void aLinkWithTheDefaultRouteNeedsNoAddress() {
     try (var hosts = VirtualHosts.create("link-reset");
-        var _ = NetworkNamespace.enter(hosts.left().path());
-        NetworkReader reader = NetworkReader.open()) {
+        var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.left().ip("address", "flush", "dev", "v0");
       hosts.left().ip("route", "add", "default", "dev", "v0");
 
-      LinkReset.awaitEarlierResets(reader::read, true);
+      ProcessGuard.awaitEarlierResets(true);
       assertEquals(Map.of("v0", false), faulty);
     }
   }
@@ -113,26 +111,18 @@ final class LinkResetTest {
     try (var hosts = VirtualHosts.create("link-reset");
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.right().ip("link", "set", "v0", "down");
-      new LinkReset("v0").attach(() -> {});
+      new LinkReset("v0").attach(ProcessGuard.get(), () -> {});
       assertEquals(List.of("v0"), resets);
     }
   }
 
   @Test
-  void aFaultyLinkIsNotAwaitedUntilItHasWorkedAgain() {
+  void aFaultyLinkIsWatchedInItsNamespace() {
     try (var hosts = VirtualHosts.create("link-reset");
-        var _ = NetworkNamespace.enter(hosts.left().path());
-        NetworkReader reader = NetworkReader.open()) {
+        var _ = NetworkNamespace.enter(hosts.left().path())) {
       faulty.put("v0", true);
       hosts.left().ip("address", "flush", "dev", "v0");
-      var readCount = new AtomicInteger();
-      LinkReset.awaitEarlierResets(
-          () -> {
-            readCount.incrementAndGet();
-            return reader.read();
-          },
-          true);
-      assertTrue(readCount.get() < 100, "it has polled the link");
+      ProcessGuard.awaitEarlierResets(true);
       assertEquals(Map.of("v0", true), faulty);
 
       hosts.left().ip("address", "add", "10.77.0.1/24", "dev", "v0");
@@ -146,6 +136,7 @@ final class LinkResetTest {
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       var reset = new LinkReset("v0");
       reset.attach(
+          ResetGuard.NONE,
           () -> {
             hosts.right().ip("link", "set", "v0", "down");
             hosts.left().ip("address", "del", "10.77.0.1/24", "dev", "v0");
