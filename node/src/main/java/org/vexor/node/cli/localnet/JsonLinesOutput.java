@@ -143,10 +143,10 @@ final class JsonLinesOutput implements LocalnetOutput {
   /// - `lost_on_the_way`: shreds that the kernel or a port dropped
   /// - `unexplained`: shreds that no other counter accounts for
   @Override
-  public void end(LocalnetSummary summary) {
+  public void end(LocalnetSummary summary, List<String> failures) {
     ObjectNode json =
         newEvent("summary")
-            .put("good", summary.isGood())
+            .put("good", failures.isEmpty())
             .put("nodes", summary.nodes())
             .put("slots", summary.slots())
             .put("slots_complete", summary.completeSlots())

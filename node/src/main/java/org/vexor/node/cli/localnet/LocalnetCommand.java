@@ -3,6 +3,7 @@ package org.vexor.node.cli.localnet;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
       "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary."
     },
     exitCodeList = {
-      "1:No block was produced; a block is incomplete, different or (with Alpenglow) not finalized on a reachable node; or the shred counters do not reconcile"
+      "1:No block was produced; a block is incomplete, different or (with Alpenglow) not finalized on a reachable node; the shred counters do not reconcile; or no transaction has landed"
     },
     mixinStandardHelpOptions = true)
 public final class LocalnetCommand implements Callable<Integer> {
@@ -164,9 +165,10 @@ public final class LocalnetCommand implements Callable<Integer> {
       discard(localnet);
       throw e;
     }
-    output.end(summary);
+    List<String> failures = LocalnetVerdict.failures(summary, transfersPerSecond);
+    output.end(summary, failures);
     out.flush();
-    return summary.isGood() ? 0 : 1;
+    return failures.isEmpty() ? 0 : 1;
   }
 
   /// Warms up the JIT compiler on the shred receive path, so that the first slots do not run in the

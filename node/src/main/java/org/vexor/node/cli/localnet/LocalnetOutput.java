@@ -2,6 +2,7 @@ package org.vexor.node.cli.localnet;
 
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.LocalnetOptions;
@@ -23,7 +24,9 @@ public interface LocalnetOutput extends LocalnetListener {
   void rpc(InetSocketAddress address);
 
   /// Called after the last slot.
-  void end(LocalnetSummary summary);
+  ///
+  /// @param failures the result of [LocalnetVerdict]
+  void end(LocalnetSummary summary, List<String> failures);
 
   /// Returns the output that prints JSON lines if `json` is set, otherwise a live table if
   /// `isTerminal` is set, and otherwise plain text lines.

@@ -188,7 +188,8 @@ final class LocalnetText {
   ///
   /// @param plannedSlots the planned length of the run in slots (printed as "nominal"), or
   ///   [LocalnetOptions#MAX_SLOTS] for a run that lasts until it is stopped
-  static List<String> summaryLines(LocalnetSummary summary, long plannedSlots) {
+  static List<String> summaryLines(
+      LocalnetSummary summary, long plannedSlots, List<String> failures) {
     List<String> lines = new ArrayList<>();
     lines.add("");
     lines.add(
@@ -237,7 +238,7 @@ final class LocalnetText {
             formatAddends(shreds.refused()),
             unexplainedSuffix(shreds.unexplainedAtReceivers())));
     lines.add(String.format(Locale.ROOT, "  recovered   %d", summary.recovered()));
-    lines.add(verdictLine(summary));
+    lines.add(verdictLine(summary, failures));
     return lines;
   }
 
@@ -300,27 +301,13 @@ final class LocalnetText {
   }
 
   /// Returns the last line of the summary, which states whether the run succeeded.
-  private static String verdictLine(LocalnetSummary summary) {
+  private static String verdictLine(LocalnetSummary summary, List<String> failures) {
     String skippedText =
         summary.skipped() == 0
             ? "no slots skipped"
             : summary.skipped() + " of " + (summary.slots() + summary.skipped()) + " slots skipped";
-    if (summary.isGood()) {
+    if (failures.isEmpty()) {
       return summary.slots() + " blocks complete, " + skippedText + ", shred counters reconcile";
-    }
-    List<String> failures = new ArrayList<>();
-    if (summary.slots() == 0) {
-      failures.add("no block was produced");
-    }
-    if (!summary.incomplete().isEmpty()) {
-      failures.add(
-          "incomplete slots: "
-              + summary.incomplete().stream()
-                  .map(report -> String.valueOf(report.slot()))
-                  .collect(Collectors.joining(", ")));
-    }
-    if (!summary.shreds().closes()) {
-      failures.add("shred counters do not reconcile");
     }
     return "FAILED: " + String.join("; ", failures) + "; " + skippedText;
   }

@@ -2,6 +2,7 @@ package org.vexor.node.cli.localnet;
 
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
@@ -55,8 +56,8 @@ abstract class TextOutput implements LocalnetOutput {
   }
 
   @Override
-  public void end(LocalnetSummary summary) {
-    LocalnetText.summaryLines(summary, plannedSlotCount).forEach(out::println);
+  public void end(LocalnetSummary summary, List<String> failures) {
+    LocalnetText.summaryLines(summary, plannedSlotCount, failures).forEach(out::println);
     out.flush();
   }
 }

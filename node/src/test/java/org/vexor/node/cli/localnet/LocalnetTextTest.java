@@ -6,33 +6,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.vexor.localnet.ClientAccount;
 import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 
 final class LocalnetTextTest {
-  /// Returns the last summary line of a run with these numbers of complete blocks and skipped
-  /// slots.
   private static String lastSummaryLine(long blocks, long skipped) {
-    // The run has 2 nodes and 16 planned slots. All shred and transaction counters and all times
-    // are 0.
+    return lastSummaryLine(blocks, skipped, 0, 0, 0);
+  }
+
+  /// Returns the last summary line of 2 nodes on 2 CPUs, with 16 planned slots and 200 transactions
+  /// per second.
+  private static String lastSummaryLine(
+      long blocks, long skipped, long sent, long landed, double load) {
     var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
-    return LocalnetText.summaryLines(
-            new LocalnetSummary(
-                2,
-                blocks,
-                skipped,
-                blocks,
-                List.of(),
-                0,
-                0,
-                0,
-                List.of(0L, 0L),
-                0,
-                0,
-                shreds,
-                Optional.empty()),
-            16)
+    var client = new ClientAccount(sent, landed, 0, 0, sent - landed, 0);
+    var summary =
+        new LocalnetSummary(
+            2,
+            blocks,
+            skipped,
+            blocks,
+            List.of(),
+            0,
+            0,
+            0,
+            List.of(0L, 0L),
+            0,
+            0,
+            shreds,
+            Optional.of(client));
+    return LocalnetText.summaryLines(summary, 16, LocalnetVerdict.failures(summary, 200, load, 2))
         .getLast();
+  }
+
+  @Test
+  void aRunFailsIfNothingLandsForSeveralSeconds() {
+    String passed = "4 blocks complete, no slots skipped, shred counters reconcile";
+    assertEquals(passed, lastSummaryLine(4, 0, 400, 0, 30));
+    assertEquals(passed, lastSummaryLine(4, 0, 2_884, 1, 30));
+    assertEquals(
+        "FAILED: none of 2884 transactions has landed; no slots skipped",
+        lastSummaryLine(4, 0, 2_884, 0, 2));
+    assertEquals(
+        "FAILED: none of 2884 transactions has landed; the host is overloaded (load average 30.0 on 2 CPUs), so stop other programs or lower --nodes; no slots skipped",
+        lastSummaryLine(4, 0, 2_884, 0, 30));
   }
 
   @Test
