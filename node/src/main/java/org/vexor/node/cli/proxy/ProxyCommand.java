@@ -114,6 +114,7 @@ public final class ProxyCommand
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     try {
       ProxyConfig config = proxyOptions.config();
+      var _ = httpOptions.validate();
       Optional<AccessLogFile> accessLogFile = openAccessLog(config, out);
       AccessLog accessLogSink = accessLogFile.isPresent() ? accessLogFile.get() : AccessLog.NONE;
       Optional<StakedNodes> stakedNodes = proxyOptions.stakedNodes();

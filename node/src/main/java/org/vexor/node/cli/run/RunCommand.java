@@ -161,6 +161,7 @@ public final class RunCommand
   /// leaves no port open.
   private NodeConfig.Builder configure() throws UserException, ConfigException {
     masqueOptions.requireNoBypass();
+    var _ = httpOptions.validate();
     Selection tvu = nodeOptions.tvu();
     ClusterConfig cluster = nodeOptions.clusterConfig(tvu.bind());
     NodeConfig.Builder config = nodeOptions.configure(tvu, cluster);

@@ -129,6 +129,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
     Endpoint listenAddress = parseListenAddress();
     Keypair keypair = identityOption.keypair();
     Stakes stakes = readStakes();
+    ServerLimits limits = limits();
     Selection selection = selectBackend(listenAddress);
     AddressWait.of(spec).await();
     try (PortLoops loops =
@@ -142,7 +143,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
                 listenAddress.toSocketAddress(),
                 cores,
                 keypair,
-                limits(),
+                limits,
                 stakes,
                 (_, _) -> {
                   // Discard the transaction; the server has already counted it.

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.node.GeneratedCapture;
@@ -59,6 +61,27 @@ final class RunOnXdpTest {
       assertTrue(summary.startsWith("datagrams " + capture.shreds() + " = "), summary);
       assertTrue(summary.endsWith("+ dropped 0"), summary);
       node.awaitErr(("blocks complete " + SLOTS + ", slots abandoned 0")::equals);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--enable-masque, --masque-proxy-host",
+    "--report-to=ftp://127.0.0.1, --report-to",
+    "--metrics=99999, --metrics"
+  })
+  void aUsageErrorEndsTheCommandBeforeXdpIsAttached(String option, String named) throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun");
+        VexorProcess node =
+            VexorProcess.startWithWrapper(
+                List.of("ip", "netns", "exec", hosts.right().namespace()),
+                "run",
+                "--shred-version=1",
+                "--leader=" + "1".repeat(31) + "2",
+                option)) {
+      assertEquals(2, node.awaitExit());
+      node.awaitErr(line -> line.contains(named));
+      assertFalse(node.err().toString().contains("TVU started"), node.err().toString());
     }
   }
 
