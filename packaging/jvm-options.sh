@@ -75,7 +75,7 @@ zgc_fits() {
   done
   (
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-    exec "$java" -XX:+UseZGC -Xms8m $sizes -XX:-UsePerfData "-XX:SharedArchiveFile=$archive.zgc" -cp "$jar" -Xlog:gc+init::none -version
+    exec "$java" -XX:+UseZGC -Xms128m $sizes -XX:-UsePerfData "-XX:SharedArchiveFile=$archive.zgc" -cp "$jar" -Xlog:gc+init::none -version
   ) 2>/dev/null </dev/null | {
     cpus=0 heap=0
     while read -r first second third fourth _; do
