@@ -97,6 +97,10 @@
     <!-- If Maven runs on JDK 25, javac runs in its JVM instead of starting twice per module. -->
     <vexor.useJdk>IfMatch</vexor.useJdk>
     <vexor.labs>${maven.multiModuleProjectDirectory}/build-tools/labs.txt</vexor.labs>
+    <!-- .ci/run adds the tests that have already passed without root. -->
+    <vexor.test.excludes>${vexor.labs}</vexor.test.excludes>
+    <!-- With -am, -Dtest also applies to the modules that lack that test. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <vexor.test.timeout>5 m</vexor.test.timeout>
     <!-- Replaying a fuzz corpus needs no instrumentation, which would slow all later tests of the module. -->
     <vexor.fuzz>false</vexor.fuzz>
@@ -457,7 +461,7 @@
             <execution>
               <id>default-test</id>
               <configuration>
-                <excludesFile>${vexor.labs}</excludesFile>
+                <excludesFile>${vexor.test.excludes}</excludesFile>
                 <forkCount>${vexor.test.forks}</forkCount>
                 <!-- These tests are short and allocate large buffers: the serial collector and huge pages save CPU time. The profile "labs" uses neither. -->
                 <argLine>${vexor.test.arguments} ${vexor.test.jit} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine>

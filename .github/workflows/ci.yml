@@ -33,4 +33,18 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository # Java ignores the container's $HOME
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
       - run: .ci/run
+        env:
+          HOME: /root
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs
+          path: |
+            target/ci/*.log
+            */target/surefire-reports
