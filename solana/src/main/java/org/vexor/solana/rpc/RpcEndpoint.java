@@ -13,7 +13,6 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -23,7 +22,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.vexor.base.host.Ipv6Support;
 import org.vexor.base.net.Connector;
 
 /// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
@@ -280,7 +278,7 @@ final class RpcEndpoint {
     } catch (RpcException e) {
       throw e;
     } catch (IOException e) {
-      throw noResponse(method, reason(e), e);
+      throw noResponse(method, HttpFailure.reason(e, http, timeout), e);
     } catch (IllegalArgumentException e) {
       // The configured proxy is invalid.
       throw noResponse(method, String.valueOf(e.getMessage()), e);
@@ -400,25 +398,5 @@ final class RpcEndpoint {
     return text.length() <= MAX_EXCERPT_LENGTH
         ? text
         : text.substring(0, MAX_EXCERPT_LENGTH) + "...";
-  }
-
-  /// HttpClient leaves the message of most failures empty.
-  private String reason(IOException e) {
-    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-      if (cause instanceof UnresolvedAddressException) {
-        return "no such host";
-      }
-    }
-    return switch (e) {
-      case HttpConnectTimeoutException _ ->
-          "connect timeout after " + http.connectTimeout().orElse(timeout).toSeconds() + " s";
-      case HttpTimeoutException _ -> "response timeout after " + timeout.toSeconds() + " s";
-      case ConnectException _ when e.getMessage() == null ->
-          Ipv6Support.explain(e).orElse("connection refused");
-      default ->
-          e.getMessage() == null
-              ? "the connection failed: " + e.getClass().getSimpleName()
-              : e.getMessage();
-    };
   }
 }

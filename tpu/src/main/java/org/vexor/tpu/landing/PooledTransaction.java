@@ -266,10 +266,25 @@ final class PooledTransaction {
     }
   }
 
+  /// Notes that it has landed if the block that the RPC node did not report is in the chain.
+  void reviewUnreportedSlot(ChainView chain, RecentBlocks blocks) {
+    hasLanded |=
+        chain.isSettled(unreportedSlot)
+            && !chain.skips(unreportedSlot)
+            && !blocks.isSkipped(unreportedSlot);
+  }
+
+  void onValidity(Lifetime.Validity validity) {
+    proof.onValidity(validity);
+    if (validity.isValid()) {
+      correctHorizon(validity.newestSlot() + ExpiryProof.FORK_MARGIN_SLOTS);
+    }
+  }
+
   /// Restarts the count of blocks if the RPC node has lagged further than was assumed.
   ///
   /// @param slot a slot by which the blockhash or nonce certainly existed
-  void correctHorizon(long slot) {
+  private void correctHorizon(long slot) {
     if (isHorizonAssumed && slot > horizonSlot) {
       if (lifetime instanceof Lifetime.OfBlockhash) {
         startSlot = startSlot == horizonSlot ? slot : startSlot;

@@ -234,10 +234,7 @@ final class TransactionPool {
       while (entry.inclusion.filter(block -> isDropped(block.slot(), chain)).isPresent()) {
         dropInclusion(entry);
       }
-      entry.hasLanded |=
-          chain.isSettled(entry.unreportedSlot)
-              && !chain.skips(entry.unreportedSlot)
-              && !blocks.isSkipped(entry.unreportedSlot);
+      entry.reviewUnreportedSlot(chain, blocks);
       if (!endIfFinished(entry, chain, nowNs)) {
         updateRetries(entry, nowNs);
         if (entry.reported.isEmpty()) {
@@ -408,10 +405,7 @@ final class TransactionPool {
   synchronized void onValidity(Lifetime lifetime, Lifetime.Validity validity) {
     for (PooledTransaction entry : entries.values()) {
       if (entry.lifetime.equals(lifetime)) {
-        entry.proof.onValidity(validity);
-        if (validity.isValid()) {
-          entry.correctHorizon(validity.newestSlot() + ExpiryProof.FORK_MARGIN_SLOTS);
-        }
+        entry.onValidity(validity);
       }
     }
   }
