@@ -20,7 +20,14 @@ def spread(values):
 
 def ratio(dividends, divisors):
     ratios = [a / b for a, b in zip(dividends, divisors) if b]
-    return f"{statistics.median(ratios):.2f}" if ratios and min(dividends + divisors) >= 0 else ""
+    if not ratios or min(dividends + divisors) < 0:
+        return ""
+    median = statistics.median(ratios)
+    return f"{median:.3f}" if 0 < median < 0.1 else f"{median:.2f}"
+
+
+def overlaps(first, second):
+    return bool(first and second) and min(first) <= max(second) and min(second) <= max(first)
 
 
 def parse(text):
@@ -45,7 +52,7 @@ def labels(rows):
     return [["" if is_repeat else case, quantity] if case else [quantity, ""] for (case, quantity), is_repeat in zip(parts, repeats)]
 
 
-def table(samples, references):
+def table(samples, references, marks_ties=False):
     rows = {row: cells for row, cells in group(samples).items() if any(map(any, cells.values()))}
     if not rows:
         return "All results are 0."
@@ -56,7 +63,8 @@ def table(samples, references):
     lines = ["| " + " | ".join(header) + " |", "|---" * len(header) + "|"]
     for label, cells in zip(leading, rows.values()):
         values = [spread(cells.get(column)) for column in columns]
-        ratios = [ratio(cells.get(columns[0], []), cells.get(column, [])) for column in compared]
+        pairs = [(cells.get(columns[0], []), cells.get(column, [])) for column in compared]
+        ratios = ["tie" if marks_ties and overlaps(*pair) else ratio(*pair) for pair in pairs]
         lines.append("| " + " | ".join(label + values + ratios) + " |")
     return "\n".join(lines)
 

@@ -60,6 +60,17 @@ final class GeneratedTablesTest {
   }
 
   @Test
+  void overlappingRangesAreATieAndSmallRatiosStayVisible() throws Exception {
+    String samples =
+        """
+        "samples": [["x", "V", 1], ["x", "V", 3], ["x", "C", 2], ["y", "V", 1], ["y", "C", 200]]\
+        """;
+    generate(record("fec-set", "aaaa", samples));
+
+    assertContains(MANUAL, "| x | 2 [1..3] | 2 | tie |\n| y | 1 | 200 | 0.005 |");
+  }
+
+  @Test
   void reportsAnInterruptedBenchmark() throws Exception {
     generate(mainnet(0.4));
 
@@ -121,7 +132,7 @@ final class GeneratedTablesTest {
 
   /// Also asserts that `--check` fails before the tables are generated, and passes afterwards.
   private void generate(String... records) throws IOException, InterruptedException {
-    for (String file : List.of("bench/all", "bench/suite.py", "bench/table.py", MANUAL, README)) {
+    for (String file : List.of("bench/all", "bench/suite.py", "bench/table.py", "bench/chart.py", MANUAL, README)) {
       Files.createDirectories(copy.resolve(file).getParent());
       Files.copy(ROOT.resolve(file), copy.resolve(file));
     }
