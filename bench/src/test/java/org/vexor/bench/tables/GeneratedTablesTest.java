@@ -132,7 +132,9 @@ final class GeneratedTablesTest {
 
   /// Also asserts that `--check` fails before the tables are generated, and passes afterwards.
   private void generate(String... records) throws IOException, InterruptedException {
-    for (String file : List.of("bench/all", "bench/suite.py", "bench/table.py", "bench/chart.py", MANUAL, README)) {
+    for (String file :
+        List.of(
+            "bench/all", "bench/suite.py", "bench/table.py", "bench/chart.py", MANUAL, README)) {
       Files.createDirectories(copy.resolve(file).getParent());
       Files.copy(ROOT.resolve(file), copy.resolve(file));
     }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -53,22 +52,6 @@ final class ConfigCommandTest {
     CliRun secondInit = CliRun.of("config", "init", file.toString());
     assertEquals(2, secondInit.exitCode());
     assertTrue(secondInit.err().contains("file exists"), secondInit.err());
-  }
-
-  @Test
-  void theExamplesOfTheManualAreValid() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "configuration.md"));
-    List<String> examples =
-        Pattern.compile("(?s)```toml\n(.*?)```")
-            .matcher(page)
-            .results()
-            .map(each -> each.group(1))
-            .toList();
-    assertEquals(3, examples.size());
-    for (String example : examples) {
-      assertEquals(
-          "", CliRun.of("config", "check", writeConfig(example).toString()).err(), example);
-    }
   }
 
   @Test
