@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary."
     },
     exitCodeList = {
-      "1:No block was produced; a block is incomplete, different or (with Alpenglow) not finalized on a reachable node; the shred counters do not reconcile; or no transaction has landed"
+      "1:No block was produced or no transaction landed; a block is incomplete, different or not finalized on a reachable node; or the shred counters do not reconcile"
     },
     mixinStandardHelpOptions = true)
 public final class LocalnetCommand implements Callable<Integer> {
