@@ -34,8 +34,7 @@ final class HttpConnection extends SerialHandler {
   private static final int FIRST_CHUNK_BYTES = 64 << 10;
 
   /// Each chunk costs two thread switches, and each streaming connection holds one.
-  private static final int CHUNK_BYTES =
-      Math.clamp(Runtime.getRuntime().maxMemory() >> 12, FIRST_CHUNK_BYTES, 256 << 10);
+  private static final int MAX_CHUNK_BYTES = 256 << 10;
 
   private final HttpSite site;
   private final HttpLimits limits;
@@ -146,6 +145,8 @@ final class HttpConnection extends SerialHandler {
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
     response.headers().forEach(head.headers()::set);
     HttpUtil.setTransferEncodingChunked(head, canChunk);
+    int chunkBytes =
+        Math.clamp(limits.totalBufferBytes() / 256, FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES);
     boolean isComplete = false;
     try (body) {
       boolean isOpen = writeAndWait(context, 0, head);
@@ -160,7 +161,7 @@ final class HttpConnection extends SerialHandler {
                 length,
                 isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content));
         isComplete = isOpen && isLast;
-        chunk = isLast || chunk.length == CHUNK_BYTES ? chunk : new byte[CHUNK_BYTES];
+        chunk = isLast || chunk.length == chunkBytes ? chunk : new byte[chunkBytes];
       }
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "aborted a streamed response: " + e.getMessage());
