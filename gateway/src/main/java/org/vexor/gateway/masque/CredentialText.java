@@ -36,7 +36,7 @@ public final class CredentialText {
         return new Credentials.Basic(text.substring(0, colon), text.substring(colon + 1));
       }
       throw new ConfigException(
-          "credentials: expected an existing file, NAME:PASSWORD or bearer:TOKEN");
+          "credentials for the MASQUE proxy: expected an existing file, NAME:PASSWORD or bearer:TOKEN");
     } catch (IllegalArgumentException e) {
       throw new ConfigException("credentials: " + e.getMessage(), e);
     }

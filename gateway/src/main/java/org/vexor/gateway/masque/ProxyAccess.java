@@ -91,7 +91,11 @@ public record ProxyAccess(
     if (key.isPresent()) {
       tls = tls.withTrust(new PeerTrust.PinnedKey(parsePinnedKey(key.get())));
     } else if (ca.isPresent()) {
-      tls = tls.withTrust(PeerTrust.authorities(ca.get()));
+      try {
+        tls = tls.withTrust(PeerTrust.authorities(ca.get()));
+      } catch (UncheckedIOException e) {
+        throw new ConfigException("CA of the MASQUE proxy: " + e.getMessage(), e);
+      }
     }
     if (clientCert.isPresent() != clientKey.isPresent()) {
       throw new ConfigException("--cert and --key must be given together");

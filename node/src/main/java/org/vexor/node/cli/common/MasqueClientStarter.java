@@ -108,7 +108,7 @@ public final class MasqueClientStarter implements AutoCloseable {
       if (verdict.kind() != ProxyVerdict.Kind.TRYING
           && System.nanoTime() - lastWarningNs >= WARNING_INTERVAL_NS) {
         lastWarningNs = System.nanoTime();
-        log.warn(reason + "; retrying");
+        log.warn(reason + "; retrying, and 'vexor doctor' with these options gives the fix");
       }
       Thread.sleep(POLL_INTERVAL);
     }
