@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp;
 
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.linux.FileDescriptor;
@@ -20,8 +21,6 @@ import org.vexor.packet.xdp.device.XdpQueue;
 /// An *attachment* is the generation number of the interface's XDP program, which changes when the
 /// program is reloaded. A session of an earlier generation is *stale*.
 final class QueueDriver {
-  private static final XdpStatistics ZERO_STATISTICS = new XdpStatistics(0, 0, 0, 0, 0, 0);
-
   /// The NIC driver is considered hung if packets are in flight and none completes for this many
   /// one-second ticks. This is longer than a NIC reset, which takes one or two seconds.
   private static final int STALLED_TICKS = 4;
@@ -31,8 +30,8 @@ final class QueueDriver {
   private final XdpDevice device;
   private final TrafficCounters counters;
 
-  /// The socket's cumulative statistics as of the last [#countDrops].
-  private XdpStatistics countedStatistics = ZERO_STATISTICS;
+  private final SocketDrops socketDrops = new SocketDrops();
+  private final ObjLongConsumer<DropReason> dropCounter = this::addDrops;
 
   /// The attachment of the session in use, or 0 if there is none.
   private int activeAttachment;
@@ -203,18 +202,7 @@ final class QueueDriver {
   ///
   /// @param statistics the queue's cumulative socket statistics
   void countDrops(XdpStatistics statistics) {
-    addDrops(
-        DropReason.RECEIVE_BUFFER_FULL, statistics.rxRingFull() - countedStatistics.rxRingFull());
-    long socketDrops = statistics.rxDropped() - countedStatistics.rxDropped();
-    // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
-    long noFrameDrops =
-        device.requestedMode() == DeviceMode.ZERO_COPY
-            ? 0
-            : statistics.fillRingEmpty() - countedStatistics.fillRingEmpty();
-    addDrops(DropReason.RECEIVE_NO_FRAME, noFrameDrops);
-    // The socket's remaining drops are packets that were too large for a frame.
-    addDrops(DropReason.RECEIVE_TRUNCATED, socketDrops - noFrameDrops);
-    countedStatistics = statistics;
+    socketDrops.count(statistics, device.requestedMode() == DeviceMode.ZERO_COPY, dropCounter);
 
     FilterDrops filterDrops = queue.drops();
     addDrops(
