@@ -60,7 +60,8 @@ public final class Sha256Batch {
 
   /// Adds the message that consists of `prefix` and a range of `bytes`.
   public void add(byte[] prefix, byte[] bytes, int offset, int length, byte[] out, int outOffset) {
-    if (length > ROW_BYTES - MIN_PADDING_BYTES - prefix.length) {
+    boolean isAlone = count == 0 && selection.get().count() == 1;
+    if (isAlone || length > ROW_BYTES - MIN_PADDING_BYTES - prefix.length) {
       jdk.update(prefix);
       digest(bytes, offset, length, out, outOffset);
     } else {
