@@ -30,6 +30,8 @@ import java.util.function.Supplier;
 final class HttpConnection extends SerialHandler {
   private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());
 
+  private static final int MIN_CHUNK_BYTES = 32 << 10;
+
   /// Holds most responses whole.
   private static final int FIRST_CHUNK_BYTES = 64 << 10;
 
@@ -145,12 +147,12 @@ final class HttpConnection extends SerialHandler {
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
     response.headers().forEach(head.headers()::set);
     HttpUtil.setTransferEncodingChunked(head, canChunk);
-    int chunkBytes =
-        Math.clamp(limits.totalBufferBytes() / 256, FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES);
+    // A written chunk may still count towards the limit when the next is queued.
+    int chunkBytes = Math.clamp(limits.totalBufferBytes() / 256, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES);
     boolean isComplete = false;
     try (body) {
       boolean isOpen = writeAndWait(context, 0, head);
-      byte[] chunk = new byte[FIRST_CHUNK_BYTES];
+      byte[] chunk = new byte[Math.min(FIRST_CHUNK_BYTES, chunkBytes)];
       while (isOpen && !isComplete) {
         int length = body.readNBytes(chunk, 0, chunk.length);
         ByteBuf content = Unpooled.wrappedBuffer(chunk, 0, length);
