@@ -166,7 +166,7 @@ final class RelaySide implements StreamListener {
     if (next != state) {
       state = next;
       other.run(other::finish);
-      enter(state, "finished");
+      endIfDone("finished");
     }
   }
 
@@ -176,7 +176,7 @@ final class RelaySide implements StreamListener {
       // Before the call, which can close the stream.
       state = isFinReceived() ? State.FINISHED : State.FIN_SENT;
       stream.finish();
-      enter(state, "finished");
+      endIfDone("finished");
     }
   }
 
@@ -195,7 +195,7 @@ final class RelaySide implements StreamListener {
       // First, since the other side may pass on more bytes at once.
       state = state == State.OPEN ? State.STOPPED : State.GONE;
       writable();
-      enter(state, reason);
+      endIfDone(reason);
     }
   }
 
@@ -214,11 +214,10 @@ final class RelaySide implements StreamListener {
     }
   }
 
-  private void enter(State next, String reason) {
-    state = next;
-    if (next == State.FINISHED) {
+  private void endIfDone(String reason) {
+    if (state == State.FINISHED) {
       end("finished", false);
-    } else if (next == State.GONE) {
+    } else if (state == State.GONE) {
       if (this == near) {
         end(reason, false);
       }

@@ -27,18 +27,8 @@ final class LocalnetVerdict {
   static List<String> failures(
       LocalnetSummary summary, int transactionsPerSecond, double loadAverage, int cpus) {
     List<String> failures = new ArrayList<>();
-    if (summary.slots() == 0) {
-      failures.add("no block was produced");
-    }
-    if (summary.completeSlots() != summary.slots()) {
-      failures.add(
-          "incomplete slots: "
-              + summary.incomplete().stream()
-                  .map(report -> String.valueOf(report.slot()))
-                  .collect(Collectors.joining(", ")));
-    }
-    if (!summary.shreds().closes()) {
-      failures.add("shred counters do not reconcile");
+    if (!summary.isGood()) {
+      failures.add(whyNotGood(summary));
     }
     summary
         .client()
@@ -55,5 +45,16 @@ final class LocalnetVerdict {
               cpus));
     }
     return failures;
+  }
+
+  private static String whyNotGood(LocalnetSummary summary) {
+    if (summary.slots() == 0) {
+      return "no block was produced";
+    }
+    return summary.completeSlots() == summary.slots()
+        ? "shred counters do not reconcile"
+        : summary.incomplete().stream()
+            .map(report -> String.valueOf(report.slot()))
+            .collect(Collectors.joining(", ", "incomplete slots: ", ""));
   }
 }

@@ -17,7 +17,7 @@ import org.vexor.packet.Endpoint;
 /// What works on a link of the calling thread's network namespace.
 ///
 /// @param features each is named for a message
-record LinkState(int carrierChanges, Set<String> features) {
+public record LinkState(int carrierChanges, Set<String> features) {
   static final LinkState ABSENT = new LinkState(0, Set.of());
 
   private static final String CARRIER = "carrier";
@@ -42,7 +42,7 @@ record LinkState(int carrierChanges, Set<String> features) {
     return link.hasCarrier() && LinkStatus.of(link.index()).isInService();
   }
 
-  static NetworkSnapshot readNetwork() {
+  public static NetworkSnapshot readNetwork() {
     try (NetworkReader reader = NetworkReader.open()) {
       return reader.read();
     }
