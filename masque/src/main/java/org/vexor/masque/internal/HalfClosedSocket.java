@@ -1,17 +1,13 @@
 package org.vexor.masque.internal;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.AbstractNioChannel;
-import io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import jdk.net.ExtendedSocketOptions;
 
 /// Tells a peer that has closed its socket from one that only stopped sending; both send a FIN.
 /// Linux forgets a closed socket after 60 s, and then answers a TCP keepalive with a reset.
@@ -28,12 +24,6 @@ public final class HalfClosedSocket {
   /// In `tcp_info`.
   private static final int TCP_CLOSE = 7;
 
-  private static final Map<ChannelOption<?>, Integer> NIO_OPTIONS =
-      Map.of(
-          NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), PROBE_SECONDS,
-          NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS,
-          NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), MAX_PROBES);
-
   private HalfClosedSocket() {}
 
   /// Closes a channel that has received a FIN once its peer is gone. Call it on the event loop.
@@ -41,16 +31,7 @@ public final class HalfClosedSocket {
     if (!channel.isOpen() || channel.eventLoop().isShuttingDown()) {
       return;
     }
-    if (channel instanceof EpollSocketChannel epoll) {
-      epoll
-          .config()
-          .setTcpKeepIdle(PROBE_SECONDS)
-          .setTcpKeepIntvl(PROBE_SECONDS)
-          .setTcpKeepCnt(MAX_PROBES);
-    } else {
-      channel.config().setOptions(NIO_OPTIONS);
-    }
-    channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    TcpKeepAlive.enable(channel, PROBE_SECONDS, PROBE_SECONDS, MAX_PROBES);
     Future<?> checks =
         channel
             .eventLoop()

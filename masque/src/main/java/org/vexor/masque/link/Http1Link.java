@@ -15,6 +15,7 @@ import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http1.Http1Connection;
+import org.vexor.masque.internal.TcpKeepAlive;
 import org.vexor.quic.Turns;
 
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed
@@ -102,7 +103,13 @@ final class Http1Link implements ProxyLink {
         && channel.config() instanceof EpollSocketChannelConfig config) {
       config.setTcpUserTimeout(UNACKNOWLEDGED_TIMEOUT_MS);
     }
-    channel.eventLoop().execute(() -> Http1Connection.request(channel, head, handler));
+    channel
+        .eventLoop()
+        .execute(
+            () -> {
+              TcpKeepAlive.enable(channel);
+              Http1Connection.request(channel, head, handler);
+            });
   }
 
   @Override

@@ -2,13 +2,24 @@ package org.vexor.masque.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestFailure;
@@ -18,7 +29,6 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Tests that [Http1Link] limits the number of concurrent connection attempts.
 final class Http1LinkTest {
   private final Queue<CompletableFuture<Channel>> dials = new ArrayDeque<>();
   private final List<RequestFailure> failures = new ArrayList<>();
@@ -35,6 +45,30 @@ final class Http1LinkTest {
           failures.add(failure);
         }
       };
+
+  /// Without it, a tunnel that only receives would wait for ever after a lost reset.
+  @Test
+  void aTunnelUsesTcpKeepAlive() throws Exception {
+    var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Channel channel =
+          new Bootstrap()
+              .group(loops)
+              .channel(NioSocketChannel.class)
+              .handler(new ChannelInboundHandlerAdapter())
+              .connect(server.getLocalSocketAddress())
+              .sync()
+              .channel();
+      new Http1Link(channel, CompletableFuture::new)
+          .request(RequestHead.connectTcp("192.0.2.1:80", FieldLines.EMPTY), handler);
+      channel.eventLoop().submit(() -> {}).sync();
+      assertEquals(true, channel.config().getOption(ChannelOption.SO_KEEPALIVE));
+      assertEquals(
+          60, channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE)));
+    } finally {
+      loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
+  }
 
   @Test
   void limitsConcurrentDials() {

@@ -10,13 +10,11 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import jdk.net.ExtendedSocketOptions;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.HttpVersion;
@@ -36,6 +33,7 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
+import org.vexor.masque.internal.TcpKeepAlive;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.tunnel.Client;
 import org.vexor.netty.internal.AcceptErrorHandler;
@@ -55,14 +53,6 @@ public final class StreamFront implements AutoCloseable {
   static final int HANDSHAKE_TIMEOUT_MS = 30_000;
 
   private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofMinutes(1);
-
-  /// The TCP keepalive settings (times in seconds), which detect a dead host or an expired NAT
-  /// mapping within two minutes.
-  private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
-      Map.of(
-          ExtendedSocketOptions.TCP_KEEPIDLE, 60,
-          ExtendedSocketOptions.TCP_KEEPINTERVAL, 15,
-          ExtendedSocketOptions.TCP_KEEPCOUNT, 4);
 
   /// Limits the output that is queued for a slow client. Datagrams for the client are dropped while
   /// the limit is exceeded.
@@ -100,17 +90,13 @@ public final class StreamFront implements AutoCloseable {
         TcpTlsContext.server(
             options.withApplicationProtocols(
                 List.of(HttpVersion.HTTP_2.alpn(), HttpVersion.HTTP_1_1.alpn())));
-    var bootstrap = new ServerBootstrap();
-    KEEP_ALIVE.forEach(
-        (option, value) -> bootstrap.childOption(NioChannelOption.of(option), value));
     ChannelFuture bindFuture =
-        bootstrap
+        new ServerBootstrap()
             .group(loops)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_WATER_MARK)
             .handler(new AcceptErrorHandler())
             .childHandler(new Acceptor())
@@ -151,6 +137,7 @@ public final class StreamFront implements AutoCloseable {
                 openChannels.remove(channel);
                 releaseConnectionSlot(clientAddress);
               });
+      TcpKeepAlive.enable(channel);
       SslHandler sslHandler = tls.accept(channel.alloc());
       sslHandler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
       channel.pipeline().addLast(sslHandler, new HandshakeHandler(sslHandler));
