@@ -65,15 +65,16 @@ public final class TvuRow implements ComponentSource {
     State state = State.READY;
     String why = "port " + receiver.port().localEndpoint() + " on " + report.backend().label();
     String action = "";
+    var problem = trouble.get();
     if (report.backend().compareTo(initialBackend) > 0) {
       state = State.DEGRADED;
       Attempt lost = attempt(report, initialBackend);
       why += ", fell back from " + initialBackend.label() + ": " + lost.outcome();
       action = lost.remedy();
-    } else if (trouble.get().isPresent()) {
+    } else if (problem.isPresent()) {
       state = State.DEGRADED;
-      why += ", " + trouble.get().get().why();
-      action = trouble.get().get().action();
+      why += ", " + problem.get().why();
+      action = problem.get().action();
     } else if (dropsPerSecond > 0) {
       Map<DropReason, Long> drops = recentDrops.get();
       DropAdvice advice = DropAdvice.of(drops);
