@@ -33,6 +33,8 @@ final class LocalnetVerdict {
     summary
         .client()
         .filter(client -> client.landed() == 0 && transactionsPerSecond > 0)
+        // The client sees only the first node's chain, and that node may be cut off.
+        .filter(_ -> summary.transactionsSent() == summary.votes())
         .map(ClientAccount::sent)
         .filter(sent -> sent >= MIN_SENDING_SECONDS * (long) transactionsPerSecond)
         .ifPresent(sent -> failures.add("none of " + sent + " transactions has landed"));

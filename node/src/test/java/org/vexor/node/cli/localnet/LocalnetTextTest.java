@@ -19,6 +19,11 @@ final class LocalnetTextTest {
   /// per second.
   private static String lastSummaryLine(
       long blocks, long skipped, long sent, long landed, double load) {
+    return lastSummaryLine(blocks, skipped, sent, landed, landed, load);
+  }
+
+  private static String lastSummaryLine(
+      long blocks, long skipped, long sent, long landed, long inBlocks, double load) {
     var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
     var client = new ClientAccount(sent, landed, 0, 0, sent - landed, 0);
     var summary =
@@ -29,9 +34,9 @@ final class LocalnetTextTest {
             blocks,
             List.of(),
             0,
+            inBlocks,
             0,
-            0,
-            List.of(0L, 0L),
+            List.of(0L, inBlocks),
             0,
             0,
             shreds,
@@ -45,6 +50,7 @@ final class LocalnetTextTest {
     String passed = "4 blocks complete, no slots skipped, shred counters reconcile";
     assertEquals(passed, lastSummaryLine(4, 0, 400, 0, 30));
     assertEquals(passed, lastSummaryLine(4, 0, 2_884, 1, 30));
+    assertEquals(passed, lastSummaryLine(4, 0, 2_884, 0, 100, 30), "the first node is cut off");
     assertEquals(
         "FAILED: none of 2884 transactions has landed; no slots skipped",
         lastSummaryLine(4, 0, 2_884, 0, 2));
