@@ -1,13 +1,15 @@
 package org.vexor.node.cli.common;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.vexor.packet.Endpoint;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Checks that no two options of a command would bind the same port.
+/// Checks that the ports of a command's options are distinct, and free.
 public final class Listeners {
   /// A listen address. `option` names the option that set it, for error messages.
   private record Listener(String option, InetSocketAddress address) {
@@ -54,6 +56,22 @@ public final class Listeners {
           }
         }
       }
+    }
+  }
+
+  /// Fails if the port cannot be bound. An address that the host lacks is skipped, since the
+  /// command may assign it.
+  public static void requireFreeTcp(String option, InetSocketAddress address) throws UserException {
+    if (ListenAddress.isMissing(address.getAddress())) {
+      return;
+    }
+    try (var socket = new ServerSocket()) {
+      socket.bind(address);
+    } catch (IOException e) {
+      throw new UserException(
+          "%s: cannot bind TCP port %s: %s; choose another address or port"
+              .formatted(option, Endpoint.of(address), e.getMessage()),
+          e);
     }
   }
 

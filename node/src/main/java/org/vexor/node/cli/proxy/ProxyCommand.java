@@ -115,11 +115,14 @@ public final class ProxyCommand
     try {
       ProxyConfig config = proxyOptions.config();
       var _ = httpOptions.validate();
+      requireDistinctPorts(config);
       Optional<AccessLogFile> accessLogFile = openAccessLog(config, out);
       AccessLog accessLogSink = accessLogFile.isPresent() ? accessLogFile.get() : AccessLog.NONE;
       Optional<StakedNodes> stakedNodes = proxyOptions.stakedNodes();
       Optional<BindService> bindService = proxyOptions.bindService();
       AddressWait.of(spec).await();
+      httpOptions.requireFreePorts();
+      Listeners.requireFreeTcp("--listen", ProxySetup.listen(config).toSocketAddress());
       OpenFileLimit.check(
           spec,
           (long) config.limits().tunnels() + config.limits().connections(),
@@ -343,13 +346,16 @@ public final class ProxyCommand
     parsedValues.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
     new OutputPaths(spec).requireFile("--access-log", config.accessLog().orElse("-"));
-    // Check that no two TCP listeners would bind the same port. The --listen address is passed
-    // explicitly, because it may come from the configuration file.
+    requireDistinctPorts(config);
+    return parsedValues;
+  }
+
+  private void requireDistinctPorts(ProxyConfig config) throws UserException, ConfigException {
+    // The --listen address is passed explicitly, because it may come from the configuration file.
     Listeners.requireDistinctTcp(
         spec,
         Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),
         "--http",
         "--metrics");
-    return parsedValues;
   }
 }

@@ -110,6 +110,7 @@ public final class RunCommand
       OpenFileLimit.checkNode(spec);
       AddressWait addresses = AddressWait.of(spec);
       addresses.awaitOptions(httpOptions.listenAddresses().keySet());
+      httpOptions.requireFreePorts();
       // Start-up may have to wait for a local address, gossip entrypoints, an RPC node or the
       // MASQUE proxy. If so, report the progress on the monitoring ports in the meantime.
       if (addresses.isNeeded()

@@ -98,6 +98,7 @@ final class TunnelSession {
       throws UserException {
     OptionEffects.report(command);
     AddressWait.of(command).await();
+    metricsOption.requireFreePorts();
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);

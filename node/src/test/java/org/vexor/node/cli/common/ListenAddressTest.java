@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +83,29 @@ final class ListenAddressTest {
     CliRun run = CliRun.of(Map.of(), "config", "check", file.toString());
     assertEquals(0, run.exitCode(), run.err());
     assertFalse(run.err().contains("would wait"), run.err());
+  }
+
+  /// The message must name the first option.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "run --metrics=BUSY --shred-version=1 --tvu-bind=127.0.0.1:0 --backend=udp",
+        "proxy --metrics=BUSY --listen=127.0.0.1:0 --self-signed=PKI",
+        "proxy --listen=BUSY --self-signed=PKI",
+        "tunnel socks --metrics=BUSY --proxy=127.0.0.1:9 --listen=127.0.0.1:0"
+      })
+  void aPortInUseEndsTheCommandBeforeItStartsAnything(String line) throws IOException {
+    Path pki = directory.resolve("pki");
+    try (var busy = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      String address = "127.0.0.1:" + busy.getLocalPort();
+      String[] arguments = line.replace("BUSY", address).replace("PKI", pki.toString()).split(" ");
+      CliRun run = CliRun.of(Map.of(), arguments);
+      String option = line.substring(line.indexOf("--"), line.indexOf('='));
+      assertEquals(2, run.exitCode(), run.err());
+      assertTrue(run.err().contains(option + ": cannot bind TCP port " + address), run.err());
+      assertFalse(run.err().contains("TVU started"), run.err());
+      assertFalse(Files.exists(pki));
+    }
   }
 
   @Test
