@@ -137,8 +137,7 @@ HEADLINES = {
     "Transactions delivered before Jito's ShredStream proxy": (
         "first-to-tell", "{*: first, %@Vexor} %, by {*: mean lead, ms@Vexor} ms on average, depending on the feed and the CPUs"),
     "Latency from a shred to a subscriber, on a simulated mainnet": (
-        "mainnet", "{Latency, p50 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms, or"
-                   " {Latency without the machine's stalls, p99.9 ms@Vexor} ms without the virtual machine's own stalls"),
+        "mainnet", "{Latency, p50 ms@Vexor} ms; p99.9 {Latency, p99.9 ms@Vexor} ms"),
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
     "Highest rate at which one core completes every block": (
         "tvu", "{Highest rate at which every block completes, shreds/s@Vexor} shreds/s"),
