@@ -78,7 +78,8 @@ final class ReleasedLedgersTest {
     "6f1be7d5, true, 111",
     "ef84fec1, true, 111",
     "7f2b0086, true, 111",
-    "88194d89, true, 111"
+    "88194d89, true, 111",
+    "7c6e1ba7, true, 111"
   })
   void opensWhole(String release, boolean hasChain, long unverifiedSlot) throws IOException {
     unzip("ledger-" + release + ".zip");
