@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.netty.internal.EventLoops;
 import org.vexor.quic.tls.TcpTlsContext;
 
@@ -70,13 +71,7 @@ public final class HttpPort implements AutoCloseable {
       ChannelFuture bindResult = server.acceptor.bind(address);
       if (!bindResult.isSuccess()) {
         server.close();
-        throw new IOException(
-            "cannot bind TCP port %s:%d: %s; choose another address or port"
-                .formatted(
-                    address.getAddress().getHostAddress(),
-                    address.getPort(),
-                    bindResult.cause().getMessage()),
-            bindResult.cause());
+        throw new IOException(BindErrors.describe(address, bindResult.cause()), bindResult.cause());
       }
       server.listeners.add(bindResult.channel());
     }

@@ -37,6 +37,7 @@ import org.vexor.masque.internal.TcpKeepAlive;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.tunnel.Client;
 import org.vexor.netty.internal.AcceptErrorHandler;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
@@ -104,8 +105,7 @@ public final class StreamFront implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind TCP port " + address + ": " + bindFuture.cause().getMessage(),
-          bindFuture.cause());
+          BindErrors.describe(address, bindFuture.cause()), bindFuture.cause());
     }
     serverChannel = bindFuture.channel();
   }

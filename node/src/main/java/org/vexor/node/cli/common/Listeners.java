@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.packet.Endpoint;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -68,10 +69,7 @@ public final class Listeners {
     try (var socket = new ServerSocket()) {
       socket.bind(address);
     } catch (IOException e) {
-      throw new UserException(
-          "%s: cannot bind TCP port %s: %s; choose another address or port"
-              .formatted(option, Endpoint.of(address), e.getMessage()),
-          e);
+      throw new UserException(option + ": " + BindErrors.describe(address, e), e);
     }
   }
 
