@@ -28,7 +28,7 @@ final class LocalnetVerdict {
       LocalnetSummary summary, int transactionsPerSecond, double loadAverage, int cpus) {
     List<String> failures = new ArrayList<>();
     if (!summary.isGood()) {
-      failures.add(whyNotGood(summary));
+      failures.addAll(whyNotGood(summary));
     }
     summary
         .client()
@@ -49,14 +49,20 @@ final class LocalnetVerdict {
     return failures;
   }
 
-  private static String whyNotGood(LocalnetSummary summary) {
+  private static List<String> whyNotGood(LocalnetSummary summary) {
+    List<String> causes = new ArrayList<>();
     if (summary.slots() == 0) {
-      return "no block was produced";
+      causes.add("no block was produced");
     }
-    return summary.completeSlots() == summary.slots()
-        ? "shred counters do not reconcile"
-        : summary.incomplete().stream()
-            .map(report -> String.valueOf(report.slot()))
-            .collect(Collectors.joining(", ", "incomplete slots: ", ""));
+    if (summary.completeSlots() != summary.slots()) {
+      causes.add(
+          summary.incomplete().stream()
+              .map(report -> String.valueOf(report.slot()))
+              .collect(Collectors.joining(", ", "incomplete slots: ", "")));
+    }
+    if (!summary.shreds().closes()) {
+      causes.add("shred counters do not reconcile");
+    }
+    return causes;
   }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.localnet.ClientAccount;
 import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
+import org.vexor.localnet.SlotReport;
 
 final class LocalnetTextTest {
   private static String lastSummaryLine(long blocks, long skipped) {
@@ -57,6 +58,30 @@ final class LocalnetTextTest {
     assertEquals(
         "FAILED: none of 2884 transactions has landed; the host is overloaded (load average 30.0 on 2 CPUs), so stop other programs or lower --nodes; no slots skipped",
         lastSummaryLine(4, 0, 2_884, 0, 30));
+  }
+
+  @Test
+  void aFailedRunNamesEveryCause() {
+    var incomplete = new SlotReport(7, 0, 64, 0, 0, 1, 2, 0, List.of(1), List.of());
+    var shreds = new ShredAccount(64, 0, Map.of(), 0, 0, 0, 0, Map.of());
+    var summary =
+        new LocalnetSummary(
+            2,
+            1,
+            0,
+            0,
+            List.of(incomplete),
+            0,
+            0,
+            0,
+            List.of(0L, 0L),
+            0,
+            0,
+            shreds,
+            Optional.empty());
+    assertEquals(
+        List.of("incomplete slots: 7", "shred counters do not reconcile"),
+        LocalnetVerdict.failures(summary, 0, 0, 2));
   }
 
   @Test
