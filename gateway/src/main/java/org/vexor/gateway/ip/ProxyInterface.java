@@ -77,14 +77,12 @@ public final class ProxyInterface implements IpPort {
 
   /// The pool's route would otherwise cut the host off from a part of its own network.
   private static void requireUnused(List<Network> pool) {
-    try (NetworkReader reader = NetworkReader.open()) {
-      for (OwnAddress own : reader.read().addresses()) {
-        for (Network network : pool) {
-          if (network.contains(own.high(), own.low())) {
-            throw new IllegalArgumentException(
-                "%s contains this host's address %s; choose an unused network"
-                    .formatted(network, Endpoint.address(own.high(), own.low()).getHostAddress()));
-          }
+    for (OwnAddress own : NetworkReader.readOnce().addresses()) {
+      for (Network network : pool) {
+        if (network.contains(own.high(), own.low())) {
+          throw new IllegalArgumentException(
+              "%s contains this host's address %s; choose an unused network"
+                  .formatted(network, Endpoint.address(own.high(), own.low()).getHostAddress()));
         }
       }
     }

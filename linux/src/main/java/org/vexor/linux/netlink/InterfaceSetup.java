@@ -57,18 +57,16 @@ public final class InterfaceSetup implements AutoCloseable {
   ///
   /// @throws KernelException ENODEV if no interface has that name
   public static InterfaceSetup of(String name) {
-    try (NetworkReader reader = NetworkReader.open()) {
-      int index =
-          reader.read(Change.LINKS.bit()).links().stream()
-              .filter(link -> link.hasName(name))
-              .mapToInt(Link::index)
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new KernelException(
-                          "netlink", Errno.ENODEV, "interface " + name, "see `ip link`"));
-      return new InterfaceSetup(name, index);
-    }
+    int index =
+        NetworkReader.readOnce().links().stream()
+            .filter(link -> link.hasName(name))
+            .mapToInt(Link::index)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new KernelException(
+                        "netlink", Errno.ENODEV, "interface " + name, "see `ip link`"));
+    return new InterfaceSetup(name, index);
   }
 
   /// An interface's configuration as the kernel has it.

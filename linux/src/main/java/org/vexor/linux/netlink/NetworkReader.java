@@ -46,6 +46,14 @@ public final class NetworkReader implements AutoCloseable {
     return new NetworkReader(NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0));
   }
 
+  /// Reads all tables with a temporary reader. Throws like [#open] and [#read()].
+  @API(status = API.Status.INTERNAL)
+  public static NetworkSnapshot readOnce() {
+    try (NetworkReader reader = open()) {
+      return reader.read();
+    }
+  }
+
   /// Reads all tables.
   ///
   /// @throws org.vexor.linux.KernelException if a request fails or takes over 5 s, or EINTR if

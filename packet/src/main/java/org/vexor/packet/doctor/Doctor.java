@@ -12,12 +12,12 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.Link;
+import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.XdpOptions;
-import org.vexor.packet.xdp.internal.LinkState;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
 /// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
@@ -89,7 +89,7 @@ public final class Doctor {
   /// Returns the named interface, or else all non-loopback interfaces that are up.
   private static List<Link> interfacesToCheck(Selection selection) {
     Optional<String> interfaceName = selection.networkInterface();
-    return LinkState.readNetwork().links().stream()
+    return NetworkReader.readOnce().links().stream()
         .filter(link -> interfaceName.isPresent() ? link.hasName(interfaceName.get()) : link.isUp())
         .filter(link -> interfaceName.isPresent() || !link.isLoopback())
         .toList();
@@ -100,7 +100,7 @@ public final class Doctor {
   private List<Finding> checkInterfaces(Optional<String> interfaceName) {
     List<Link> links;
     try {
-      links = LinkState.readNetwork().links();
+      links = NetworkReader.readOnce().links();
     } catch (KernelException e) {
       return List.of(
           Finding.of("interfaces", State.UNKNOWN, e.failure(), "cannot list the interfaces"));

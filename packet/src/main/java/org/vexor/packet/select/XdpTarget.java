@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.netlink.Link;
+import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
@@ -12,7 +13,6 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.DriverPolicy;
-import org.vexor.packet.xdp.internal.LinkState;
 import org.vexor.packet.xdp.internal.ProcessGuard;
 
 /// The devices to which a selection attaches XDP: the chosen interface or, in native mode, the
@@ -28,7 +28,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   /// @throws PortException if no interface can be chosen
   static XdpTarget of(Selection selection) {
     ProcessGuard.awaitEarlierResets(selection.bind().isIpv4());
-    NetworkSnapshot network = LinkState.readNetwork();
+    NetworkSnapshot network = NetworkReader.readOnce();
     return switch (choose(selection, network)) {
       case InterfaceChoice.None none -> throw new PortException(none.outcome(), none.remedy());
       case InterfaceChoice.Chosen(Link link, String reason) ->
@@ -59,7 +59,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
 
   /// Whether the packets arrive on an interface without Ethernet headers, such as a VPN's.
   static boolean lacksEthernet(Selection selection) {
-    return choose(selection, LinkState.readNetwork()) instanceof InterfaceChoice.None none
+    return choose(selection, NetworkReader.readOnce()) instanceof InterfaceChoice.None none
         && none.lacksEthernet();
   }
 

@@ -125,8 +125,8 @@ final class MulticastMembership {
   /// Looks up an interface index through netlink, because the JDK finds neither alternative
   /// interface names nor interfaces without an address.
   private static Optional<Integer> indexFromNetlink(String name) {
-    try (NetworkReader reader = NetworkReader.open()) {
-      return reader.read().link(name).map(Link::index);
+    try {
+      return NetworkReader.readOnce().link(name).map(Link::index);
     } catch (KernelException e) {
       throw new PortException("interface " + name + ": " + e.getMessage(), e);
     }

@@ -44,9 +44,7 @@ public record NicLayout(int queues, int ringEntries) {
   }
 
   private static int allocatedQueues(String interfaceName) {
-    try (NetworkReader reader = NetworkReader.open()) {
-      return reader.read().link(interfaceName).map(Link::rxQueues).orElse(1);
-    }
+    return NetworkReader.readOnce().link(interfaceName).map(Link::rxQueues).orElse(1);
   }
 
   /// Returns how many of the queues in `queueIds` are active once the XDP program is attached, but

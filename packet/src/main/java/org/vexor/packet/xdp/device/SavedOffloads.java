@@ -45,18 +45,16 @@ final class SavedOffloads implements AutoCloseable {
   /// Masters come first, since they keep LRO off on their ports.
   private List<Setting> enabled() {
     List<Setting> settings = new ArrayList<>();
-    try (NetworkReader reader = NetworkReader.open()) {
-      for (Link link :
-          reader.read().links().stream()
-              .sorted(Comparator.comparing(each -> each.master() > 0))
-              .toList()) {
-        try {
-          ethtool.requestedOffloads(link.name()).stream()
-              .filter(AFFECTED::contains)
-              .forEach(offload -> settings.add(new Setting(link.name(), offload)));
-        } catch (KernelException e) {
-          LOG.log(System.Logger.Level.DEBUG, "cannot read the offloads of " + link.name(), e);
-        }
+    for (Link link :
+        NetworkReader.readOnce().links().stream()
+            .sorted(Comparator.comparing(each -> each.master() > 0))
+            .toList()) {
+      try {
+        ethtool.requestedOffloads(link.name()).stream()
+            .filter(AFFECTED::contains)
+            .forEach(offload -> settings.add(new Setting(link.name(), offload)));
+      } catch (KernelException e) {
+        LOG.log(System.Logger.Level.DEBUG, "cannot read the offloads of " + link.name(), e);
       }
     }
     return settings;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
+import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.PortException;
 
@@ -14,7 +15,7 @@ public final class BondMembers {
   /// Returns why a member of a bond gets no XDP, if a reset would take a redundant bond down.
   public static Optional<PortException> whySpared(String name) {
     try {
-      NetworkSnapshot network = LinkState.readNetwork();
+      NetworkSnapshot network = NetworkReader.readOnce();
       Link member = network.link(name).orElse(null);
       if (member == null || member.xdpProgramId() != 0 || !LinkState.isWorking(member)) {
         return Optional.empty();

@@ -26,13 +26,13 @@ public record LinkState(int carrierChanges, Set<String> features) {
   private static final Endpoint REMOTE = Endpoint.parse("192.0.2.1:9");
 
   static LinkState read(String name) {
-    NetworkSnapshot network = readNetwork();
+    NetworkSnapshot network = NetworkReader.readOnce();
     return network.link(name).map(link -> of(link, network)).orElse(ABSENT);
   }
 
   /// Returns whether each of the named links is up, with a route or an address.
   static Map<String, Boolean> areUp(Predicate<String> names, boolean needsIpv4) {
-    NetworkSnapshot network = readNetwork();
+    NetworkSnapshot network = NetworkReader.readOnce();
     return network.links().stream()
         .filter(link -> names.test(link.name()))
         .collect(Collectors.toMap(Link::name, link -> isUp(link, network, needsIpv4)));
@@ -40,12 +40,6 @@ public record LinkState(int carrierChanges, Set<String> features) {
 
   static boolean isWorking(Link link) {
     return link.hasCarrier() && LinkStatus.of(link.index()).isInService();
-  }
-
-  public static NetworkSnapshot readNetwork() {
-    try (NetworkReader reader = NetworkReader.open()) {
-      return reader.read();
-    }
   }
 
   boolean hasCarrier() {
