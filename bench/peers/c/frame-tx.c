@@ -1,4 +1,4 @@
-/* Sends UDP datagrams with complete checksums from many addresses, through a packet socket. They are numbered, or junk for a TVU. */
+/* Sends UDP datagrams from many addresses, through a packet socket. They are numbered, or junk for a TVU. */
 #include "peer.h"
 #include <linux/if_packet.h>
 
@@ -30,13 +30,13 @@ static void write_shred(uint8_t *payload, bool is_header_valid) {
     memcpy(payload, &h, sizeof h);
 }
 
-static void write_headers(struct frame *f, const char *to, uint32_t payload, uint32_t source) {
+static void write_headers(struct frame *f, const char *to, uint32_t payload, uint32_t source, bool has_checksum) {
     struct iphdr ip = {.version = 4, .ihl = 5, .tot_len = htons(28 + payload), .ttl = 64, .protocol = IPPROTO_UDP,
                        .saddr = htonl(ntohl(inet_addr(to)) + 1 + source), .daddr = inet_addr(to)};
     ip.check = fold(sum16(&ip, sizeof ip, 0));
     struct udphdr udp = {.source = htons(40000), .dest = htons(PORT), .len = htons(8 + payload)};
     uint32_t pseudo_header = sum16(&ip.saddr, 8, IPPROTO_UDP + 8 + payload);
-    udp.check = fold(sum16(f->payload, payload, sum16(&udp, sizeof udp, pseudo_header))) ?: 0xffff;
+    if (has_checksum) udp.check = fold(sum16(f->payload, payload, sum16(&udp, sizeof udp, pseudo_header))) ?: 0xffff;
     f->ethernet.h_proto = htons(ETH_P_IP);
     f->ip = ip;
     f->udp = udp;
@@ -47,7 +47,9 @@ int main(int argc, char **argv) {
     uint32_t payload = 1228;
     uint64_t count = 0, sent = 0;
     double rate = 0;
-    for (int c; (c = getopt(argc, argv, "i:D:d:k:l:N:r:")) != -1;) switch (c) {
+    bool has_checksum = false;
+    for (int c; (c = getopt(argc, argv, "ci:D:d:k:l:N:r:")) != -1;) switch (c) {
+        case 'c': has_checksum = true; break;
         case 'i': dev = optarg; break;
         case 'D': mac = optarg; break;
         case 'd': to = optarg; break;
@@ -61,7 +63,7 @@ int main(int argc, char **argv) {
     uint8_t m[6];
     if (!dev || !mac || !to || payload < sizeof(struct stamp) || payload > MAX_PAYLOAD || !(is_numbered || is_forged || !strcmp(kind, "invalid")) ||
         sscanf(mac, "%hhx:%hhx:%hhx:%hhx:%hhx:%hhx", m, m + 1, m + 2, m + 3, m + 4, m + 5) != 6) {
-        fprintf(stderr, "usage: frame-tx -i DEV -D DST_MAC -d DST_IP -N PACKETS [-l PAYLOAD 16..1472] [-r PPS]\n"
+        fprintf(stderr, "usage: frame-tx -i DEV -D DST_MAC -d DST_IP -N PACKETS [-l PAYLOAD 16..1472] [-r PPS] [-c UDP checksums]\n"
                 "  [-k numbered | invalid (shred headers) | forged (signatures)]\n");
         return 1;
     }
@@ -86,7 +88,7 @@ int main(int argc, char **argv) {
         for (uint64_t i = 0, seq = sent; i < n; i++, seq++) {
             if (is_numbered) memcpy(frames[i].payload, &seq, sizeof seq);
             else write_shred(frames[i].payload, is_forged);
-            write_headers(&frames[i], to, payload, random() % SOURCES);
+            write_headers(&frames[i], to, payload, random() % SOURCES, has_checksum);
         }
         int done = n ? sendmmsg(fd, messages, n, 0) : 0;
         if (done < 0) die("sendmmsg");
