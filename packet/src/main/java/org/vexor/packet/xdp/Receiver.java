@@ -39,7 +39,7 @@ final class Receiver implements QueueRings.Arrival {
   private int nextIndex;
 
   private int interfaceIndex;
-  private boolean verifiesChecksums;
+  private boolean acceptsIncompleteChecksums;
 
   /// Creates a receiver for the ports in `ports`.
   ///
@@ -58,8 +58,8 @@ final class Receiver implements QueueRings.Arrival {
     datagram = new FrameDatagram(memory.segment(), memory.receive(), frameTag);
   }
 
-  /// Sets the receiving interface, and decides from its driver and XDP mode whether to verify UDP
-  /// checksums.
+  /// Sets the receiving interface, and decides from its driver and XDP mode whether to accept
+  /// incomplete UDP checksums.
   ///
   /// @param driver the interface's driver name
   void setDevice(DeviceState device, String driver) {
@@ -71,7 +71,7 @@ final class Receiver implements QueueRings.Arrival {
             .filter(master -> master.kind().equals("bond"))
             .orElse(device.link())
             .index();
-    verifiesChecksums = ChecksumPolicy.verifies(driver, device);
+    acceptsIncompleteChecksums = !ChecksumPolicy.verifies(driver, device);
   }
 
   /// Refills the fill ring, and then receives until the RX ring is empty or [#MAX_PER_CYCLE] is
@@ -146,7 +146,7 @@ final class Receiver implements QueueRings.Arrival {
     FilteringHandler filter = port.filter();
     if (filter != null && !filter.accepts(port, datagram)) {
       port.countReceived(datagram.length());
-    } else if (verifiesChecksums && !hasValidChecksum()) {
+    } else if (!hasValidChecksum()) {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
     } else {
       port.countReceived(datagram.length());
@@ -163,6 +163,7 @@ final class Receiver implements QueueRings.Arrival {
     long addressSum =
         InternetChecksum.ofAddress(datagram.sourceHigh(), datagram.sourceLow())
             + InternetChecksum.ofAddress(datagram.targetHigh(), datagram.targetLow());
-    return InternetChecksum.isValidUdp(frames, datagram.offset(), datagram.length(), addressSum);
+    return InternetChecksum.isValidUdp(
+        frames, datagram.offset(), datagram.length(), addressSum, acceptsIncompleteChecksums);
   }
 }

@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.linux.process.NetworkNamespace;
@@ -116,10 +115,10 @@ final class XdpCoexistenceTest {
     }
   }
 
-  /// On veth, UDP checksums are verified only in generic mode.
-  @Test
-  void aWrongUdpChecksumReachesAFilterButNoHandler() {
-    try (XdpLab lab = new XdpLab(DeviceMode.GENERIC);
+  @ParameterizedTest
+  @EnumSource(names = {"NATIVE", "GENERIC"})
+  void aWrongUdpChecksumReachesAFilterButNoHandler(DeviceMode mode) {
+    try (XdpLab lab = new XdpLab(mode);
         RawSender rawSender = new RawSender(lab.hosts().right())) {
       List<String> accepted = new ArrayList<>();
       var filter =

@@ -3,13 +3,13 @@ package org.vexor.packet.xdp.device;
 import java.util.Set;
 import org.apiguardian.api.API;
 
-/// Decides whether to verify the UDP checksums of packets that arrive through AF_XDP.
+/// Decides whether every UDP checksum that arrives through AF_XDP can be verified.
 ///
 /// XDP does not get the result of the NIC's checksum verification, so the verification has to be
 /// repeated in software. That is not always possible: virtual devices (veth, tap, virtio) deliver
-/// valid packets whose checksum has not been computed yet (CHECKSUM_PARTIAL). Checksums are
-/// therefore verified in only two cases: for known hardware drivers, and in generic mode, where the
-/// XDP program recognizes such packets and passes them to the kernel.
+/// valid packets whose checksum has not been computed yet (CHECKSUM_PARTIAL). Such an incomplete
+/// checksum is accepted, except from known hardware drivers and in generic mode, where the XDP
+/// program passes these packets to the kernel. Any other checksum is always verified.
 @API(status = API.Status.INTERNAL)
 public final class ChecksumPolicy {
   private static final Set<String> HARDWARE_DRIVERS =
@@ -41,13 +41,12 @@ public final class ChecksumPolicy {
 
   private ChecksumPolicy() {}
 
-  /// Returns whether to verify checksums in the device's current mode.
+  /// Returns whether to verify every checksum in the device's current mode.
   public static boolean verifies(String driver, DeviceState device) {
     return verifies(driver) || device.isGeneric();
   }
 
-  /// Returns whether to verify checksums in every mode, which is the case for known hardware
-  /// drivers.
+  /// Returns whether to verify every checksum in any mode, as for known hardware drivers.
   public static boolean verifies(String driver) {
     return HARDWARE_DRIVERS.contains(driver);
   }

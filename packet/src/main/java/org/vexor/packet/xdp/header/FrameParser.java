@@ -140,7 +140,8 @@ public final class FrameParser {
             payloadOffset,
             payloadBytes,
             InternetChecksum.ofAddress(sourceHigh, sourceLow)
-                + InternetChecksum.ofAddress(targetHigh, targetLow));
+                + InternetChecksum.ofAddress(targetHigh, targetLow),
+            /* mayBeIncomplete= */ false);
   }
 
   /// Returns the offset of the UDP payload in the parsed memory.

@@ -47,11 +47,19 @@ public final class InternetChecksum {
   /// Returns whether the UDP header before a payload has a correct checksum, or none.
   ///
   /// @param addressSum the partial sum of the source and destination addresses
+  /// @param mayBeIncomplete whether to also accept the sum of only the pseudo-header, which a
+  ///   sender leaves for checksum offload (CHECKSUM_PARTIAL)
   public static boolean isValidUdp(
-      MemorySegment memory, long payloadOffset, int payloadBytes, long addressSum) {
+      MemorySegment memory,
+      long payloadOffset,
+      int payloadBytes,
+      long addressSum,
+      boolean mayBeIncomplete) {
+    int checksum = memory.get(Wire.SHORT, payloadOffset - Short.BYTES) & 0xffff;
     int length = Wire.UDP_BYTES + payloadBytes;
     long pseudoHeaderSum = addressSum + length + Wire.IPPROTO_UDP;
-    return memory.get(Wire.SHORT, payloadOffset - Short.BYTES) == 0
+    return checksum == 0
+        || (mayBeIncomplete && checksum == fold(pseudoHeaderSum))
         || fold(of(memory, payloadOffset - Wire.UDP_BYTES, length) + pseudoHeaderSum) == 0xffff;
   }
 
