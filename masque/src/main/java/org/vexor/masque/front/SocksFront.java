@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.netty.internal.AcceptErrorHandler;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.quic.DatagramTransport;
 
 /// A local SOCKS5 (RFC 1928) and HTTP proxy that forwards traffic through a MASQUE proxy: TCP with
@@ -66,8 +67,7 @@ public final class SocksFront implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind " + listenAddress + ": " + bindFuture.cause().getMessage(),
-          bindFuture.cause());
+          BindErrors.describe(listenAddress, bindFuture.cause()), bindFuture.cause());
     }
     serverChannel = bindFuture.channel();
   }

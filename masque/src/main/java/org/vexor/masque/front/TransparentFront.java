@@ -27,6 +27,7 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.internal.AcceptErrorHandler;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.netty.internal.EventLoops;
 import org.vexor.packet.Endpoint;
 
@@ -116,7 +117,7 @@ public final class TransparentFront implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind " + address + ": " + bindFuture.cause().getMessage(), bindFuture.cause());
+          BindErrors.describe(address.toSocketAddress(), bindFuture.cause()), bindFuture.cause());
     }
     tcpListeners.add(bindFuture.channel());
   }

@@ -43,20 +43,16 @@ public final class Listeners {
       throws UserException {
     List<Listener> listeners = new ArrayList<>();
     fixedAddresses.forEach((option, address) -> listeners.add(new Listener(option, address)));
-    for (String option : options) {
-      if (command.findOption(option).getValue() instanceof String text) {
-        InetSocketAddress address = MetricsOption.address(option, text);
-        if (address.getPort() != 0) {
-          addIfDistinct("TCP", listeners, new Listener(option, address));
-          // As in Agave, the RPC WebSocket listens on the port after the RPC port.
-          if (option.equals("--rpc-bind") && address.getPort() < 0xffff) {
-            var webSocketAddress =
-                new InetSocketAddress(address.getAddress(), address.getPort() + 1);
-            addIfDistinct(
-                "TCP", listeners, new Listener("the WebSocket of --rpc-bind", webSocketAddress));
-          }
-        }
-      }
+    for (Listener listener : tcpListeners(command, options)) {
+      addIfDistinct("TCP", listeners, listener);
+    }
+  }
+
+  /// Fails if a port of the options cannot be bound. A command calls this before it changes the
+  /// host. The options are as for [#requireDistinctTcp(CommandSpec, String...)].
+  public static void requireFreeTcp(CommandSpec command, String... options) throws UserException {
+    for (Listener listener : tcpListeners(command, options)) {
+      requireFreeTcp(listener.option, listener.address);
     }
   }
 
@@ -87,6 +83,26 @@ public final class Listeners {
             new Listener(each.getKey(), each.getValue().toSocketAddress()));
       }
     }
+  }
+
+  private static List<Listener> tcpListeners(CommandSpec command, String... options)
+      throws UserException {
+    List<Listener> listeners = new ArrayList<>();
+    for (String option : options) {
+      if (command.findOption(option).getValue() instanceof String text) {
+        InetSocketAddress address = MetricsOption.address(option, text);
+        if (address.getPort() != 0) {
+          listeners.add(new Listener(option, address));
+          // As in Agave, the RPC WebSocket listens on the port after the RPC port.
+          if (option.equals("--rpc-bind") && address.getPort() < 0xffff) {
+            var webSocketAddress =
+                new InetSocketAddress(address.getAddress(), address.getPort() + 1);
+            listeners.add(new Listener("the WebSocket of --rpc-bind", webSocketAddress));
+          }
+        }
+      }
+    }
+    return listeners;
   }
 
   private static void addIfDistinct(String protocol, List<Listener> listeners, Listener listener)

@@ -42,13 +42,6 @@ public class MetricsOption implements Validated {
     return List.of();
   }
 
-  /// Checks that the ports can be bound. A command calls this before it changes the host.
-  public final void requireFreePorts() throws UserException {
-    for (Map.Entry<String, String> entry : listenAddresses().entrySet()) {
-      Listeners.requireFreeTcp(entry.getKey(), address(entry.getKey(), entry.getValue()));
-    }
-  }
-
   /// Starts monitoring a command that has no event loops to supervise. See
   /// [#serve(MonitoringSources, PrintWriter, Components, Map)].
   public final StatusOptions.ServiceHandle serve(MonitoringSources sources, PrintWriter messages)

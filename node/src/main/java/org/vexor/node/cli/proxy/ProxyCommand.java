@@ -121,7 +121,7 @@ public final class ProxyCommand
       Optional<StakedNodes> stakedNodes = proxyOptions.stakedNodes();
       Optional<BindService> bindService = proxyOptions.bindService();
       AddressWait.of(spec).await();
-      httpOptions.requireFreePorts();
+      Listeners.requireFreeTcp(spec, "--http", "--metrics");
       Listeners.requireFreeTcp("--listen", ProxySetup.listen(config).toSocketAddress());
       OpenFileLimit.check(
           spec,

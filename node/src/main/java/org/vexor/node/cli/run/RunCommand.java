@@ -57,6 +57,10 @@ public final class RunCommand
   /// does not compete with the proxy handshake for CPU.
   private static final Duration WARM_UP_DELAY_WITH_PROXY = Duration.ofSeconds(1);
 
+  private static final String[] TCP_OPTIONS = {
+    "--grpc", "--sse", "--rpc-bind", "--http", "--metrics"
+  };
+
   /// How long `--cluster localnet` waits for a localnet that is still starting.
   private static final Duration LOCALNET_WAIT = Duration.ofSeconds(60);
 
@@ -110,7 +114,7 @@ public final class RunCommand
       OpenFileLimit.checkNode(spec);
       AddressWait addresses = AddressWait.of(spec);
       addresses.awaitOptions(httpOptions.listenAddresses().keySet());
-      httpOptions.requireFreePorts();
+      Listeners.requireFreeTcp(spec, TCP_OPTIONS);
       // Start-up may have to wait for a local address, gossip entrypoints, an RPC node or the
       // MASQUE proxy. If so, report the progress on the monitoring ports in the meantime.
       if (addresses.isNeeded()
@@ -168,7 +172,7 @@ public final class RunCommand
     NodeConfig.Builder config = nodeOptions.configure(tvu, cluster);
     rpcProxyOptions.validate(nodeOptions.cluster);
     nodeOptions.source.requireNoLeak(config.build());
-    Listeners.requireDistinctTcp(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
+    Listeners.requireDistinctTcp(spec, TCP_OPTIONS);
     new RunEffects(spec, nodeOptions, masqueOptions)
         .checkUdpPorts(config.build(), tvu.bind(), cluster.gossip(tvu.bind()));
     var outputs = new OutputPaths(spec);

@@ -19,6 +19,7 @@ import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.link.MarkedSockets;
 import org.vexor.node.cli.common.AddressWait;
+import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.OpenFileLimit;
@@ -98,7 +99,7 @@ final class TunnelSession {
       throws UserException {
     OptionEffects.report(command);
     AddressWait.of(command).await();
-    metricsOption.requireFreePorts();
+    Listeners.requireFreeTcp(command, "--metrics");
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);

@@ -9,6 +9,7 @@ import org.vexor.gateway.tunnel.SocksMode;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.SocksLogin;
+import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.packet.Endpoint;
@@ -75,6 +76,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
               + listenAddress
               + " is not a loopback address, so authentication is required: set --socks-auth");
     }
+    Listeners.requireFreeTcp("--listen", listenAddress.toSocketAddress());
     // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
     var limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
     session.checkOpenFileLimit(maxTunnels);

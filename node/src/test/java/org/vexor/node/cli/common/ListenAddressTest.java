@@ -90,21 +90,26 @@ final class ListenAddressTest {
   @ValueSource(
       strings = {
         "run --metrics=BUSY --shred-version=1 --tvu-bind=127.0.0.1:0 --backend=udp",
-        "proxy --metrics=BUSY --listen=127.0.0.1:0 --self-signed=PKI",
-        "proxy --listen=BUSY --self-signed=PKI",
+        "run --grpc=BUSY --shred-version=1 --tvu-bind=127.0.0.1:0 --backend=udp --ledger=DIR",
+        "run --sse=BUSY --shred-version=1 --tvu-bind=127.0.0.1:0 --backend=udp --ledger=DIR",
+        "run --rpc-bind=BUSY --entrypoint=127.0.0.1:9 --rpc=http://127.0.0.1:9 --backend=udp --ledger=DIR",
+        "tunnel socks --listen=BUSY --proxy=127.0.0.1:9",
+        "proxy --metrics=BUSY --listen=127.0.0.1:0 --self-signed=DIR",
+        "proxy --listen=BUSY --self-signed=DIR",
         "tunnel socks --metrics=BUSY --proxy=127.0.0.1:9 --listen=127.0.0.1:0"
       })
   void aPortInUseEndsTheCommandBeforeItStartsAnything(String line) throws IOException {
-    Path pki = directory.resolve("pki");
+    Path output = directory.resolve("output");
     try (var busy = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       String address = "127.0.0.1:" + busy.getLocalPort();
-      String[] arguments = line.replace("BUSY", address).replace("PKI", pki.toString()).split(" ");
+      String[] arguments =
+          line.replace("BUSY", address).replace("DIR", output.toString()).split(" ");
       CliRun run = CliRun.of(Map.of(), arguments);
       String option = line.substring(line.indexOf("--"), line.indexOf('='));
       assertEquals(2, run.exitCode(), run.err());
       assertTrue(run.err().contains(option + ": cannot bind TCP port " + address), run.err());
       assertFalse(run.err().contains("TVU started"), run.err());
-      assertFalse(Files.exists(pki));
+      assertFalse(Files.exists(output));
     }
   }
 

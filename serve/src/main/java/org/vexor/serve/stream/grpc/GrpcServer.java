@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Shutdown;
-import org.vexor.packet.Endpoint;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.io.FileFailure;
@@ -121,10 +121,8 @@ public final class GrpcServer implements AutoCloseable {
       server = builder.build().start();
     } catch (IOException e) {
       throw new IOException(
-          "cannot bind %s (--grpc): %s"
-              .formatted(
-                  Endpoint.of(config.address()),
-                  Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+          "--grpc: "
+              + BindErrors.describe(config.address(), Objects.requireNonNullElse(e.getCause(), e)),
           e);
     }
     address = new InetSocketAddress(config.address().getAddress(), server.getPort());

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.vexor.packet.Endpoint;
+import org.vexor.netty.internal.BindErrors;
 import org.vexor.serve.http.HttpAcceptor;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
@@ -60,8 +60,7 @@ public final class SseServer {
             .bind(config.address());
     if (!bindFuture.isSuccess()) {
       throw new IOException(
-          "cannot bind %s (--sse): %s"
-              .formatted(Endpoint.of(config.address()), bindFuture.cause().getMessage()),
+          "--sse: " + BindErrors.describe(config.address(), bindFuture.cause()),
           bindFuture.cause());
     }
     address = (InetSocketAddress) bindFuture.channel().localAddress();
