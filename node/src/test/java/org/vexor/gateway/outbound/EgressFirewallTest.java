@@ -73,15 +73,20 @@ final class EgressFirewallTest {
       String entrypoint =
           "cluster.example:" + awaitMatch(localnet, "gossip entrypoint 127.0.0.1:(\\d+)");
       String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER_ADDRESS + ":3128";
-      VexorProcess proxyDoctor =
-          start(
-              office,
-              httpProxy + " JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null",
-              Main.class,
-              "doctor --proxy proxy.example:4443 --ca DIR/pki/ca.pem --auth DIR/clients");
-      assertEquals(0, proxyDoctor.awaitExit(), () -> proxyDoctor.out() + " " + proxyDoctor.err());
+      permitOnly(office, "tcp dport 3128");
+      Files.writeString(directory.resolve("office-hosts"), SERVER_ADDRESS + " proxy.example\n");
+      for (String hostsFile : List.of("/dev/null", "DIR/office-hosts")) {
+        VexorProcess proxyDoctor =
+            start(
+                office,
+                httpProxy + " JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + hostsFile,
+                Main.class,
+                "doctor --proxy proxy.example:4443 --ca DIR/pki/ca.pem --auth DIR/clients");
+        assertEquals(0, proxyDoctor.awaitExit(), () -> proxyDoctor.out() + " " + proxyDoctor.err());
+      }
       int _ = proxy.terminate();
 
+      // This resets the counter, which includes the doctor's UDP probes.
       permitOnly(office, "tcp dport 3128");
       VexorProcess node = startNode(office, httpProxy, "proxy.example", entrypoint, "behind-http");
       var _ = awaitMatch(node, "(waiting for the MASQUE proxy)");

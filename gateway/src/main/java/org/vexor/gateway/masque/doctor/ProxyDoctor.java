@@ -76,7 +76,7 @@ public final class ProxyDoctor implements AutoCloseable {
     List<HttpVersion> overTcp =
         options.versions().stream().filter(version -> version != HttpVersion.HTTP_3).toList();
     ClientOptions checkedOptions =
-        via.isPresent() && addresses.isEmpty() && !overTcp.isEmpty()
+        via.isPresent() && !overTcp.isEmpty() && !canUseHttp3(addresses)
             ? options.withVersions(overTcp.toArray(HttpVersion[]::new))
             : options;
     for (HttpVersion version : checkedOptions.versions()) {
@@ -92,6 +92,13 @@ public final class ProxyDoctor implements AutoCloseable {
         options.template().authority(), findings, checkedOptions.versions(), usable);
   }
 
+  /// Behind an HTTP proxy, blocked UDP is expected, and so it is not reported as a problem.
+  private boolean canUseHttp3(List<InetAddress> addresses) {
+    return options.versions().contains(HttpVersion.HTTP_3)
+        && ReachabilityProbe.overUdp(addresses, proxy.port(), VersionCheck.PROBE_TIMEOUT)
+            .isReachable();
+  }
+
   private Optional<HttpProxy> httpProxy(List<Finding> findings) {
     try {
       Optional<HttpProxy> via =
@@ -103,7 +110,7 @@ public final class ProxyDoctor implements AutoCloseable {
                       "http_proxy",
                       State.OK,
                       http.toString(),
-                      "relays HTTP/2 and HTTP/1.1, but not HTTP/3")));
+                      "relays HTTP/2 and HTTP/1.1; HTTP/3 is checked only if the UDP port responds")));
       return via;
     } catch (IOException e) {
       findings.add(

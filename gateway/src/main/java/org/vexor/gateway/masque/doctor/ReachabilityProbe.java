@@ -20,7 +20,7 @@ final class ReachabilityProbe {
   /// The result of a probe.
   ///
   /// @param isReachable whether an address responded
-  /// @param isCertain false if a probe timed out, so that a firewall may have dropped it
+  /// @param isCertain false if a firewall may have dropped a probe
   /// @param fact the observation for the responding address, or else for all
   /// @param largestBytes the largest UDP payload that got a response
   record Result(
@@ -44,7 +44,10 @@ final class ReachabilityProbe {
           certain = false;
           facts.add(text(to) + " does not respond over UDP");
         }
-        case QuicProbe.Outcome.Unsent(String why) -> facts.add(text(to) + ": " + why);
+        case QuicProbe.Outcome.Unsent(String why) -> {
+          certain = false;
+          facts.add(text(to) + ": " + why);
+        }
       }
     }
     return new Result(false, certain, String.join("; ", facts), Optional.empty());

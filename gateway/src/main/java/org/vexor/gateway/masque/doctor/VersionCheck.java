@@ -23,7 +23,7 @@ import org.vexor.packet.doctor.State;
 
 /// Checks one HTTP version step by step, and stops at the first failure.
 final class VersionCheck {
-  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(900);
+  static final Duration PROBE_TIMEOUT = Duration.ofMillis(900);
   private static final double NS_PER_MS = 1e6;
 
   private final ClientOptions options;
