@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Routes the requests of one JDK HTTP client, which by itself connects only to the first address
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// addresses, they are probed before the first request and after each failure to connect. Requests
 /// go through an [AddressRelay] if the first address is unreachable. Thread-safe.
 final class AddressSelector extends ProxySelector implements AutoCloseable {
+  /// The JDK's message if a proxy refuses CONNECT. It names neither the proxy nor the target.
+  private static final Pattern REFUSED_CONNECT = Pattern.compile("Tunnel failed, got: (\\d{3})");
+
   private final Connector connector;
   private final Duration timeout;
 
@@ -47,6 +52,23 @@ final class AddressSelector extends ProxySelector implements AutoCloseable {
 
   /// Runs an exchange with `url`, and repeats it at most once, if it could not connect.
   <T> T run(URI url, Exchange<T> exchange) throws IOException, InterruptedException {
+    try {
+      return runWithFailover(url, exchange);
+    } catch (IOException e) {
+      Matcher refusal = REFUSED_CONNECT.matcher(String.valueOf(e.getMessage()));
+      if (!refusal.matches()) {
+        throw e;
+      }
+      Target target = Target.of(url);
+      throw connector
+          .route(target)
+          .map(proxy -> proxy.refusal(target, Integer.parseInt(refusal.group(1))))
+          .orElse(e);
+    }
+  }
+
+  private <T> T runWithFailover(URI url, Exchange<T> exchange)
+      throws IOException, InterruptedException {
     Hop hop = firstHop(url);
     List<InetAddress> addresses = resolve(hop);
     if (addresses.size() < 2 && !relays.containsKey(hop)) {

@@ -53,10 +53,9 @@ public final class ConnectHandshake {
       case 1 -> false; // an interim response
       case 2 -> true;
       default ->
-          throw proxy.failure(
-              status == Connector.PROXY_AUTHENTICATION_REQUIRED
-                  ? Connector.PROXY_AUTHENTICATION_FAILED
-                  : "CONNECT " + target + " failed with HTTP " + status);
+          throw status == Connector.PROXY_AUTHENTICATION_REQUIRED
+              ? proxy.failure(Connector.PROXY_AUTHENTICATION_FAILED)
+              : proxy.refusal(target, status);
     };
   }
 }

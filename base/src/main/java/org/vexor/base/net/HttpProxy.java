@@ -16,12 +16,20 @@ import java.util.regex.Pattern;
 ///
 /// @param host resolved for each connection
 /// @param credentials for Basic authentication (RFC 7617)
-public record HttpProxy(String host, int port, Optional<PasswordAuthentication> credentials) {
+/// @param isMasqueRelay whether it is this process's relay to a MASQUE proxy
+public record HttpProxy(
+    String host, int port, Optional<PasswordAuthentication> credentials, boolean isMasqueRelay) {
   private static final int DEFAULT_PORT = 80;
+  private static final int FORBIDDEN = 403;
+  private static final int UNAVAILABLE = 503;
 
   /// [URI#getHost] rejects names with an underscore, which are common in Docker Compose.
   private static final Pattern AUTHORITY =
       Pattern.compile("(?:(?<user>[^@]*)@)?(?<host>[\\w.-]+|\\[[^]]+])(?::(?<port>\\d{1,5})?)?");
+
+  public HttpProxy(String host, int port, Optional<PasswordAuthentication> credentials) {
+    this(host, port, credentials, /* isMasqueRelay= */ false);
+  }
 
   /// Parses `[http://][NAME:PASSWORD@]HOST[:PORT]`.
   ///
@@ -73,6 +81,24 @@ public record HttpProxy(String host, int port, Optional<PasswordAuthentication> 
   /// Describes a failure of this proxy, or of the connection to it.
   public IOException failure(String reason) {
     return new IOException("HTTP proxy " + this + ": " + reason);
+  }
+
+  /// Describes this proxy's refusal of a CONNECT request.
+  IOException refusal(Target target, int status) {
+    String request = "CONNECT " + target;
+    return isMasqueRelay
+        ? new IOException(request + ": " + explainMasqueRefusal(status))
+        : failure(request + " failed with HTTP " + status);
+  }
+
+  /// Explains the status with which a relay to a MASQUE proxy has refused a request.
+  public static String explainMasqueRefusal(int status) {
+    return switch (status) {
+      case FORBIDDEN ->
+          "the MASQUE proxy denies access; check its --allow rules and the credentials";
+      case UNAVAILABLE -> "the MASQUE proxy is unreachable, or has no route to the server";
+      default -> "the MASQUE proxy cannot connect to the server";
+    };
   }
 
   @Override

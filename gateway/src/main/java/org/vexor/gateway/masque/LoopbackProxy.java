@@ -40,7 +40,8 @@ final class LoopbackProxy implements AutoCloseable {
     return new HttpProxy(
         server.address().getAddress().getHostAddress(),
         server.address().getPort(),
-        Optional.of(new PasswordAuthentication(secret, secret.toCharArray())));
+        Optional.of(new PasswordAuthentication(secret, secret.toCharArray())),
+        /* isMasqueRelay= */ true);
   }
 
   @Override

@@ -8,6 +8,9 @@ import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.masque.field.ProxyError;
+import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
@@ -130,7 +133,16 @@ final class HttpForwarding implements RequestHandler {
       services.counters().requestsFailed.increment();
       if (!isClosed) {
         closeAndDiscard();
-        var _ = reject(pageStream, HttpRequests.toHttpStatus(failure), FieldLines.EMPTY);
+        HttpResponseStatus status = HttpRequests.toHttpStatus(failure);
+        // Without Proxy-Status, the client would take the response for the origin server's.
+        ProxyStatus cause =
+            ProxyStatus.failure(
+                "vexor",
+                status.equals(HttpResponseStatus.FORBIDDEN)
+                    ? ProxyError.HTTP_REQUEST_DENIED
+                    : ProxyError.DESTINATION_UNAVAILABLE,
+                HttpProxy.explainMasqueRefusal(status.code()));
+        var _ = reject(pageStream, status, FieldLines.EMPTY.with(ProxyStatus.NAME, cause.format()));
       }
     }
 

@@ -15,7 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.base.net.Connector;
+import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
@@ -27,6 +31,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
+import org.vexor.testkit.ProxyFiles;
 
 /// Tests access to an RPC node whose name only a corporate HTTP proxy can resolve. [OfficeProxy] is
 /// that proxy: it resolves every name to loopback, and accepts only the credentials `me:p@ss`. A
@@ -92,6 +97,29 @@ final class OfficeProxyTest {
           List.of(
               "POST http://" + rpcAuthority + " HTTP/1.1", "CONNECT " + rpcAuthority + " HTTP/1.1"),
           httpProxy.requestLines());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "https"})
+  void aRefusalByTheMasqueProxyIsNotAttributedToTheRpcNode(String scheme) throws Exception {
+    Path payerFile = directory.resolve("payer.json");
+    Keypair key = KeypairFile.generate(payerFile, /* overwrite= */ false);
+    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
+        VexorProcess sender =
+            VexorProcess.startWithEnvironment(
+                Map.of(),
+                "transfer",
+                "--rpc=" + scheme + "://192.0.2.9:8899",
+                "--proxy=localhost:" + proxy.localAddress().getPort(),
+                "--masque-ca=" + ProxyFiles.caCertificate(directory),
+                "--masque-policy=require",
+                "--identity=" + payerFile,
+                "--to=" + key.publicKey(),
+                "--lamports=5")) {
+      assertEquals(2, sender.awaitExit(), () -> sender.out() + " " + sender.err());
+      String message = sender.err().getLast();
+      assertTrue(message.contains("the MASQUE proxy denies access; check its --allow"), message);
     }
   }
 

@@ -345,7 +345,8 @@ final class RpcEndpoint {
       throw errorResponse(method, error, response).withHttpStatus(status);
     }
     if (status != OK) {
-      throw noResponse(method, "HTTP status " + status + ": " + start(body), null)
+      String cause = HttpFailure.proxyDetails(response.headers()).orElse(body);
+      throw noResponse(method, "HTTP status " + status + ": " + start(cause), null)
           .withHttpStatus(status);
     }
     if (!answer.has("result")) {
