@@ -110,7 +110,7 @@ final class Receiver implements QueueRings.Arrival {
           frame, address + CommonHeaders.BYTES, common.payloadBytes(index), receivedNs);
       datagram.source(0, common.sourceLow(index), common.sourcePort(index));
       datagram.target(0, common.targetLow(index), interfaceIndex);
-      dispatch(common.targetPort(index));
+      dispatch(common.targetPort(index), common.hasUdpChecksum(index));
     } else {
       onUncommonPacket(frame, address, length);
     }
@@ -121,13 +121,13 @@ final class Receiver implements QueueRings.Arrival {
       datagram.payload(frame, parser.payloadOffset(), parser.payloadBytes(), receivedNs);
       datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
       datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
-      dispatch(parser.targetPort());
+      dispatch(parser.targetPort(), /* mayHaveChecksum= */ true);
     } else {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
     }
   }
 
-  private void dispatch(int portNumber) {
+  private void dispatch(int portNumber, boolean mayHaveChecksum) {
     XdpPort port = ports.find(datagram.targetHigh(), datagram.targetLow(), portNumber);
     if (port == null) {
       // The XDP program redirects only to open ports, so the port was closed while the packet was
@@ -138,15 +138,15 @@ final class Receiver implements QueueRings.Arrival {
     } else if (!port.admits(datagram.sourceHigh(), datagram.sourceLow())) {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
     } else {
-      deliver(port);
+      deliver(port, mayHaveChecksum);
     }
   }
 
-  private void deliver(XdpPort port) {
+  private void deliver(XdpPort port, boolean mayHaveChecksum) {
     FilteringHandler filter = port.filter();
     if (filter != null && !filter.accepts(port, datagram)) {
       port.countReceived(datagram.length());
-    } else if (!hasValidChecksum()) {
+    } else if (mayHaveChecksum && !hasValidChecksum()) {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
     } else {
       port.countReceived(datagram.length());

@@ -188,6 +188,7 @@ final class FrameTest {
         assertTrue(parser.parse(frame, 0, length));
         assertEquals(CommonHeaders.BYTES, parser.payloadOffset());
         assertEquals(parser.payloadBytes(), common.payloadBytes(0));
+        assertEquals(frame.get(Wire.SHORT, 40) != 0, common.hasUdpChecksum(0));
         assertEquals(
             new Endpoint(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort()),
             new Endpoint(0, common.sourceLow(0), common.sourcePort(0)));

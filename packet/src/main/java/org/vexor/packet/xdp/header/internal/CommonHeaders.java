@@ -78,6 +78,10 @@ public final class CommonHeaders {
     return (int) (udpHeaders[index] >>> 32) & 0xffff;
   }
 
+  public boolean hasUdpChecksum(int index) {
+    return (short) udpHeaders[index] != 0;
+  }
+
   public int payloadBytes(int index) {
     return ((int) udpHeaders[index] >>> 16) - Wire.UDP_BYTES;
   }
