@@ -141,6 +141,6 @@ HEADLINES = {
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
     "Highest rate at which one core completes every block": (
         "tvu", "{Highest rate at which every block completes, shreds/s@Vexor} shreds/s"),
-    "AF_XDP receive capacity per core, without the driver": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),
+    "AF_XDP receive capacity per core, without the driver or UDP checksums": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),
     "The same with io_uring": ("drain", "{io_uring drain, 22 B: million packets/s@Vexor} million packets/s"),
 }
