@@ -42,6 +42,7 @@ final class MembershipService extends ReportingService {
     if (host.proxyUsage().equals(ProxyUsage.NONE)) {
       gossip.enableFastRestart();
     }
+    gossip.watchProxy(host::proxyOutage);
     gossip.workers().forEach(node.supervisor()::add);
     node.supervisor()
         .everySecond(

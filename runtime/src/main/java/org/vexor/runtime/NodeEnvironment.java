@@ -13,6 +13,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.ProxyUsage;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.SignatureVerifier;
@@ -61,6 +62,12 @@ public interface NodeEnvironment {
   /// How the engines of this environment use a proxy.
   default ProxyUsage proxyUsage() {
     return ProxyUsage.NONE;
+  }
+
+  /// Describes an outage of a proxy that the node cannot work without. Thread-safe; does not block.
+  @API(status = API.Status.INTERNAL)
+  default Optional<Problem> proxyOutage() {
+    return Optional.empty();
   }
 
   /// Called during start-up with what the node is waiting for, and with empty when it continues.

@@ -171,6 +171,15 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return healthCheck.verdict();
   }
 
+  /// Why the proxy is not usable, if it is required or provides the node's public ports.
+  @API(status = API.Status.INTERNAL)
+  public Optional<Problem> outage() {
+    ProxyVerdict now = healthCheck.verdict();
+    return now.isUsable() || !(config.isRequired() || config.hasBoundPorts())
+        ? Optional.empty()
+        : Optional.of(new Problem("MASQUE proxy " + proxy + " " + now, action(now.kind())));
+  }
+
   /// The proxy's `HOST:PORT`.
   public String authority() {
     return proxy;

@@ -225,10 +225,8 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
     if (nowNs - nextTickNs < 0) {
       return 0;
     }
-    boolean wasPaused =
-        nowNs - nextTickNs
-            >= TICK_NS; // If this thread was paused, the others probably were too, so no stall is
-    // logged.
+    // If this thread was paused, the others probably were too, so no stall is logged.
+    boolean wasPaused = nowNs - nextTickNs >= TICK_NS;
     nextTickNs = (wasPaused ? nowNs : nextTickNs) + TICK_NS;
     for (Runnable task : ticks) {
       try {

@@ -11,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -193,6 +195,38 @@ final class RunWithMasqueTest {
         assertTrue(line.contains(" 127.0.0.1:"), line);
       }
     }
+  }
+
+  @Test
+  void theGossipRowNamesARequiredProxyThatIsDown() throws Exception {
+    Path socket = directory.resolve("status.sock");
+    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
+        var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--bind-address=127.0.0.9",
+                "--dynamic-port-range=21710-21730",
+                "--backend=udp",
+                "--status-socket=" + socket,
+                "--proxy=127.0.0.1:" + proxy.localAddress().getPort(),
+                "--masque-ca=" + ProxyFiles.caCertificate(directory),
+                "--masque-policy=require")) {
+      String address = "127.0.0.1:" + proxy.localAddress().getPort();
+      node.await(() -> gossipRow(socket).contains("no entrypoint answered yet"));
+      proxy.close();
+      node.await(() -> gossipRow(socket).contains("MASQUE proxy " + address + " unreachable"));
+      assertTrue(gossipRow(socket).contains("run vexor doctor --proxy " + address));
+    }
+  }
+
+  /// Returns the row as JSON; empty until the node responds.
+  private static String gossipRow(Path socket) {
+    Matcher row =
+        Pattern.compile("\"Gossip\"[^{]*")
+            .matcher(CliRun.of("status", "--json", "--socket=" + socket).out());
+    return row.find() ? row.group() : "";
   }
 
   @Test
