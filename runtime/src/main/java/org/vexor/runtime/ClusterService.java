@@ -42,9 +42,6 @@ final class ClusterService extends ReportingService {
               config.cluster.rpcClients(() -> Instant.ofEpochMilli(host.currentTimeMillis())));
       EpochFollower epochs =
           startup.follow(open(host, /* hasPriority= */ true).orElseThrow(), host::nanoTime);
-      if (host.proxyUsage().isRequired()) {
-        epochs.watchProxy(host::proxyOutage);
-      }
       follower = Optional.of(epochs);
       node.supervisor().add(epochs.worker());
     }

@@ -42,7 +42,6 @@ final class MembershipService extends ReportingService {
     if (host.proxyUsage().equals(ProxyUsage.NONE)) {
       gossip.enableFastRestart();
     }
-    gossip.watchProxy(host::proxyOutage);
     gossip.workers().forEach(node.supervisor()::add);
     node.supervisor()
         .everySecond(

@@ -24,6 +24,7 @@ import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.finality.RankSource;
 import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -271,10 +272,25 @@ public final class NodeContext {
 
   /// The status rows of all components.
   public List<ComponentStatus> status() {
+    Optional<Problem> outage = environment().proxyOutage();
     return Stream.concat(
             services.stream().flatMap(service -> service.status().stream()),
             supervisor.status().stream())
+        .map(row -> outage.map(problem -> referToProxy(row, problem)).orElse(row))
         .toList();
+  }
+
+  /// A component sees an outage of the proxy only as a peer that does not respond, so its own
+  /// advice comes second.
+  private static ComponentStatus referToProxy(ComponentStatus row, Problem outage) {
+    if (row.state() != ComponentStatus.State.DEGRADED
+        || row.action().isEmpty()
+        || row.action().equals(outage.action())) {
+      return row;
+    }
+    String action = "fix the MASQUE row first; if that does not help, " + row.action();
+    return new ComponentStatus(
+        row.component(), row.state(), row.reason(), row.performance(), action, row.metrics());
   }
 
   /// Calls [#notReadyReason].
@@ -333,6 +349,11 @@ public final class NodeContext {
                 services.stream()
                     .filter(isCovered)
                     .flatMap(service -> service.notReadyReason().stream())
-                    .findFirst());
+                    .findFirst()
+                    .map(this::withProxyOutage));
+  }
+
+  private String withProxyOutage(String reason) {
+    return reason + environment().proxyOutage().map(outage -> "; " + outage.reason()).orElse("");
   }
 }

@@ -64,7 +64,7 @@ public interface NodeEnvironment {
     return ProxyUsage.NONE;
   }
 
-  /// Describes an outage of a proxy that the node cannot work without. Thread-safe; does not block.
+  /// Why the node's MASQUE proxy does not carry its traffic. Thread-safe; does not block.
   @API(status = API.Status.INTERNAL)
   default Optional<Problem> proxyOutage() {
     return Optional.empty();

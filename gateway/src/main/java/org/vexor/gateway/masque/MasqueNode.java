@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -51,6 +52,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private final ProxyClient client;
   private final ProxyHealthCheck healthCheck;
   private final DropHealth drops;
+  private final List<BoundEngine> boundEngines = new CopyOnWriteArrayList<>();
   private volatile Optional<MasqueClient> tvuClient = Optional.empty();
 
   private MasqueNode(
@@ -171,12 +173,12 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return healthCheck.verdict();
   }
 
-  /// Why the proxy is not usable, if it is required or provides the node's public ports.
+  /// Why the proxy does not carry all of the node's traffic; empty if it does.
   @API(status = API.Status.INTERNAL)
   public Optional<Problem> outage() {
     ProxyVerdict now = healthCheck.verdict();
-    return now.isUsable() || !(config.isRequired() || config.hasBoundPorts())
-        ? Optional.empty()
+    return now.isUsable()
+        ? allocationProblem()
         : Optional.of(new Problem("MASQUE proxy " + proxy + " " + now, action(now.kind())));
   }
 
@@ -217,8 +219,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   @Override
   public Optional<PacketEngine> publicPorts(EngineOptions options) {
     return config.hasBoundPorts()
-        ? Optional.of(
-            new BoundEngine(client.client(), options, TunnelOptions.DEFAULT, BIND_TIMEOUT))
+        ? Optional.of(boundEngine(client.client(), options))
         : Optional.empty();
   }
 
@@ -232,13 +233,20 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     }
     MasqueClient secondary = client.client().secondary();
     tvuClient = Optional.of(secondary);
-    return Optional.of(new BoundEngine(secondary, options, TunnelOptions.DEFAULT, BIND_TIMEOUT));
+    return Optional.of(boundEngine(secondary, options));
+  }
+
+  private PacketEngine boundEngine(MasqueClient connection, EngineOptions options) {
+    var engine = new BoundEngine(connection, options, TunnelOptions.DEFAULT, BIND_TIMEOUT);
+    boundEngines.add(engine);
+    return engine;
   }
 
   @Override
   public List<ComponentStatus> status() {
     ProxyVerdict now = healthCheck.verdict();
-    Optional<Problem> problem = tvuProblem().or(drops::problem).filter(_ -> now.isUsable());
+    Optional<Problem> problem =
+        allocationProblem().or(this::tvuProblem).or(drops::problem).filter(_ -> now.isUsable());
     return List.of(
         new ComponentStatus(
             "MASQUE",
@@ -249,6 +257,15 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
                 : "",
             problem.map(Problem::action).orElse(action(now.kind())),
             metrics()));
+  }
+
+  /// Reports a port without a public address. A fault of the TVU's connection is the better cause.
+  private Optional<Problem> allocationProblem() {
+    String action = "check the proxy's --bound-udp, --bound-udp-ports and limits";
+    return boundEngines.stream()
+        .flatMap(engine -> engine.allocationFailure().stream())
+        .findFirst()
+        .map(reason -> tvuProblem().orElse(new Problem(reason, action)));
   }
 
   /// Reports a fault of the TVU's connection that the health check does not show.

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -125,6 +126,17 @@ public final class BoundEngine implements PacketEngine {
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
+  }
+
+  /// Why an open port has no public address, as after a reconnection to a proxy that refuses it.
+  /// The request is retried. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public Optional<String> allocationFailure() {
+    return ports.stream()
+        .map(BoundPort::tunnel)
+        .filter(tunnel -> tunnel.publicAddresses().isEmpty())
+        .findFirst()
+        .map(tunnel -> failureMessage(tunnel, 0));
   }
 
   private String failureMessage(UdpTunnel tunnel, long waitedNs) {

@@ -53,6 +53,10 @@ final class BoundPort extends RingPort {
     return id;
   }
 
+  UdpTunnel tunnel() {
+    return tunnel;
+  }
+
   /// Returns the public address on the proxy. While the tunnel is down, returns the last known
   /// address.
   @Override

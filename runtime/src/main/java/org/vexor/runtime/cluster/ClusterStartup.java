@@ -148,7 +148,8 @@ public final class ClusterStartup {
             config.gossipBind().isEmpty(),
             unreachable,
             reachable,
-            () -> follower.flatMap(EpochFollower::clockSkew));
+            () -> follower.flatMap(EpochFollower::clockSkew),
+            proxy.isRequired() && !proxy.hasBoundPorts());
     return new JoinPlan(
         identity, version, gossip, seen, survey.resolved(), contacts, Optional.of(supervision));
   }

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
@@ -74,7 +73,6 @@ public final class EpochFollower implements AutoCloseable {
   private volatile Optional<String> clockSkew = Optional.empty();
   private volatile long retainedSlot = Long.MAX_VALUE;
   private volatile LongSupplier clusterHead = () -> -1;
-  private volatile Supplier<Optional<Problem>> proxyOutage = Optional::empty;
   private volatile long lastResponseNs;
   private volatile long advancedNs;
 
@@ -266,11 +264,6 @@ public final class EpochFollower implements AutoCloseable {
     clusterHead = clusterSlot;
   }
 
-  /// Sets a thread-safe source of the outages of the proxy that carries the RPC requests.
-  public void watchProxy(Supplier<Optional<Problem>> outage) {
-    proxyOutage = outage;
-  }
-
   /// Keeps leader schedules and validator sets back to `slot`, and fetches missing ones at once if
   /// the RPC node still has them. The last 1,024 slots and the previous epoch are always kept.
   ///
@@ -329,10 +322,7 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   String advice() {
-    return proxyOutage
-        .get()
-        .map(Problem::action)
-        .orElse("check " + source() + ", or use another --rpc");
+    return "check " + source() + ", or use another --rpc";
   }
 
   /// For how long the cluster's slot has stood still according to the RPC node; zero if it

@@ -48,6 +48,11 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
   }
 
   @Override
+  public boolean isHidden() {
+    return membership.plan().supervision().filter(JoinPlan.Supervision::isHidden).isPresent();
+  }
+
+  @Override
   public Optional<Boolean> wasReachable(Endpoint local) {
     return membership.plan().wasReachable(local);
   }

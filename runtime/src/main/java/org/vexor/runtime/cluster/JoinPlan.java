@@ -40,13 +40,26 @@ public record JoinPlan(
   /// @param unreachable local addresses that failed the port check
   /// @param reachable local addresses that passed it
   /// @param clockSkew describes a wrong clock
+  /// @param isHidden whether gossip must use a proxy that binds no ports for the node
   public record Supervision(
       Supplier<Entrypoints.Survey> query,
       boolean isVersionPinned,
       boolean isPortDefault,
       List<Endpoint> unreachable,
       List<Endpoint> reachable,
-      Supplier<Optional<String>> clockSkew) {
+      Supplier<Optional<String>> clockSkew,
+      boolean isHidden) {
+    /// Creates an instance for a node whose address is not hidden.
+    public Supervision(
+        Supplier<Entrypoints.Survey> query,
+        boolean isVersionPinned,
+        boolean isPortDefault,
+        List<Endpoint> unreachable,
+        List<Endpoint> reachable,
+        Supplier<Optional<String>> clockSkew) {
+      this(query, isVersionPinned, isPortDefault, unreachable, reachable, clockSkew, false);
+    }
+
     /// Creates an instance in which no port has passed the check.
     public Supervision(
         Supplier<Entrypoints.Survey> query,

@@ -27,7 +27,6 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
-import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.supervisor.Worker;
@@ -48,7 +47,6 @@ public final class Membership implements AutoCloseable {
   private final GossipMonitor gossipMonitor;
   private volatile boolean isTurbineSilent;
   private volatile Optional<String> versionMismatch = Optional.empty();
-  private volatile Supplier<Optional<Problem>> proxyOutage = Optional::empty;
   private volatile Map<SocketKey, Endpoint> sockets;
   private Map<Pubkey, Long> publishedStakes = Map.of();
   private final TvuAdvertising tvuAdvertising;
@@ -212,11 +210,6 @@ public final class Membership implements AutoCloseable {
     tvuAdvertising.enableRecord();
   }
 
-  /// Sets a thread-safe source of the outages of the proxy that carries gossip.
-  public void watchProxy(Supplier<Optional<Problem>> outage) {
-    proxyOutage = outage;
-  }
-
   /// Updates the local address of a service, and advertises it if it has changed. A public TVU
   /// address first has to pass the check in [#tick]. Call it on the thread that calls [#tick].
   public void updateAddress(SocketKey key, Endpoint local) {
@@ -367,11 +360,6 @@ public final class Membership implements AutoCloseable {
   Optional<ReceiveHealth.Trouble> diagnosis() {
     return versionMismatch
         .map(why -> new ReceiveHealth.Trouble(why, "update or remove --shred-version, and restart"))
-        .or(
-            () ->
-                proxyOutage
-                    .get()
-                    .map(down -> new ReceiveHealth.Trouble(down.reason(), down.action())))
         .or(
             () ->
                 plan.supervision()

@@ -51,6 +51,11 @@ public final class ReceiveHealth {
       return Optional.empty();
     }
 
+    /// Whether gossip must use a proxy that binds no ports for the node.
+    default boolean isHidden() {
+      return false;
+    }
+
     /// Whether an entrypoint reached a local port at start; empty if that was not checked.
     default Optional<Boolean> wasReachable(Endpoint local) {
       return Optional.empty();
@@ -316,6 +321,12 @@ public final class ReceiveHealth {
                                     "use a different --tvu-bind port for each node")));
     if (known.isPresent()) {
       return known;
+    }
+    if (validShreds == 0 && membership.isHidden()) {
+      return Optional.of(
+          new Problem(
+              "--masque-policy require hides this node's address from turbine",
+              "add --masque-bind"));
     }
     if (validShreds == 0 && !membership.wasReachable(local).orElse(true)) {
       return Optional.of(

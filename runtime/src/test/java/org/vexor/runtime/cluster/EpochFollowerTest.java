@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
@@ -99,16 +98,6 @@ final class EpochFollowerTest {
     rpc.silent(false);
     follower.follow();
     assertEquals(ComponentStatus.State.READY, new LeadersRow(follower).status().getFirst().state());
-  }
-
-  @Test
-  void advisesAnotherRpcNodeOnlyWhileTheProxyWorks() {
-    rpc.silent(true);
-    follower.follow();
-    var row = new LeadersRow(follower);
-    assertTrue(row.status().getFirst().action().endsWith("use another --rpc"));
-    follower.watchProxy(() -> Optional.of(new Problem("the proxy is down", "check the proxy")));
-    assertEquals("check the proxy", row.status().getFirst().action());
   }
 
   @Test

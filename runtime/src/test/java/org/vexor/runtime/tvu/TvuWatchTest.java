@@ -225,10 +225,24 @@ final class TvuWatchTest {
         "stray packets explain nothing");
   }
 
-  private record FakeGossip(int peers, Optional<String> twin, Optional<Boolean> portCheck)
+  @Test
+  void aHiddenAddressExplainsWhyNoPacketsArrive() {
+    watch.receiveHealth().joined(new FakeGossip(3, Optional.empty(), Optional.empty(), true));
+    for (int i = 0; i < 30; i++) {
+      runOneSecond(0);
+    }
+    assertEquals("add --masque-bind", watch.receiveHealth().diagnosis().orElseThrow().action());
+  }
+
+  private record FakeGossip(
+      int peers, Optional<String> twin, Optional<Boolean> portCheck, boolean isHidden)
       implements ReceiveHealth.Company {
     FakeGossip(int peers, Optional<String> twin) {
       this(peers, twin, Optional.empty());
+    }
+
+    FakeGossip(int peers, Optional<String> twin, Optional<Boolean> portCheck) {
+      this(peers, twin, portCheck, false);
     }
 
     @Override

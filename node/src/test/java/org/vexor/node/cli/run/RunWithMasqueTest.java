@@ -1,9 +1,14 @@
 package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -25,6 +30,7 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.proxy.RunningProxy;
+import org.vexor.node.cli.proxy.RunningProxy.Source;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.ProxyFiles;
@@ -198,35 +204,62 @@ final class RunWithMasqueTest {
   }
 
   @Test
-  void theGossipRowNamesARequiredProxyThatIsDown() throws Exception {
+  void reportsAProxyThatIsDownAndThenBindsNoPort() throws Exception {
     Path socket = directory.resolve("status.sock");
-    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
+    String settings =
+        "self_signed = '%s'\nallow = ['127.0.0.0/8']\n".formatted(directory.resolve("pki"));
+    try (var proxy =
+            RunningProxy.start(
+                directory,
+                Source.FILE,
+                settings + "listen = '127.0.0.1:0'\nbound_udp = ['127.0.0.3']");
         var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
         VexorProcess node =
             VexorProcess.start(
                 "run",
                 "--entrypoint=" + entrypoint.localEndpoint(),
-                "--bind-address=127.0.0.9",
-                "--dynamic-port-range=21710-21730",
-                "--backend=udp",
                 "--status-socket=" + socket,
-                "--proxy=127.0.0.1:" + proxy.localAddress().getPort(),
-                "--masque-ca=" + ProxyFiles.caCertificate(directory),
-                "--masque-policy=require")) {
-      String address = "127.0.0.1:" + proxy.localAddress().getPort();
-      node.await(() -> gossipRow(socket).contains("no entrypoint answered yet"));
+                "--http=127.0.0.1:0",
+                "--proxy=" + proxy.address(),
+                "--masque-ca=" + directory.resolve("pki/ca.pem"),
+                "--masque-bind")) {
+      node.await(() -> row(socket, "MASQUE").contains("ready over"));
+      assertTrue(row(socket, "Gossip").contains("\"check that UDP passes"));
+      URI readyz =
+          URI.create(
+              node.awaitErr(line -> line.startsWith("  dashboard")).replaceFirst(".* ", "")
+                  + "readyz");
+
       proxy.close();
-      node.await(() -> gossipRow(socket).contains("MASQUE proxy " + address + " unreachable"));
-      assertTrue(gossipRow(socket).contains("run vexor doctor --proxy " + address));
+      node.await(() -> body(readyz).contains("; MASQUE proxy " + proxy.address() + " unreachable"));
+      assertTrue(row(socket, "Gossip").contains("\"fix the MASQUE row first"));
+
+      try (var _ =
+          RunningProxy.start(
+              directory, Source.FILE, settings + "listen = '" + proxy.address() + "'")) {
+        String refusal = "did not allocate a bound UDP port: the proxy answered";
+        node.await(() -> row(socket, "MASQUE").contains(refusal));
+        assertTrue(row(socket, "MASQUE").contains("\"degraded\""));
+        assertFalse(row(socket, "MASQUE").contains("fix the MASQUE row"));
+        assertTrue(body(readyz).contains("did not allocate a bound UDP port"));
+      }
     }
   }
 
-  /// Returns the row as JSON; empty until the node responds.
-  private static String gossipRow(Path socket) {
-    Matcher row =
-        Pattern.compile("\"Gossip\"[^{]*")
-            .matcher(CliRun.of("status", "--json", "--socket=" + socket).out());
+  /// Returns a status row as JSON, without its metrics; empty until the node responds.
+  private static String row(Path socket, String component) {
+    String status = CliRun.of("status", "--json", "--socket=" + socket).out();
+    Matcher row = Pattern.compile('"' + component + "\"[^{]*").matcher(status);
     return row.find() ? row.group() : "";
+  }
+
+  private static String body(URI uri) {
+    try (var client = HttpClient.newHttpClient()) {
+      return client
+          .sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
+          .join()
+          .body();
+    }
   }
 
   @Test
