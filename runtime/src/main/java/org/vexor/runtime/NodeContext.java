@@ -353,7 +353,9 @@ public final class NodeContext {
                     .map(this::withProxyOutage));
   }
 
-  private String withProxyOutage(String reason) {
+  /// Appends an outage of the proxy, if there is one, to the reason for a failed health check.
+  @API(status = API.Status.INTERNAL)
+  public String withProxyOutage(String reason) {
     return reason + environment().proxyOutage().map(outage -> "; " + outage.reason()).orElse("");
   }
 }

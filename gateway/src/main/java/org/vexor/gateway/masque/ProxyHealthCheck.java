@@ -45,7 +45,7 @@ final class ProxyHealthCheck implements TunnelListener {
   private ProxyVerdict reported = ProxyVerdict.UNKNOWN;
   private long openSinceNs;
   private boolean wasOpen;
-  private volatile boolean isStarted;
+  private volatile boolean isRunning;
 
   /// @param onChange called on the executor when the kind or the HTTP version changes
   ProxyHealthCheck(
@@ -60,7 +60,7 @@ final class ProxyHealthCheck implements TunnelListener {
     echoTunnel = echo.map(target -> client.open(target, this));
     probe.onResult(this::checkIfUnknown);
     client.onStatus(_ -> checkIfUnknown());
-    isStarted = true;
+    isRunning = true;
     var _ =
         executor.scheduleWithFixedDelay(this::check, 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
@@ -100,7 +100,7 @@ final class ProxyHealthCheck implements TunnelListener {
 
   /// Skips the poll interval until the first result, to speed up start-up.
   private void checkIfUnknown() {
-    if (isStarted && verdict.kind() == Kind.TRYING) {
+    if (isRunning && verdict.kind() == Kind.TRYING) {
       executor.execute(this::check);
     }
   }
@@ -109,7 +109,7 @@ final class ProxyHealthCheck implements TunnelListener {
     long nowNs = System.nanoTime();
     ProxyVerdict now = evaluate(nowNs);
     verdict = now;
-    if (now.kind() != Kind.TRYING && !now.hasSameState(reported)) {
+    if (isRunning && now.kind() != Kind.TRYING && !now.hasSameState(reported)) {
       reported = now;
       onChange.accept(now);
     }
@@ -176,7 +176,9 @@ final class ProxyHealthCheck implements TunnelListener {
             Kind.SILENT, status.version(), refused.target() + ": " + refused.reason());
   }
 
+  /// Stops reporting changes, so that closing the client is not reported as an outage.
   void close() {
+    isRunning = false;
     echoTunnel.ifPresent(UdpTunnel::close);
   }
 }

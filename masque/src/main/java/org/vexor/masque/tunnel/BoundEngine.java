@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apiguardian.api.API;
 import org.vexor.masque.bind.PeerHeader;
@@ -81,6 +82,17 @@ public final class BoundEngine implements PacketEngine {
     UdpTunnel tunnel =
         client.bind(
             new TunnelListener() {
+              private final AtomicBoolean hadAddress = new AtomicBoolean();
+
+              @Override
+              public void state(UdpTunnel sourceTunnel, TunnelState state) {
+                if (!sourceTunnel.publicAddresses().isEmpty()) {
+                  hadAddress.set(true);
+                } else if (state instanceof TunnelState.Refused && hadAddress.getAndSet(false)) {
+                  warnOfRetry(sourceTunnel, 0);
+                }
+              }
+
               @Override
               public void payload(UdpTunnel sourceTunnel, ByteBuf payload) {
                 queue.offer(id, payload);
@@ -121,8 +133,7 @@ public final class BoundEngine implements PacketEngine {
       }
       if (nowNs - lastWarningNs >= WARNING_INTERVAL_NS) {
         lastWarningNs = nowNs;
-        LOG.log(
-            System.Logger.Level.WARNING, failureMessage(tunnel, nowNs - startNs) + "; retrying");
+        warnOfRetry(tunnel, nowNs - startNs);
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
@@ -137,6 +148,10 @@ public final class BoundEngine implements PacketEngine {
         .filter(tunnel -> tunnel.publicAddresses().isEmpty())
         .findFirst()
         .map(tunnel -> failureMessage(tunnel, 0));
+  }
+
+  private void warnOfRetry(UdpTunnel tunnel, long waitedNs) {
+    LOG.log(System.Logger.Level.WARNING, failureMessage(tunnel, waitedNs) + "; retrying");
   }
 
   private String failureMessage(UdpTunnel tunnel, long waitedNs) {

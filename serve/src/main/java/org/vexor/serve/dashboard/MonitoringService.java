@@ -157,11 +157,22 @@ public final class MonitoringService implements Service {
   private Map<String, Supplier<Optional<String>>> portVerdicts(NodeContext node) {
     Map<String, Supplier<Optional<String>>> ports = new HashMap<>();
     streams.ifPresent(
-        service -> ports.put("streams", () -> node.chainProblem().or(service::portProblem)));
+        service ->
+            ports.put(
+                "streams",
+                () ->
+                    node.chainProblem()
+                        .or(() -> service.portProblem().map(node::withProxyOutage))));
     rpcProxy.ifPresent(
         proxy -> {
-          ports.put("rpc", () -> node.processProblem().or(proxy::rpcProblem));
-          ports.put("websocket", () -> node.processProblem().or(proxy::webSocketProblem));
+          ports.put(
+              "rpc",
+              () -> node.processProblem().or(() -> proxy.rpcProblem().map(node::withProxyOutage)));
+          ports.put(
+              "websocket",
+              () ->
+                  node.processProblem()
+                      .or(() -> proxy.webSocketProblem().map(node::withProxyOutage)));
         });
     return ports;
   }

@@ -32,8 +32,10 @@ import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.proxy.RunningProxy;
 import org.vexor.node.cli.proxy.RunningProxy.Source;
 import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.ProxyFiles;
+import org.vexor.testkit.rpc.StubRpc;
 
 /// Tests how `vexor run` and `vexor transfer` use a MASQUE proxy, and the default packet backend of
 /// a node whose cluster is on loopback.
@@ -214,12 +216,15 @@ final class RunWithMasqueTest {
                 Source.FILE,
                 settings + "listen = '127.0.0.1:0'\nbound_udp = ['127.0.0.3']");
         var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
+        var rpc = new StubRpc(Pubkey.ZERO.toString());
         VexorProcess node =
             VexorProcess.start(
                 "run",
                 "--entrypoint=" + entrypoint.localEndpoint(),
                 "--status-socket=" + socket,
                 "--http=127.0.0.1:0",
+                "--rpc=" + rpc.url(),
+                "--rpc-bind=127.0.0.1:0",
                 "--proxy=" + proxy.address(),
                 "--masque-ca=" + directory.resolve("pki/ca.pem"),
                 "--masque-bind")) {
@@ -242,6 +247,8 @@ final class RunWithMasqueTest {
         assertTrue(row(socket, "MASQUE").contains("\"degraded\""));
         assertFalse(row(socket, "MASQUE").contains("fix the MASQUE row"));
         assertTrue(body(readyz).contains("did not allocate a bound UDP port"));
+        assertTrue(body(URI.create(readyz + "/rpc")).contains("did not allocate a bound UDP port"));
+        String _ = node.awaitErr(line -> line.contains(refusal) && line.endsWith("; retrying"));
       }
     }
   }
