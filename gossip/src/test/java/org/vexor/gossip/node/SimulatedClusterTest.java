@@ -47,6 +47,8 @@ final class SimulatedClusterTest {
       cluster.impair(LOSSY);
       cluster.add(0, NODES);
       long convergenceMs = cluster.runUntil(() -> cluster.convergedCount() == NODES, 90_000);
+      // A node that has just become known is in few active sets until they have rotated.
+      cluster.run(30_000);
       long propagationMs = medianPropagationMs(cluster);
       double before = redundancy(cluster, 10);
       redundancy(cluster, 30);
