@@ -206,6 +206,7 @@ final class RunWithMasqueTest {
   }
 
   @Test
+  @SuppressWarnings("try") // The proxy is stopped early.
   void reportsAProxyThatIsDownAndThenBindsNoPort() throws Exception {
     Path socket = directory.resolve("status.sock");
     String settings =
