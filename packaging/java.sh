@@ -99,6 +99,7 @@ archive_classes() (
   port=$(await_line 's/^proxy on 127\.0\.0\.1:\([0-9]*\),.*/\1/p' "$work/proxy.out" "$proxy")
   if [ -n "$port" ]; then
     loaded node run --tvu-bind 127.0.0.1:0 --backend udp --shred-version 1 --status-socket "$work/status.sock" \
+      --leader 11111111111111111111111111111111 \
       --enable-masque --masque-proxy-host 127.0.0.1 --masque-proxy-port "$port" --masque-ca "$work/ca.pem" \
       >"$work/node.out" 2>&1 &
     node=$!

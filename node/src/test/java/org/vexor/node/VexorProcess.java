@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.Await;
 
 /// Runs `vexor` in a child JVM with this build's classes, and collects its output by line. Closing
@@ -100,6 +101,7 @@ public final class VexorProcess implements AutoCloseable {
             main.getName()));
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command);
+    builder.environment().putAll(CliRun.defaultEnvironment(arguments));
     builder.environment().putAll(environment);
     return new VexorProcess(builder.start());
   }

@@ -32,6 +32,7 @@ public final class NodeConfig {
   final Optional<Keypair> identity;
   final Optional<Path> contacts;
   final Optional<SlotLeaders> leaders;
+  final boolean allowUnverifiedShreds;
   final Optional<Map<Pubkey, Long>> stakes;
   final Optional<RankMap> rankMap;
   final OptionalLong rankMapFirstSlot;
@@ -64,6 +65,7 @@ public final class NodeConfig {
     identity = builder.identity;
     contacts = builder.contacts;
     leaders = builder.leaders;
+    allowUnverifiedShreds = builder.allowUnverifiedShreds;
     stakes = builder.stakes;
     rankMap = builder.rankMap;
     rankMapFirstSlot = builder.rankMapFirstSlot;
@@ -126,7 +128,8 @@ public final class NodeConfig {
     return repair.repairs() && joinsGossip();
   }
 
-  /// Builds a configuration. An entrypoint or a shred version is required. Not thread-safe.
+  /// Builds a configuration. It requires an entrypoint or a shred version, and an RPC node or a
+  /// leader schedule. Not thread-safe.
   public static final class Builder {
     private ClusterConfig cluster =
         new ClusterConfig(
@@ -135,6 +138,7 @@ public final class NodeConfig {
     private Optional<Keypair> identity = Optional.empty();
     private Optional<Path> contacts = Optional.empty();
     private Optional<SlotLeaders> leaders = Optional.empty();
+    private boolean allowUnverifiedShreds;
     private Optional<Map<Pubkey, Long>> stakes = Optional.empty();
     private Optional<RankMap> rankMap = Optional.empty();
     private OptionalLong rankMapFirstSlot = OptionalLong.empty();
@@ -215,6 +219,13 @@ public final class NodeConfig {
     /// A fixed leader schedule instead of the RPC node's.
     public Builder leaders(SlotLeaders value) {
       leaders = Optional.of(value);
+      return this;
+    }
+
+    /// Whether the node may run without [#rpc] and [#leaders], and then accept shreds that any key
+    /// has signed. With either, signatures are always verified. Default: no.
+    public Builder allowUnverifiedShreds(boolean value) {
+      allowUnverifiedShreds = value;
       return this;
     }
 

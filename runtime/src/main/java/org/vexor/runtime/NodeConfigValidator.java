@@ -43,6 +43,10 @@ final class NodeConfigValidator {
     require(
         config.votor.isEmpty() || config.joinsGossip(),
         "--votor-bind needs --entrypoint HOST:PORT: the address is advertised in gossip");
+    require(
+        config.hasRpc() || config.leaders.isPresent() || config.allowUnverifiedShreds,
+        "cannot verify shreds without a leader schedule: set --rpc, --leader-schedule or --leader,"
+            + " or accept blocks from anyone with --allow-unverified-shreds");
   }
 
   private static void require(boolean condition, String message) throws ConfigException {

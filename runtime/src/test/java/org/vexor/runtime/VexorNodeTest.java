@@ -97,8 +97,16 @@ final class VexorNodeTest {
   static NodeConfig.Builder config() {
     return NodeConfig.builder()
         .shredVersion(7)
+        .allowUnverifiedShreds(true)
         .tvu(Selection.automatic(Endpoint.loopback(0)).withPreference(BackendPreference.UDP))
         .warmUp(Optional.empty());
+  }
+
+  @Test
+  void needsALeaderScheduleUnlessUnverifiedShredsAreAllowed() {
+    NodeConfig.Builder config = NodeConfig.builder().entrypoint("127.0.0.1:1");
+    var error = assertThrows(ConfigException.class, config::build);
+    assertTrue(String.valueOf(error.getMessage()).contains("without a leader schedule"));
   }
 
   static ComponentStatus row(VexorNode node, String name) {

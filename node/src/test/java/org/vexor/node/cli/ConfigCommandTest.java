@@ -65,7 +65,7 @@ final class ConfigCommandTest {
             && !option.getKey().equals("upstream_auth")) {
           String required =
               switch (table.name()) {
-                case "run" -> "shred_version = 1\n";
+                case "run" -> "shred_version = 1\nrpc = 'localhost'\n";
                 case "aggregate" -> "listen = '1'\n";
                 case "proxy" ->
                     "listen = '127.0.0.1:1'\nupstream = '127.0.0.1:2'\n"
@@ -97,7 +97,7 @@ final class ConfigCommandTest {
           """)
   void refusesTheDefaultGossipPortOnlyIfTheNodeCannotStart(String keys, int exitCode)
       throws Exception {
-    Path file = writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\n" + keys);
+    Path file = writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\nrpc = 'localhost'\n" + keys);
     CliRun check = CliRun.of("config", "check", file.toString());
     assertEquals(exitCode, check.exitCode(), check.err());
     assertEquals(exitCode == 2, check.err().contains("both use UDP port 9001;"), check.err());
@@ -122,7 +122,9 @@ final class ConfigCommandTest {
           """)
   void refusesTwoListenersOnOneUdpPort(String keys, @Nullable Integer sharedPort) throws Exception {
     Path file =
-        writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\ntvu_bind = '127.0.0.1:9004'\n" + keys);
+        writeConfig(
+            "[run]\nentrypoint = ['127.0.0.1:1']\nrpc = 'localhost'\ntvu_bind = '127.0.0.1:9004'\n"
+                + keys);
     CliRun check = CliRun.of("config", "check", file.toString());
     assertEquals(sharedPort == null ? 0 : 2, check.exitCode(), check.err());
     assertEquals(
@@ -221,10 +223,11 @@ final class ConfigCommandTest {
           [proxy.limits]\\ntunnel = 1      | proxy.limits.tunnel is not a known key
           [masque]\\nenabled = true        | no MASQUE proxy address
           [masque]\\nenabled=true\\nproxy_host="h"\\nca="none.pem" | none.pem: no such file
-          [run]\\nshred_version=1\\nuser="no-such-user"           | no such user
-          [run]\\nshred_version=1\\ngrpc=9010\\nhttp="0.0.0.0:9010" | both use TCP port 9010
+          [run]\\nshred_version=1\\nrpc="localhost"\\nuser="no-such-user"           | no such user
+          [run]\\nshred_version=1\\nrpc="localhost"\\ngrpc=9010\\nhttp="0.0.0.0:9010" | both use TCP port 9010
+          [run]\\nentrypoint = "127.0.0.1:1" | without a leader schedule: set run.rpc
           [run]\\nledger_size = 99999999999                        | out of range
-          [run]\\nshred_version=1\\nreport_to="http://h:1"\\nreport_as="Zürich" | a node name has
+          [run]\\nshred_version=1\\nrpc="localhost"\\nreport_to="http://h:1"\\nreport_as="Zürich" | a node name has
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nname="a b"         | proxy name 'a b'
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nlink_mbps=10001 | link_mbps = 10001
@@ -241,12 +244,12 @@ final class ConfigCommandTest {
           [run]\\nrpc = [\\n  testnet,\\n]   | line 3: not valid TOML: a string needs
           [run]\\nquiet = true\\nquiet = true\\nidle = 1 | Duplicate key
           [run]\\nledger = "~root/ledger"  | run.ledger: ~root/ledger: only ~/ is expanded
-          [run]\\nshred_version=1\\nledger="pom.xml"      | run.ledger pom.xml: not a directory
-          [run]\\nshred_version=1\\nledger="pom.xml/a/b"  | not a directory
-          [run]\\nshred_version=1\\nlog="missing/a"       | run.log missing/a cannot be written: no such file
-          [run]\\nshred_version=1\\nevents="src"          | run.events src cannot be written: Is a directory
-          [run]\\nshred_version=1\\ntvu_cpus=[9999]       | run.tvu_cpus: CPU 9999 is not available
-          [run]\\nentrypoint="127.0.0.1:1"\\nledger="l"\\nsource="private+udp://127.0.0.1:2" | add run.no_serve_repair
+          [run]\\nshred_version=1\\nrpc="localhost"\\nledger="pom.xml"      | run.ledger pom.xml: not a directory
+          [run]\\nshred_version=1\\nrpc="localhost"\\nledger="pom.xml/a/b"  | not a directory
+          [run]\\nshred_version=1\\nrpc="localhost"\\nlog="missing/a"       | run.log missing/a cannot be written: no such file
+          [run]\\nshred_version=1\\nrpc="localhost"\\nevents="src"          | run.events src cannot be written: Is a directory
+          [run]\\nshred_version=1\\nrpc="localhost"\\ntvu_cpus=[9999]       | run.tvu_cpus: CPU 9999 is not available
+          [run]\\nentrypoint="127.0.0.1:1"\\nrpc="localhost"\\nledger="l"\\nsource="private+udp://127.0.0.1:2" | add run.no_serve_repair
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\naccess_log="missing/a" | proxy.access_log missing/a cannot be written
           [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of

@@ -19,7 +19,7 @@ final class HostConditionsTest {
   @TempDir private Path directory;
 
   private CliRun check(String setting) throws IOException {
-    String text = "[run]\nshred_version = 1\ngrpc = '9010'\n" + setting;
+    String text = "[run]\nshred_version = 1\nrpc = 'localhost'\ngrpc = '9010'\n" + setting;
     Path file = Files.writeString(directory.resolve("vexor.toml"), text);
     return CliRun.of("config", "check", file.toString());
   }

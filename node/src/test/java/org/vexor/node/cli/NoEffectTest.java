@@ -64,14 +64,14 @@ final class NoEffectTest {
     assertEquals(
         "epoch_start no_serve_repair queues shredstream_bind",
         warnedKeys(
-            "[run];entrypoint='127.0.0.1:1';queues='all';epoch_start=1;no_serve_repair=true"
+            "[run];allow_unverified_shreds=true;entrypoint='127.0.0.1:1';queues='all';epoch_start=1;no_serve_repair=true"
                 + ";shredstream_bind='127.0.0.1:1'"));
   }
 
   @Test
   void runAndConfigCheckGiveTheSameMessages() throws IOException {
     String node =
-        "[run];shred_version=1;tvu_bind='127.0.0.1:0';backend='udp';status_socket='none';";
+        "[run];allow_unverified_shreds=true;shred_version=1;tvu_bind='127.0.0.1:0';backend='udp';status_socket='none';";
     for (String refused :
         List.of(
             "[masque];proxy_host='127.0.0.1';policy='require'",
@@ -99,12 +99,14 @@ final class NoEffectTest {
   void anOptionFromTheCommandLineKeepsItsName() throws IOException {
     assertEquals(
         List.of("vexor: --ledger pom.xml: not a directory"),
-        run("[run];shred_version=1", "run", "--ledger=pom.xml").errLines());
+        run("[run];allow_unverified_shreds=true;shred_version=1", "run", "--ledger=pom.xml")
+            .errLines());
   }
 
   @Test
   void theLimitsOfRepairWarnWithoutRepair() throws IOException {
-    String limits = "[run];shred_version=1;backfill_slots=100;repair_timeout=5;";
+    String limits =
+        "[run];allow_unverified_shreds=true;shred_version=1;backfill_slots=100;repair_timeout=5;";
     String gossip = "entrypoint='127.0.0.1:1';";
     assertEquals("", warnedKeys(limits + gossip));
     assertEquals("backfill_slots repair_timeout", warnedKeys(limits + gossip + "no_repair=true"));

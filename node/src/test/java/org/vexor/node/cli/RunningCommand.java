@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.vexor.testkit.Await;
 import picocli.CommandLine;
 
-/// A command that runs on its own thread in this process, without environment variables. Closing it
-/// stops the command by interrupting that thread.
+/// A command that runs on its own thread in this process, with only [CliRun#defaultEnvironment].
+/// Closing it stops the command by interrupting that thread.
 public final class RunningCommand implements AutoCloseable {
 
   private final StringWriter out = new StringWriter();
@@ -29,7 +29,7 @@ public final class RunningCommand implements AutoCloseable {
 
   private RunningCommand(String... arguments) {
     CommandLine commandLine =
-        VexorCommand.commandLine(Map.of(), arguments)
+        VexorCommand.commandLine(CliRun.defaultEnvironment(arguments), arguments)
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true));
     thread =

@@ -63,7 +63,9 @@ final class ServiceFileTest {
   void pathsAreRelativeToTheStateDirectory() throws IOException {
     // The tests' working directory has a pom.xml, and neither directory of the services exists yet.
     String outputs =
-        "[run];shred_version=1;ledger='pom.xml';events='~/e';log='" + root + "/log/l';";
+        "[run];shred_version=1;rpc='localhost';ledger='pom.xml';events='~/e';log='"
+            + root
+            + "/log/l';";
     assertEquals("", check(outputs).err());
     assertTrue(check(outputs + "identity='id'").err().contains(state + "/id: no such file"));
     KeypairFile.generate(Files.createDirectory(state).resolve("id"), false);
@@ -84,7 +86,8 @@ final class ServiceFileTest {
     assertEquals(0, valid.exitCode(), valid.err());
     String error = check("[aggregate];listen=2;token='0123456789abcdef'").err();
     assertTrue(error.contains("aggregate.token: " + SecretFile.FILE_EXPECTED), error);
-    assertEquals(0, check("[run];shred_version=1;report_token='unused1'").exitCode());
+    assertEquals(
+        0, check("[run];shred_version=1;rpc='localhost';report_token='unused1'").exitCode());
   }
 
   @Test
@@ -107,12 +110,15 @@ final class ServiceFileTest {
 
   @Test
   void doctorChecksTheServiceUnlessOptionsNameAnotherNode() throws IOException {
-    String toml = "[run];shred_version=1;identity='id'";
+    String toml = "[run];shred_version=1;rpc='localhost';identity='id'";
     CliRun service = run(toml, "doctor");
     assertEquals(1, service.exitCode(), service.err());
     assertTrue(
         service.out().contains("run.identity: " + state + "/id: no such file"), service.out());
-    assertTrue(run(toml, "doctor", "--shred-version=2").out().contains("the options are valid"));
+    assertTrue(
+        run(toml, "doctor", "--shred-version=2", "--allow-unverified-shreds")
+            .out()
+            .contains("the options are valid"));
     assertEquals(0, run("not TOML", "doctor", "--help").exitCode());
   }
 
@@ -145,7 +151,7 @@ final class ServiceFileTest {
   @Test
   void configCheckWarnsOfASocketDirectoryThatIsNotPrivate() throws IOException {
     Path sockets = Files.createDirectory(root.resolve("sockets"));
-    String toml = "[run]\nshred_version=1\nstatus_socket='" + sockets + "/s'";
+    String toml = "[run]\nshred_version=1\nrpc='localhost'\nstatus_socket='" + sockets + "/s'";
     String file = Files.writeString(root.resolve("v.toml"), toml).toString();
     Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwx------"));
     assertEquals("", CliRun.of("config", "check", file).err());

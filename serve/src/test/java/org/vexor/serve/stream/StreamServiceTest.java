@@ -50,6 +50,7 @@ final class StreamServiceTest {
     NodeConfig config =
         NodeConfig.builder()
             .shredVersion(TestBlock.SHRED_VERSION)
+            .allowUnverifiedShreds(true)
             .tvu(Selection.automatic(Endpoint.loopback(0)).withPreference(BackendPreference.UDP))
             .warmUp(Optional.empty())
             .rankMap(RankMap.ordered(0, List.of(validator)))

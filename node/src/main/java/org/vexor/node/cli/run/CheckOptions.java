@@ -3,7 +3,7 @@ package org.vexor.node.cli.run;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// The options that enable additional, CPU-intensive verification of blocks.
+/// The options that control the verification of shreds and blocks.
 final class CheckOptions {
   @Option(
       names = "--check-transactions",
@@ -19,7 +19,16 @@ final class CheckOptions {
               + " about 1 s per block. Under Alpenglow consensus, PoH is always verified")
   private boolean checkPoh;
 
+  @Option(
+      names = "--allow-unverified-shreds",
+      description =
+          "Run without a leader schedule, so that anyone who reaches the node can inject blocks."
+              + " With a schedule, shreds are always verified")
+  private boolean allowUnverifiedShreds;
+
   void configure(NodeConfig.Builder node) {
-    node.checkTransactions(checkTransactions).checkPoh(checkPoh);
+    node.checkTransactions(checkTransactions)
+        .checkPoh(checkPoh)
+        .allowUnverifiedShreds(allowUnverifiedShreds);
   }
 }

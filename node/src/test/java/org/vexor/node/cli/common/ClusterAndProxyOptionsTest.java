@@ -260,7 +260,7 @@ final class ClusterAndProxyOptionsTest {
                   proxy.localAddress().getPort(), ProxyFiles.caCertificate(directory), address);
       for (String command :
           List.of(
-              "run --shred-version=1 --tvu-bind=127.0.0.1:0 --backend=udp --status-socket=none",
+              "run --shred-version=1 --allow-unverified-shreds --tvu-bind=127.0.0.1:0 --backend=udp --status-socket=none",
               transfer + " --rpc=" + rpc.url(),
               send + " --rpc=" + rpc.url(),
               "tpu send --to=" + address)) {

@@ -61,7 +61,8 @@ final class ListenAddressTest {
   void configCheckWarnsOfAMissingAddress() throws IOException {
     Path file =
         Files.writeString(
-            directory.resolve("vexor.toml"), "[run]\nshred_version = 1\ngrpc = \"192.0.2.9:9\"\n");
+            directory.resolve("vexor.toml"),
+            "[run]\nshred_version = 1\nrpc = 'localhost'\ngrpc = \"192.0.2.9:9\"\n");
     CliRun run = CliRun.of(Map.of(), "config", "check", file.toString());
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(run.err().contains("would wait for the local address 192.0.2.9"), run.err());
@@ -70,8 +71,8 @@ final class ListenAddressTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "[run];shred_version = 1;gossip_bind = '192.0.2.9:9';shredstream_bind = '192.0.2.9:10'",
-        "[run];shred_version = 1;tvu_bind = '192.0.2.9:9';votor_bind = '192.0.2.9:10'"
+        "[run];shred_version = 1;rpc = 'localhost';gossip_bind = '192.0.2.9:9';shredstream_bind = '192.0.2.9:10'",
+        "[run];shred_version = 1;rpc = 'localhost';tvu_bind = '192.0.2.9:9';votor_bind = '192.0.2.9:10'"
             + ";entrypoint = ['127.0.0.1:9'];gossip_bind = '192.0.2.9:11'"
             + ";[masque];enabled = true;proxy_host = '127.0.0.1';proxy_port = 9;bind = true",
         "[proxy];listen = '127.0.0.1:0';self_signed = 'pki';ip_pool = ['192.0.2.8/29']"
@@ -104,7 +105,7 @@ final class ListenAddressTest {
       String address = "127.0.0.1:" + busy.getLocalPort();
       String[] arguments =
           line.replace("BUSY", address).replace("DIR", output.toString()).split(" ");
-      CliRun run = CliRun.of(Map.of(), arguments);
+      CliRun run = CliRun.of(CliRun.defaultEnvironment(arguments), arguments);
       String option = line.substring(line.indexOf("--"), line.indexOf('='));
       assertEquals(2, run.exitCode(), run.err());
       assertTrue(run.err().contains(option + ": cannot bind TCP port " + address), run.err());
@@ -166,7 +167,7 @@ final class ListenAddressTest {
         .start(
             () ->
                 exitCode[0] =
-                    VexorCommand.commandLine(Map.of())
+                    VexorCommand.commandLine(CliRun.defaultEnvironment(arguments))
                         .setOut(new PrintWriter(out))
                         .setErr(interrupting)
                         .execute(arguments))

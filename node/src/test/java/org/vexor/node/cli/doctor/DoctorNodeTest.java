@@ -69,7 +69,12 @@ final class DoctorNodeTest {
   @Test
   void theFixOfAHeapWarningNamesTheHeapSize() {
     String out =
-        CliRun.of("doctor", "--shred-version=1", "--grpc=1", "--stream-max-accounts=2000000000")
+        CliRun.of(
+                "doctor",
+                "--shred-version=1",
+                "--allow-unverified-shreds",
+                "--grpc=1",
+                "--stream-max-accounts=2000000000")
             .out();
     assertTrue(out.matches("(?s).*under load\\s+fix +[^\\n]*JAVA_TOOL_OPTIONS=-Xmx\\d+m.*"), out);
   }
@@ -133,9 +138,9 @@ final class DoctorNodeTest {
           --expected-genesis-hash=x                 | needs --rpc
           --enable-masque                           | no MASQUE proxy address
           --interface=gone7                         | interface gone7 does not exist
-          --shred-version=1 --gossip-port=1         | --gossip-port has no effect
-          --shred-version=1 --advertise-shared-tvu  | --advertise-shared-tvu has no effect
-          --shred-version=1 --no-serve-repair       | --no-serve-repair has no effect
+          --shred-version=1 --allow-unverified-shreds --gossip-port=1         | --gossip-port has no effect
+          --shred-version=1 --allow-unverified-shreds --advertise-shared-tvu  | --advertise-shared-tvu has no effect
+          --shred-version=1 --allow-unverified-shreds --no-serve-repair       | --no-serve-repair has no effect
           """)
   void forwardsTheOptionsOfRun(String options, String expected) {
     CliRun run = CliRun.of(Map.of(), ("doctor " + options).split(" ", -1));

@@ -41,6 +41,7 @@ final class RepairOptionsTest {
                 "run",
                 "--config=" + file,
                 "--entrypoint=127.0.0.1:8001",
+                "--rpc=localhost",
                 "--ledger=" + directory.resolve("ledger")));
     if (!flags.isEmpty()) {
       arguments.addAll(List.of(flags.split(" ", -1)));

@@ -129,6 +129,7 @@ final class RunPortChoiceTest {
                 """
             [run]
             entrypoint = "127.0.0.1:1"
+            rpc = "localhost"
             bind_address = "127.0.53.1"
             dynamic_port_range = "21550-21556"
             """);

@@ -112,6 +112,7 @@ final class RunSourcesTest {
           NodeConfig.builder()
               .entrypoint(entrypoint.localEndpoint().toString())
               .tvuBind("127.0.0.1:0")
+              .allowUnverifiedShreds(true)
               .ledger(ledger)
               .warmUp(Optional.empty());
       CommandLine.populateCommand(new SourceOptions(), "--source", "private+udp://127.0.0.1:7733")

@@ -73,6 +73,7 @@ final class RunTvuOptionsTest {
             "--tvu-bind=127.0.0.2:0",
             "--backend=udp",
             "--leader=" + LEADER,
+            "--allow-unverified-shreds",
             "--events=" + events())) {
       assertEquals("127.0.0.2", node.tvu().address().getHostAddress());
       assertEquals("not tried, udp was requested", node.row("io_uring").orElseThrow().reason());
@@ -80,6 +81,22 @@ final class RunTvuOptionsTest {
       node.receive(TowerBlocks.signedBy(Keypair.generate(), 100));
       node.receive(TowerBlocks.valid(101));
       assertEquals(101, firstBlock(node).path("slot").asLong());
+    }
+  }
+
+  @Test
+  @EffectOf("run --allow-unverified-shreds")
+  void runsWithoutALeaderScheduleOnlyIfAllowed() throws Exception {
+    Path ledger = directory.resolve("ledger");
+    String refusal =
+        RunningNode.refusal(
+            "--allow-unverified-shreds=false", "--ledger=" + ledger, "--events=" + events());
+    assertTrue(refusal.contains("cannot verify shreds without a leader schedule"), refusal);
+    assertTrue(Files.notExists(ledger) && Files.notExists(events()));
+
+    try (var node = RunningNode.start("--allow-unverified-shreds", "--events=" + events())) {
+      node.receive(TowerBlocks.signedBy(Keypair.generate(), 100));
+      assertEquals(100, firstBlock(node).path("slot").asLong());
     }
   }
 

@@ -42,8 +42,8 @@ final class RunningNode implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// Keeps a node on loopback and off the test's standard output. Each applies unless the test sets
-  /// that option, or an alternative to it.
+  /// Keeps a node on loopback and off the test's standard output, and lets it run without a leader
+  /// schedule. Each applies unless the test sets that option, or an alternative to it.
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "--shred-version=" + SHRED_VERSION,
@@ -54,6 +54,8 @@ final class RunningNode implements AutoCloseable {
           "--backend=.*",
           "--status-socket=none",
           "--status-socket=.*",
+          "--allow-unverified-shreds",
+          "--allow-unverified-shreds.*",
           "--no-slot-lines",
           "--events=.*");
 
