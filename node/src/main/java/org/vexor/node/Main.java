@@ -12,6 +12,7 @@ import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.linux.internal.LibcMessages;
+import org.vexor.node.cli.StandardOutput;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.process.SystemTrust;
 import org.vexor.node.process.Systemd;
@@ -78,7 +79,7 @@ public final class Main {
     Connector.install(new OutboundRouter(System.getenv()));
     // systemd ends a start that hangs with SIGTERM, which otherwise is an orderly exit.
     FailedStarts.install(() -> hasFailed || Systemd.isStarting());
-    int status = VexorCommand.commandLineFor(arguments).execute(arguments);
+    int status = StandardOutput.execute(VexorCommand.commandLineFor(arguments), arguments);
     if (status != 0) {
       hasFailed = true;
     }
