@@ -1,10 +1,14 @@
 package org.vexor.packet;
 
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /// An IP address and a UDP port as primitives, which hot paths can pass without allocating.
@@ -69,12 +73,31 @@ public record Endpoint(long high, long low, int port) {
       host = host.substring(1, host.length() - 1);
     }
     try {
-      return of(InetAddress.getByName(host), Integer.parseInt(text.substring(colon + 1)));
+      return of(resolve(host), Integer.parseInt(text.substring(colon + 1)));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
           "'" + text + "' has no port number after the last colon", e);
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException("host name '" + host + "' does not resolve", e);
+    }
+  }
+
+  /// Returns the name's first address to which this host has a route, or else its first. The JDK
+  /// puts IPv4 first even on a host that has only IPv6.
+  private static InetAddress resolve(String host) throws UnknownHostException {
+    InetAddress[] all = InetAddress.getAllByName(host);
+    return Stream.of(all)
+        .filter(each -> all.length == 1 || hasRoute(each))
+        .findFirst()
+        .orElse(all[0]);
+  }
+
+  private static boolean hasRoute(InetAddress address) {
+    try (var socket = DatagramChannel.open()) {
+      socket.connect(new InetSocketAddress(address, 9)); // sends nothing
+      return true;
+    } catch (IOException | UnsupportedAddressTypeException _) {
+      return false;
     }
   }
 

@@ -156,7 +156,14 @@ public final class LeaderScheduleJson {
     long index = number < 0 ? -1 : number - first;
     if (index < 0 || index >= slots) {
       throw new IllegalArgumentException(
-          "slot " + slot + " of " + leader + " is not in " + first + " to " + (first + slots - 1));
+          "slot "
+              + slot
+              + " of "
+              + leader
+              + " is not an integer from "
+              + first
+              + " to "
+              + (first + slots - 1));
     }
     if (!builder.assign((int) index, leader)) {
       throw new IllegalArgumentException(
