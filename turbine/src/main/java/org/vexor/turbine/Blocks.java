@@ -21,6 +21,7 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
+import org.vexor.turbine.capture.DatagramSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -42,7 +43,7 @@ public final class Blocks {
 
   /// Returns the complete and partial blocks of a capture file in slot order, with their SHA-256
   /// digests. Verifies proof of history (PoH) and transaction signatures, but not the leader's
-  /// shred signatures.
+  /// shred signatures. Logs a warning for frames that it skips.
   ///
   /// @param capture a pcap, pcapng, archive or shred list; the format is detected from the content
   /// @throws IOException if the file cannot be read or is not a shred capture
@@ -68,12 +69,21 @@ public final class Blocks {
     Capture result =
         CaptureReader.read(
             capture,
-            datagram -> {
-              if (shred.parse(datagram, 0, datagram.length) == ShredRefusal.NONE) {
-                if (!shred.isLegacy()) {
-                  hasher.root(shred, root, 0);
+            new DatagramSink() {
+              @Override
+              public void datagram(byte[] datagram) {
+                if (shred.parse(datagram, 0, datagram.length) == ShredRefusal.NONE) {
+                  if (!shred.isLegacy()) {
+                    hasher.root(shred, root, 0);
+                  }
+                  var _ = assembler.offer(shred, root, 0);
                 }
-                var _ = assembler.offer(shred, root, 0);
+              }
+
+              @Override
+              public void warning(String message) {
+                System.getLogger(Blocks.class.getName())
+                    .log(System.Logger.Level.WARNING, capture + ": " + message);
               }
             });
     if (result instanceof Capture.NotRecognised failure) {

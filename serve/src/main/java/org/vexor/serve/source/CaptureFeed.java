@@ -21,6 +21,7 @@ final class CaptureFeed implements Feed, DatagramSink {
   private final Runnable wakeup;
   private final Thread thread;
   private volatile Condition condition;
+  private final StringBuilder warnings = new StringBuilder();
   private long datagramCount;
 
   /// The capture time of the first datagram, in nanoseconds since the Unix epoch.
@@ -44,16 +45,9 @@ final class CaptureFeed implements Feed, DatagramSink {
     try {
       condition =
           switch (CaptureReader.read(file, this)) {
-            case Capture.Recognised capture ->
+            case Capture.Recognised _ ->
                 Condition.ready(
-                    "replayed %s, %,d datagrams%s"
-                        .formatted(
-                            file,
-                            datagramCount,
-                            capture
-                                .endsShort()
-                                .map(detail -> "; truncated: " + detail)
-                                .orElse("")));
+                    "replayed %s, %,d datagrams%s".formatted(file, datagramCount, warnings));
             case Capture.NotRecognised unrecognised ->
                 failureCondition("not a shred capture: " + unrecognised.message());
           };
@@ -91,6 +85,11 @@ final class CaptureFeed implements Feed, DatagramSink {
     }
     datagramCount++;
     wakeup.run();
+  }
+
+  @Override
+  public void warning(String message) {
+    warnings.append("; ").append(message);
   }
 
   @Override

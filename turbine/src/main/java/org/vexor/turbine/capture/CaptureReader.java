@@ -133,6 +133,9 @@ public final class CaptureReader {
     if (truncationMessage.isPresent() && frames.total() == 0) {
       return unrecognised("the pcap has no complete record: " + truncationMessage.get());
     }
+    frames.reportSkipped(datagrams);
+    truncationMessage.ifPresent(
+        detail -> datagrams.warning("truncated; using the complete records: " + detail));
     return new Capture.Recognised(
         CaptureFormat.PCAP,
         List.of(),

@@ -13,4 +13,8 @@ public interface DatagramSink {
   ///
   /// @param sinceEpochNs nanoseconds since the Unix epoch
   default void captured(long sinceEpochNs) {}
+
+  /// Reports, after the last datagram, a part of the capture that was not read and why: skipped
+  /// frames, or a truncated end.
+  default void warning(String message) {}
 }

@@ -110,6 +110,7 @@ final class PcapngReader {
 
   private void readPacket(ByteBuffer body, int bodyBytes, int interfaceId) {
     if (bodyBytes < PACKET_HEADER_BYTES) {
+      frames.skipMalformed();
       return;
     }
     if (interfaceId >= 0 && interfaceId < interfaces.size()) {
@@ -125,6 +126,7 @@ final class PcapngReader {
 
   private void readSimplePacket(ByteBuffer body, int bodyBytes) {
     if (bodyBytes < 4 || interfaces.isEmpty()) {
+      frames.skipMalformed();
       return;
     }
     long originalLength = body.getInt(0) & 0xffffffffL;
@@ -149,6 +151,8 @@ final class PcapngReader {
         && capturedLength <= bodyBytes - offset) {
       ByteBuffer frame = body.slice(offset, capturedLength).order(ByteOrder.BIG_ENDIAN);
       frames.accept(interfaces.get(interfaceId).linkType(), frame, originalLength);
+    } else {
+      frames.skipMalformed();
     }
   }
 }

@@ -150,6 +150,15 @@ final class CaptureReaderTest {
     assertEquals(50, read.datagrams().getFirst().length);
   }
 
+  static void stream(byte[] content, DatagramSink sink) throws IOException {
+    Path file = Files.createTempFile("capture", ".bin");
+    try {
+      var _ = CaptureReader.read(Files.write(file, content), sink);
+    } finally {
+      Files.delete(file);
+    }
+  }
+
   @Test
   void reportsCaptureTimes() throws IOException {
     assertEquals(
@@ -167,26 +176,19 @@ final class CaptureReaderTest {
   /// Returns the capture times, without consecutive duplicates.
   private static List<Long> times(byte[] content) throws IOException {
     var times = new ArrayList<Long>();
-    Path file = Files.createTempFile("capture", ".bin");
-    try {
-      Files.write(file, content);
-      var _ =
-          CaptureReader.read(
-              file,
-              new DatagramSink() {
-                @Override
-                public void datagram(byte[] bytes) {}
+    stream(
+        content,
+        new DatagramSink() {
+          @Override
+          public void datagram(byte[] bytes) {}
 
-                @Override
-                public void captured(long sinceEpochNs) {
-                  if (times.isEmpty() || times.getLast() != sinceEpochNs) {
-                    times.add(sinceEpochNs);
-                  }
-                }
-              });
-    } finally {
-      Files.delete(file);
-    }
+          @Override
+          public void captured(long sinceEpochNs) {
+            if (times.isEmpty() || times.getLast() != sinceEpochNs) {
+              times.add(sinceEpochNs);
+            }
+          }
+        });
     return times;
   }
 
@@ -258,6 +260,7 @@ final class CaptureReaderTest {
     file.put(frame).position(file.position() + 3).putInt(104);
     Capture.Recognised read = read(Arrays.copyOf(file.array(), file.position()));
     assertEquals(2, read.datagrams().size());
+    assertEquals(1, read.framesSkipped());
     assertArrayEquals(new byte[41], read.datagrams().getFirst());
     assertEquals(Optional.empty(), read.endsShort());
     Capture.Recognised truncated = read(Arrays.copyOf(file.array(), file.position() - 5));
@@ -282,7 +285,7 @@ final class CaptureReaderTest {
         2, read("\ufeff[[1,2,3],[4]]".getBytes(StandardCharsets.UTF_8)).datagrams().size());
   }
 
-  private static Capture.Recognised read(byte[] content) {
+  static Capture.Recognised read(byte[] content) {
     return assertInstanceOf(Capture.Recognised.class, CaptureReader.read(content));
   }
 

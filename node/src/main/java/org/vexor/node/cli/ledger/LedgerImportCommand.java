@@ -3,6 +3,7 @@ package org.vexor.node.cli.ledger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,7 +20,6 @@ import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
 import org.vexor.solana.Signature;
-import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
@@ -51,6 +51,7 @@ final class LedgerImportCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "FILE",
+      converter = CaptureFiles.Name.class,
       description =
           "Capture files, such as pcap files, in any format that 'vexor shreds decode' reads")
   private List<Path> files = new ArrayList<>();
@@ -119,12 +120,19 @@ final class LedgerImportCommand implements Callable<Integer> {
         }
       }
       sources.add(source);
-      Capture.Recognised capture =
-          read(file, source, datagram -> validate(validator, file, datagram));
-      CaptureFiles.warnIfTruncated(file, capture, spec.commandLine().getErr());
+      read(
+          file,
+          source,
+          datagram -> validate(validator, file, datagram),
+          spec.commandLine().getErr());
     }
+    var repeatedWarnings = new PrintWriter(Writer.nullWriter());
     for (int i = 0; i < files.size(); i++) {
-      var _ = read(files.get(i), sources.get(i), datagram -> importDatagram(store, datagram));
+      read(
+          files.get(i),
+          sources.get(i),
+          datagram -> importDatagram(store, datagram),
+          repeatedWarnings);
     }
   }
 
@@ -133,28 +141,27 @@ final class LedgerImportCommand implements Callable<Integer> {
   }
 
   /// Passes a file's datagrams to `handler` until it fails, and then throws that failure.
-  private Capture.Recognised read(Path file, Path source, DatagramHandler handler)
+  private void read(Path file, Path source, DatagramHandler handler, PrintWriter warnings)
       throws UserException {
     List<UserException> failures = new ArrayList<>();
-    Capture.Recognised capture =
-        CaptureFiles.read(
-            file,
-            source,
-            datagram -> {
-              try {
-                if (failures.isEmpty()) {
-                  handler.handle(datagram);
-                }
-              } catch (IOException e) {
-                failures.add(LedgerCommand.ioFailure(directory, e));
-              } catch (UserException e) {
-                failures.add(e);
-              }
-            });
+    CaptureFiles.read(
+        file,
+        source,
+        datagram -> {
+          try {
+            if (failures.isEmpty()) {
+              handler.handle(datagram);
+            }
+          } catch (IOException e) {
+            failures.add(LedgerCommand.ioFailure(directory, e));
+          } catch (UserException e) {
+            failures.add(e);
+          }
+        },
+        warnings);
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    return capture;
   }
 
   private void validate(ImportValidator validator, Path file, byte[] datagram)

@@ -7,11 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.common.ErrorLine;
+import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.Progress;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
+import picocli.CommandLine.ITypeConverter;
 
 /// Reads shred capture files, and converts I/O failures into user errors that name the file.
 public final class CaptureFiles {
@@ -20,38 +23,50 @@ public final class CaptureFiles {
 
   private CaptureFiles() {}
 
-  /// Streams the datagrams of a file to a sink, and reports the progress.
-  ///
-  /// @return a description of the capture, which [#warnIfTruncated] accepts
-  /// @throws UserException if the file is unreadable or its format unknown
-  public static Capture.Recognised read(Path file, DatagramSink sink) throws UserException {
-    return read(file, file, sink);
+  /// Converts the name of a capture file; `-` is standard input.
+  public static final class Name implements ITypeConverter<Path> {
+    @Override
+    public Path convert(String text) {
+      return new PathConverter().convert(text.equals("-") ? "/dev/stdin" : text);
+    }
   }
 
-  /// Like [#read(Path, DatagramSink)], but reads `copy`. Errors name `file`.
-  public static Capture.Recognised read(Path file, Path copy, DatagramSink sink)
+  /// Streams the datagrams of a file to a sink, reports the progress, and prints what was skipped.
+  ///
+  /// @param file the name in messages
+  /// @param copy the file that is read: `file`, or a copy of it
+  /// @throws UserException if the file is unreadable or its format unknown
+  public static void read(Path file, Path copy, DatagramSink sink, PrintWriter warnings)
       throws UserException {
     if (Files.isDirectory(file)) {
       throw new UserException(file + ": is a directory; specify the capture files in it");
     }
+    List<String> messages = new ArrayList<>();
     // A total of 0 means that the number of datagrams is unknown.
     try (var progress = Progress.of("datagrams read", 0)) {
-      DatagramSink countingSink =
-          datagram -> {
-            sink.datagram(datagram);
-            progress.add(1);
+      var countingSink =
+          new DatagramSink() {
+            @Override
+            public void datagram(byte[] bytes) {
+              sink.datagram(bytes);
+              progress.add(1);
+            }
+
+            @Override
+            public void warning(String message) {
+              messages.add(message);
+            }
           };
-      return switch (CaptureReader.read(copy, countingSink)) {
-        case Capture.Recognised capture -> capture;
-        case Capture.NotRecognised unrecognized ->
-            throw new UserException(file + ": not a shred capture: " + unrecognized.message());
-      };
+      if (CaptureReader.read(copy, countingSink) instanceof Capture.NotRecognised failure) {
+        throw new UserException(file + ": not a shred capture: " + failure.message());
+      }
     } catch (IOException e) {
       throw new UserException(file + ": " + UserFile.reason(e), e);
     }
+    messages.forEach(message -> ErrorLine.print(warnings, file + ": " + message));
   }
 
-  /// Loads all datagrams of a file into memory, and prints the warnings of [#warnIfTruncated].
+  /// Loads all datagrams of a file into memory, and prints what was skipped.
   ///
   /// @throws UserException if the file is unreadable, its format is unknown, or its datagrams need
   ///   more than half of the maximum heap size
@@ -59,38 +74,21 @@ public final class CaptureFiles {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;
     long[] requiredBytes = {0};
-    Capture.Recognised capture =
-        read(
-            file,
-            datagram -> {
-              requiredBytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
-              if (requiredBytes[0] <= maxBytes) {
-                datagrams.add(datagram);
-              }
-            });
+    read(
+        file,
+        file,
+        datagram -> {
+          requiredBytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
+          if (requiredBytes[0] <= maxBytes) {
+            datagrams.add(datagram);
+          }
+        },
+        warnings);
     if (requiredBytes[0] > maxBytes) {
       throw new UserException(
           "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
               .formatted(file, requiredBytes[0] >> 20, maxBytes >> 20));
     }
-    warnIfTruncated(file, capture, warnings);
     return datagrams;
-  }
-
-  /// Prints a warning if the file ends in the middle of a record, or if it contains packets that
-  /// were truncated by the capture's snapshot length.
-  public static void warnIfTruncated(Path file, Capture.Recognised capture, PrintWriter warnings) {
-    capture
-        .endsShort()
-        .ifPresent(
-            detail ->
-                warnings.printf(
-                    "vexor: %s: truncated; using the complete records: %s%n", file, detail));
-    if (capture.framesCut() > 0) {
-      warnings.printf(
-          "vexor: %s: skipped %d datagrams truncated by the snapshot length; capture with: tcpdump -s 0%n",
-          file, capture.framesCut());
-    }
-    warnings.flush();
   }
 }

@@ -42,6 +42,7 @@ public final class DecodeCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
+      converter = CaptureFiles.Name.class,
       description = "Capture files; each is decoded separately")
   private List<Path> files;
 
@@ -93,7 +94,7 @@ public final class DecodeCommand implements Callable<Integer> {
     var decoder =
         new CaptureDecoder(
             checks(), leader.map(leaderKey -> new LeaderCheck(leaderKey, rootVerifier)));
-    CaptureFiles.warnIfTruncated(file, CaptureFiles.read(file, decoder::add), err);
+    CaptureFiles.read(file, file, decoder::add, err);
     return decoder.finish();
   }
 

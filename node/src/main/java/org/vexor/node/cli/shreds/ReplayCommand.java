@@ -36,7 +36,11 @@ final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditiona
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "Capture file to send")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      converter = CaptureFiles.Name.class,
+      description = "Capture file to send")
   private Path file;
 
   @Option(

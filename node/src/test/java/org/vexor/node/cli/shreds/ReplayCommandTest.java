@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 
@@ -63,6 +66,35 @@ final class ReplayCommandTest {
       received.add(Arrays.copyOf(buffer.array(), buffer.position()));
     }
     return received;
+  }
+
+  @Test
+  @RequiresRoot
+  void readsStandardInputAndSendsToTheAddressThatHasARoute() throws Exception {
+    Path hosts = Files.writeString(directory.resolve("hosts"), "192.0.2.1 peer\n::1 peer\n");
+    try (var network = VirtualHosts.create("replay");
+        var process =
+            VexorProcess.startWithWrapper(
+                List.of(
+                    "ip",
+                    "netns",
+                    "exec",
+                    network.left().namespace(),
+                    "env",
+                    "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts,
+                    "sh",
+                    "-c",
+                    "exec \"$@\" <\"$0\"",
+                    writeCapture().toString()),
+                "shreds",
+                "replay",
+                "-",
+                "--to",
+                "peer:9")) {
+      assertEquals(0, process.awaitExit(), process.err().toString());
+      String summary = process.out().getFirst();
+      assertTrue(summary.startsWith("sent 40 of 40 datagrams to [0:0:0:0:0:0:0:1]:9 "), summary);
+    }
   }
 
   @Test
