@@ -69,6 +69,7 @@ final class EventCheck {
     switch (event.path("event").asText()) {
       case "block" -> acceptBlock(slot, event);
       case "finalized" -> acceptFinalized(slot, event);
+      case "unverified" -> verdict.fail("events: not verified", slot);
       case "gap" -> {
         long first = event.path("first_slot").asLong();
         long last = event.path("last_slot").asLong();
@@ -107,9 +108,6 @@ final class EventCheck {
       verdict.fail("events: finalized block is not on the chain", slot);
     } else if (event.path("parent_slot").asLong() != block.parentSlot()) {
       verdict.fail("events: wrong parent", slot);
-    }
-    if (!event.path("verified").asBoolean()) {
-      verdict.fail("events: not verified", slot);
     }
     boolean repeated = !finalized.add(slot);
     if (slot <= lastSlot) {

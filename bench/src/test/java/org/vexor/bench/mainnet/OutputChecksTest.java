@@ -35,7 +35,7 @@ class OutputChecksTest {
       lines.add(
           timeline.isWithheld(slot)
               ? gap(slot)
-              : "{'event':'finalized','slot':%d,'parent_slot':%d,'block_id':'%s','verified':true}"
+              : "{'event':'finalized','slot':%d,'parent_slot':%d,'block_id':'%s'}"
                   .formatted(slot, slot - 1, Hash.ZERO));
     }
   }
@@ -51,7 +51,7 @@ class OutputChecksTest {
   void namesEachKindOfWrongEvent() throws IOException {
     Collections.swap(lines, 20, 21);
     lines.set(31, lines.get(30));
-    lines.set(40, lines.get(40).replace("true", "false"));
+    lines.set(40, lines.get(40).replace("finalized", "unverified"));
     lines.set(50, gap(timeline.firstSlot + 50));
     checkEvents();
     assertEquals(

@@ -104,7 +104,8 @@ public final class FinalityFigures implements ChainListener {
 
   @Override
   public void unverified(FinalBlock block) {
-    finalized(block);
+    advancedNs = clockNs.getAsLong();
+    last = Optional.of(block);
   }
 
   @Override
@@ -176,14 +177,12 @@ public final class FinalityFigures implements ChainListener {
 
   @Override
   public void finalized(FinalBlock block) {
-    hasDelivered |= block.evidence() != Evidence.UNVERIFIED;
+    hasDelivered = true;
     advancedNs = clockNs.getAsLong();
     Optional.ofNullable(blocks.get(block.evidence())).ifPresent(LongAdder::increment);
     if (block.evidence() != Evidence.ANCESTOR) {
       last = Optional.of(block);
-      if (block.evidence() != Evidence.UNVERIFIED) {
-        lastVerified = last;
-      }
+      lastVerified = last;
     }
     synchronized (latenciesNs) {
       block
@@ -196,7 +195,7 @@ public final class FinalityFigures implements ChainListener {
     refused.increment();
   }
 
-  /// The number of blocks reported with this kind of evidence.
+  /// The number of blocks finalized with this kind of evidence.
   public long count(Evidence evidence) {
     return Optional.ofNullable(blocks.get(evidence)).map(LongAdder::sum).orElse(0L);
   }

@@ -199,6 +199,8 @@ final class FinalityTrackerTest extends FinalityFixture {
     assertEquals(List.of("10 UNVERIFIED", "11 UNVERIFIED"), events);
     assertEquals(List.of(), verified);
     assertEquals("no block is finalized yet; unverified: too old", row().reason());
+    assertEquals(0, tracker.metrics().count(FinalBlock.Evidence.UNVERIFIED));
+    assertEquals(OptionalLong.empty(), tracker.metrics().medianNs());
     knownRanks = Optional.of(ranks);
     advanceMs(1_000);
     assertEquals(List.of("10 ANCESTOR", "11 FAST"), events.subList(2, 4));

@@ -1,5 +1,6 @@
 package org.vexor.serve.metrics;
 
+import java.util.List;
 import java.util.Map;
 import org.vexor.runtime.finality.FinalBlock.Evidence;
 import org.vexor.runtime.finality.FinalityFigures;
@@ -21,7 +22,7 @@ final class FinalityMetrics implements MetricsSource {
     stats.lastVerified().ifPresent(last -> out.sample(slotMetric, last.block().slot(), Map.of()));
     String blocksMetric = "vexor_final_blocks_total";
     out.counter(blocksMetric, "Finalized blocks by kind of finality");
-    for (Evidence kind : Evidence.values()) {
+    for (Evidence kind : List.of(Evidence.FAST, Evidence.SLOW, Evidence.ANCESTOR)) {
       out.sample(blocksMetric, stats.count(kind), Map.of("finality", kind.label()));
     }
     String refusedMetric = "vexor_final_certificates_refused_total";

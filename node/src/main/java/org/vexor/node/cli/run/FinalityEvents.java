@@ -10,8 +10,8 @@ import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Prints one line, as JSON or text, for each finalized block and for each gap in the finalized
-/// chain. A gap is a range of slots for which the node could not obtain the finalized blocks.
-/// Blocks whose finality could not be verified are printed too, and are marked as unverified.
+/// chain. A gap is a range of slots for which the node could not obtain the finalized blocks. A
+/// block whose certificate could not be verified is printed as an `unverified` event.
 public final class FinalityEvents implements NodeListener {
   private static final double NS_PER_MS = 1e6;
 
@@ -34,7 +34,7 @@ public final class FinalityEvents implements NodeListener {
 
   @Override
   public void unverified(FinalBlock block) {
-    finalized(block);
+    print(json ? toJson(block) : toText(block));
   }
 
   @Override
@@ -58,11 +58,13 @@ public final class FinalityEvents implements NodeListener {
 
   private static String toJson(FinalBlock block) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
-    event.put("event", "finalized");
+    boolean isVerified = block.evidence() != Evidence.UNVERIFIED;
+    event.put("event", isVerified ? "finalized" : "unverified");
     event.put("slot", block.block().slot());
     event.put("block_id", block.block().id().toString());
-    event.put("finality", block.evidence().label());
-    event.put("verified", block.evidence() != Evidence.UNVERIFIED);
+    if (isVerified) {
+      event.put("finality", block.evidence().label());
+    }
     // The total stake is 0 if the block has no verified certificate of its own.
     if (block.totalStake() > 0) {
       event.put("stake", block.stake());
@@ -79,13 +81,13 @@ public final class FinalityEvents implements NodeListener {
   }
 
   private static String toText(FinalBlock block) {
-    var text = new StringBuilder("slot " + block.block().slot() + " final: ");
+    var text = new StringBuilder("slot " + block.block().slot());
     text.append(
         switch (block.evidence()) {
-          case FAST -> "in one round, %.1f %% of stake".formatted(stakePercent(block));
-          case SLOW -> "in two rounds, %.1f %% of stake".formatted(stakePercent(block));
-          case ANCESTOR -> "ancestor of a finalized block";
-          case UNVERIFIED -> "certificate not verified";
+          case FAST -> " final: in one round, %.1f %% of stake".formatted(stakePercent(block));
+          case SLOW -> " final: in two rounds, %.1f %% of stake".formatted(stakePercent(block));
+          case ANCESTOR -> " final: ancestor of a finalized block";
+          case UNVERIFIED -> " unverified: no validator set";
         });
     block
         .finalityLatencyNs()

@@ -48,9 +48,9 @@ final class FinalityEventsTest {
   void printsJsonEvents() {
     assertEquals(
         List.of(
-            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
+            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
             "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable'}",
-            "{'event':'finalized','slot':11,'block_id':'ID','finality':'named','verified':false}"),
+            "{'event':'unverified','slot':11,'block_id':'ID'}"),
         printSampleEvents(true));
   }
 
@@ -69,7 +69,7 @@ final class FinalityEventsTest {
     assertEquals(
         List.of(
             "gap in slots 12 to 20: no peer served the missing blocks in time",
-            "slot 11 final: certificate not verified"),
+            "slot 11 unverified: no validator set"),
         printSampleEvents(false).subList(1, 3));
   }
 }
