@@ -49,7 +49,10 @@ public final class Cluster {
   public record Member(int number, Keypair identity, long lamports, Pubkey voteAccount) {}
 
   /// Generates the cluster for a seed.
-  Cluster(int nodes, long seed) {
+  ///
+  /// @param creationMs part of the genesis hash, as on a real cluster, so that a node can tell the
+  ///   blocks of two runs apart
+  Cluster(int nodes, long seed, long creationMs) {
     this.seed = seed;
     SplittableRandom random = new SplittableRandom(seed);
     SplittableRandom voteAccounts = new SplittableRandom(seed ^ VOTE_ACCOUNT_SEED_SALT);
@@ -68,7 +71,11 @@ public final class Cluster {
     byte[] name = "vexor localnet".getBytes(StandardCharsets.US_ASCII);
     genesis =
         GenesisHash.of(
-            ByteBuffer.allocate(name.length + Long.BYTES).put(name).putLong(seed).array());
+            ByteBuffer.allocate(name.length + 2 * Long.BYTES)
+                .put(name)
+                .putLong(seed)
+                .putLong(creationMs)
+                .array());
     shredVersion = ShredVersion.of(genesis, List.of());
   }
 

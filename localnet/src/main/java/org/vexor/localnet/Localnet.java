@@ -95,7 +95,7 @@ public final class Localnet {
     this.listener = listener;
     supervisor = new Supervisor(clockNs, LOG::log);
     failure = supervisor.failure().toCompletableFuture();
-    cluster = new Cluster(options.nodes(), options.seed());
+    cluster = new Cluster(options.nodes(), options.seed(), clockMs.getAsLong());
     var faults = new FaultSchedule(options.nodes(), options.rules().faults());
     network = new FaultyNetwork(engines, faults, options);
     tracker =

@@ -35,6 +35,25 @@ final class LocalnetTest {
   }
 
   @Test
+  void aLaterRunOfTheSameSeedIsAnotherClusterWithTheSameValidators() {
+    Cluster first = clusterStartedAt(1_800_000_000_000L);
+    Cluster second = clusterStartedAt(1_800_000_060_000L);
+    assertNotEquals(first.genesis(), second.genesis());
+    assertNotEquals(first.shredVersion(), second.shredVersion());
+    assertEquals(
+        first.members().getFirst().voteAccount(), second.members().getFirst().voteAccount());
+  }
+
+  private static Cluster clusterStartedAt(long nowMs) {
+    var localnet =
+        new Localnet(
+            OPTIONS, EngineFactory.best(), System::nanoTime, () -> nowMs, new Simulation.Reports());
+    localnet.stop();
+    LocalnetSummary _ = localnet.run();
+    return localnet.cluster();
+  }
+
+  @Test
   void reportsUnrecoverableSlotsAndCountersReconcile() throws Exception {
     LocalnetSummary summary = Simulation.run(OPTIONS.withLoss(0.7), 0).summary();
     assertFalse(summary.isGood());

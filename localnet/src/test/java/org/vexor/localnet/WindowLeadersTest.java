@@ -23,7 +23,7 @@ import org.vexor.solana.certificate.Finality;
 
 final class WindowLeadersTest {
   private final AtomicLong clock = new AtomicLong();
-  private final Cluster cluster = new Cluster(2, 1);
+  private final Cluster cluster = new Cluster(2, 1, 0);
   private final Tip genesis = WindowLeaders.genesis(cluster);
   private final Queue<WindowLeaders.Ready> ready = new ArrayDeque<>();
   private final List<Long> produced = new ArrayList<>();
