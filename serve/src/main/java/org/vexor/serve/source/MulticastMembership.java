@@ -4,7 +4,10 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.Datagram;
@@ -140,7 +143,35 @@ final class MulticastMembership {
             : new Feed.Condition(
                 ComponentStatus.State.DEGRADED,
                 description + ", but no packets arrive",
-                "check the feed and the group's route, or add ?interface=NAME to the source");
+                reversePathAdvice()
+                    + (interfaceName.isPresent()
+                        ? "check the feed"
+                        : "check the feed and the group's route, or add ?interface=NAME to the source"));
+  }
+
+  /// A strict reverse path filter drops the packets of a publisher that is not routed through the
+  /// joined interface. The higher of the settings for `all` and for the interface applies.
+  private String reversePathAdvice() {
+    HostFiles files = HostFiles.here();
+    // The file lists each interface, followed by its groups in little-endian hexadecimal.
+    Matcher joined =
+        Pattern.compile(
+                "(?m)^\\d+\t([^\\s:]+).*\n(?:\t.*\n)*?\t+%08X"
+                    .formatted(Integer.reverseBytes((int) group.low())))
+            .matcher(files.read("proc/thread-self/net/igmp").value().orElse(""));
+    if (!group.isIpv4() || !joined.find()) {
+      return "";
+    }
+    String name = joined.group(1);
+    return Math.max(rpFilter(files, "all"), rpFilter(files, name)) == 1
+        ? "a strict rp_filter drops publishers that are not routed through %s: run `sysctl -w net/ipv4/conf/%<s/rp_filter=2`, or "
+            .formatted(name)
+        : "";
+  }
+
+  private static int rpFilter(HostFiles files, String name) {
+    return Integer.parseInt(
+        files.read("proc/sys/net/ipv4/conf/" + name + "/rp_filter").value().orElse("0"));
   }
 
   private void onJoinFailure(PortException e) {

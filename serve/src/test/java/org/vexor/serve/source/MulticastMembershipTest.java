@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
@@ -57,6 +58,35 @@ final class MulticastMembershipTest {
           stateAfterSeconds(membership, 30),
           "a joined group without packets must be degraded");
       assertEquals(1, engine.ports().size());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0,0,true,false",
+    "1,0,true,true",
+    "0,1,false,true",
+    "2,1,true,false",
+    "1,2,false,false"
+  })
+  void namesAStrictReversePathFilter(int all, int own, boolean isInterfaceNamed, boolean isStrict) {
+    try (var hosts = VirtualHosts.create("multicast");
+        var _ = NetworkNamespace.enter(hosts.left().path());
+        PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT)) {
+      hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
+      hosts
+          .left()
+          .run(
+              "sysctl",
+              "-w",
+              "net.ipv4.conf.all.rp_filter=" + all,
+              "net.ipv4.conf.v0.rp_filter=" + own);
+      Optional<String> name = isInterfaceNamed ? Optional.of("v0") : Optional.empty();
+      var membership = new MulticastMembership(engine, GROUP, name, (_, _) -> {}, nowNs);
+      assertEquals(ComponentStatus.State.DEGRADED, stateAfterSeconds(membership, 12));
+      String condition = membership.condition().toString();
+      assertEquals(isStrict, condition.contains("conf/v0/rp_filter=2"), condition);
+      assertEquals(!isInterfaceNamed, condition.contains("?interface="), condition);
     }
   }
 
