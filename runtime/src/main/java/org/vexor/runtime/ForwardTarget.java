@@ -11,6 +11,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
+import org.vexor.packet.internal.SendOnly;
 
 /// One `--forward` destination. Each has its own port, so that the kernel's errors are attributed
 /// to it. [#send] and [#flush] belong to the engine's thread; the rest is thread-safe.
@@ -47,7 +48,7 @@ final class ForwardTarget {
             number ->
                 engine.open(
                     PortOptions.bind(any.withPort(number)).withSenders(node.config.tvuSenders),
-                    (_, _) -> {}));
+                    SendOnly.HANDLER));
     boolean _ = port.set(PortSetting.MULTICAST_HOPS, MULTICAST_HOPS);
     unreachable =
         new RecentDrops(() -> port.counters().dropped(DropReason.SEND_UNREACHABLE), this::sent);

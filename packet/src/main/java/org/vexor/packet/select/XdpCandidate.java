@@ -81,8 +81,12 @@ final class XdpCandidate implements Candidate {
                   device.link().name(),
                   obstacle.map(Probe.Unsupported::why).orElse(target.mode().label())));
     }
-    return obstacles.size() == target.devices().size()
-        ? unavailable(obstacles.getFirst().why(), obstacles.getFirst().remedy())
+    if (obstacles.size() == target.devices().size()) {
+      return unavailable(obstacles.getFirst().why(), obstacles.getFirst().remedy());
+    }
+    Optional<PortException> refusal = target.firewallRefusal(selection);
+    return refusal.isPresent()
+        ? unavailable(refusal.get().outcome(), refusal.get().remedy())
         : new Prospect.Open(
             Backend.AF_XDP,
             "interface "
@@ -262,15 +266,23 @@ final class XdpCandidate implements Candidate {
       XdpOptions options = options(selection, target, device, assignedQueues);
       devices.put(options, engineOptions(selection, options.queues(), device));
     }
+    // The prospect names a missing capability first, which also makes the rules unreadable.
+    if (target.firewallRefusal(selection).isPresent()
+        && prospect(selection, target) instanceof Prospect.Closed closed) {
+      throw new PortException(closed.outcome(), closed.remedy());
+    }
     List<Attempt> nestedAttempts = new ArrayList<>();
     SocketEngine sockets = openSocketEngine(selection, nestedAttempts);
     try {
-      return new Opened(
+      XdpEngine engine =
           target.isBond()
               ? XdpEngine.openOnBond(target.link(), devices, sockets)
               : XdpEngine.open(
-                  devices.firstEntry().getKey(), sockets, devices.firstEntry().getValue()),
-          nestedAttempts);
+                  devices.firstEntry().getKey(), sockets, devices.firstEntry().getValue());
+      if (XdpTarget.isAutomatic(selection)) {
+        engine.obeyFirewall();
+      }
+      return new Opened(engine, nestedAttempts);
     } catch (PortException e) {
       sockets.close();
       boolean isRefusedByDriver =

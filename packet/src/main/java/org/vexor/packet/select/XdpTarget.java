@@ -13,6 +13,7 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.DriverPolicy;
+import org.vexor.packet.xdp.internal.Firewall;
 import org.vexor.packet.xdp.internal.ProcessGuard;
 
 /// The devices to which a selection attaches XDP: the chosen interface or, in native mode, the
@@ -76,6 +77,13 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   /// Whether the devices are the members of a bond.
   boolean isBond() {
     return devices.getFirst().link().index() != link.index();
+  }
+
+  /// Returns why the host's firewall rules out AF_XDP, unless the selection requests it.
+  Optional<PortException> firewallRefusal(Selection selection) {
+    return isAutomatic(selection)
+        ? Firewall.read().refusal(NetworkReader.readOnce(), link, selection.bind())
+        : Optional.empty();
   }
 
   /// Returns why native mode is not the default here, and how to opt in.

@@ -19,6 +19,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
+import org.vexor.packet.internal.SendOnly;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
@@ -94,6 +95,7 @@ public final class XdpEngine implements PacketEngine {
   private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
   private boolean hasWaitedSinceSocketPoll;
   private boolean wereSocketsDrained;
+  private volatile boolean obeysFirewall;
   private volatile boolean closed;
 
   private XdpEngine(
@@ -207,6 +209,9 @@ public final class XdpEngine implements PacketEngine {
     var port = new XdpPort(this, socket, portOptions, handler, portCounters, queue);
     adapter.setPort(port);
     ports.add(port);
+    if (handler == SendOnly.HANDLER) {
+      return port;
+    }
     try {
       for (EngineDevice each : devices) {
         each.device.take(port.localEndpoint(), each.queues, portOptions);
@@ -216,6 +221,15 @@ public final class XdpEngine implements PacketEngine {
       throw PortException.of("AF_XDP port " + portOptions.bind(), e);
     }
     return port;
+  }
+
+  /// Uses sockets whenever the host's firewall can drop datagrams to one of the ports.
+  @API(status = API.Status.INTERNAL)
+  public void obeyFirewall() {
+    obeysFirewall = true;
+    for (EngineDevice each : devices) {
+      each.device.obeyFirewall();
+    }
   }
 
   void setShredFilter(XdpPort port, int shredVersion) {
@@ -230,7 +244,9 @@ public final class XdpEngine implements PacketEngine {
   /// Stops redirecting datagrams to a port that is being closed, and removes it.
   void onPortClosed(XdpPort port) {
     for (EngineDevice each : devices) {
-      each.device.spare(port.localEndpoint(), each.queues);
+      if (port.handler() != SendOnly.HANDLER) {
+        each.device.spare(port.localEndpoint(), each.queues);
+      }
     }
     ports.remove(port);
   }
@@ -389,7 +405,7 @@ public final class XdpEngine implements PacketEngine {
         .forEach(notes::add);
     trafficMonitor.note().ifPresent(notes::add);
     trafficMonitor.overflowNote().ifPresent(notes::add);
-    if (Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
+    if (!obeysFirewall && Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
       notes.add(FIREWALL_BYPASS_NOTE);
     }
     return XdpReport.of(List.of(devices), bond, socketEngine, notes);

@@ -1,7 +1,6 @@
 package org.vexor.runtime.tvu;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,14 +21,6 @@ final class TvuText {
     Backend backend = status.backend().backend();
     String by = backend == Backend.AF_XDP ? "AF_XDP acceleration" : backend.label();
     return "TVU started with %s%n%s".formatted(by, status.toText());
-  }
-
-  /// A note that AF_XDP bypasses the first of these firewall rules; empty if there are none.
-  static String bypassedFirewallNote(List<String> rules, int port) {
-    return rules.isEmpty()
-        ? ""
-        : "  %-13s firewall rule '%s' does not apply to port %d: AF_XDP bypasses netfilter%n"
-            .formatted("note", rules.getFirst(), port);
   }
 
   /// The message for a change of backend.

@@ -9,7 +9,6 @@ import org.apiguardian.api.API;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.doctor.FirewallRules;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
 import org.vexor.runtime.status.NodeLog;
@@ -78,11 +77,6 @@ public final class TvuWatch {
     EngineStatus status = status();
     onBackendChange.accept(status.backend());
     print(TvuText.start(status));
-    if (status.backend().device().isPresent()) {
-      int port = receiver.port().localEndpoint().port();
-      FirewallRules.read()
-          .ifPresent(rules -> print(TvuText.bypassedFirewallNote(rules.refusing(port), port)));
-    }
   }
 
   /// @deprecated use [#logStartup]

@@ -15,6 +15,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.frame.ByteRing;
+import org.vexor.packet.internal.SendOnly;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.merkle.MerkleHasher;
@@ -129,7 +130,7 @@ public final class Retransmitter implements Agent {
     long now = wiring.clockNs().getAsLong();
     nextTreeRefreshNs = now + TREE_REFRESH_NS;
     rateWindowEndNs = now;
-    port = wiring.engine().open(wiring.port(), (from, datagram) -> {});
+    port = wiring.engine().open(wiring.port(), SendOnly.HANDLER);
   }
 
   @Override

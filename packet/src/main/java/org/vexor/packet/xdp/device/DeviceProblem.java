@@ -11,8 +11,8 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
   enum Kind {
     /// The device is healthy.
     NONE,
-    /// The link is down, has no carrier or cannot be queried. The sockets and the XDP program are
-    /// kept.
+    /// The link is down, has no carrier or cannot be queried, or the firewall does not admit a
+    /// port. The sockets and the XDP program are kept.
     PAUSED,
     /// The XDP program must be reattached. The sockets are kept.
     DETACHED,

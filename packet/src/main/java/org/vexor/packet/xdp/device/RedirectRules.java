@@ -11,8 +11,10 @@ import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.linux.xdp.program.SourceRange;
 import org.vexor.linux.xdp.program.XdpFilter;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.Subnet;
+import org.vexor.packet.xdp.internal.Firewall;
 
 /// The addresses and ports that the XDP program (the *filter*) redirects to AF_XDP sockets, kept in
 /// sync with its BPF maps. Thread-safe.
@@ -57,6 +59,11 @@ final class RedirectRules {
   private final Supplier<DeviceState> deviceState;
   private Optional<XdpFilter> filter = Optional.empty();
 
+  /// The firewall that must admit every port; empty if AF_XDP was requested explicitly.
+  private volatile Optional<Firewall> firewall = Optional.empty();
+
+  private volatile Optional<PortException> firewallRefusal = Optional.empty();
+
   /// Creates an empty set of rules without a filter.
   ///
   /// @param deviceState supplies the current device state
@@ -74,6 +81,21 @@ final class RedirectRules {
       perQueue = true;
     }
     sync();
+  }
+
+  /// Redirects nothing while these firewall rules can drop datagrams to one of the ports.
+  synchronized void obey(Firewall rules) {
+    firewall = Optional.of(rules);
+    sync();
+  }
+
+  boolean obeysFirewall() {
+    return firewall.isPresent();
+  }
+
+  /// Returns why the firewall prevents redirection, if it does.
+  Optional<PortException> firewallRefusal() {
+    return firewallRefusal;
   }
 
   /// Rescans for sockets that have bound a shared port on a specific address.
@@ -155,6 +177,15 @@ final class RedirectRules {
 
   /// Brings the maps of the filter, if there is one, up to date.
   synchronized void sync() {
+    DeviceState state = deviceState.get();
+    firewallRefusal =
+        firewall.flatMap(
+            rules ->
+                refCounts.keySet().stream()
+                    .map(Rule::local)
+                    .distinct()
+                    .flatMap(local -> rules.refusal(state.network(), state.link(), local).stream())
+                    .findFirst());
     if (filter.isPresent()) {
       boolean needsPerQueue = queuesDiffer();
       if (needsPerQueue != perQueue) {
@@ -162,7 +193,7 @@ final class RedirectRules {
         filter.get().countQueues(needsPerQueue);
         perQueue = needsPerQueue;
       }
-      install(filter.get(), desiredRules(deviceState.get()));
+      install(filter.get(), firewallRefusal.isEmpty() ? desiredRules(state) : Set.of());
     }
   }
 

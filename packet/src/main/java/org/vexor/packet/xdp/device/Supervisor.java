@@ -12,6 +12,7 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.PortException;
+import org.vexor.packet.xdp.internal.Firewall;
 
 /// Manages AF_XDP on an interface for the engines that use it (its members). It attaches the XDP
 /// program, monitors the interface, and recreates the program and the sockets after a failure.
@@ -29,6 +30,8 @@ final class Supervisor implements AutoCloseable {
   /// The delay before reattaching a detached program, so that the tool that detached it, and a
   /// once-per-second status poll, can see that it is gone.
   private static final long REATTACH_DELAY_NS = 2 * SECOND_NS;
+
+  private static final long FIREWALL_POLL_NS = 5 * SECOND_NS;
 
   private final Object lock = new Object();
   private final String name;
@@ -54,6 +57,7 @@ final class Supervisor implements AutoCloseable {
 
   private int lastGeneration;
   private long lastTickNs = System.nanoTime();
+  private long lastFirewallReadNs = System.nanoTime();
   private final AtomicLong ticks = new AtomicLong();
   private volatile DeviceState state;
 
@@ -159,7 +163,7 @@ final class Supervisor implements AutoCloseable {
             "AF_XDP on " + name + " not opened: " + state.outcome(), state.remedy());
       }
       members.add(member);
-      DeviceProblem problem = healthCheck.check(state.network(), activeQueueCount, attachment);
+      DeviceProblem problem = findProblem();
       if (problem.kind() == DeviceProblem.Kind.PAUSED) {
         pause(problem);
       }
@@ -248,6 +252,11 @@ final class Supervisor implements AutoCloseable {
 
   /// Runs the control thread's periodic work, and returns the nanoseconds until its next run.
   private long supervise() {
+    if (redirectRules.obeysFirewall()
+        && System.nanoTime() - lastFirewallReadNs >= FIREWALL_POLL_NS) {
+      redirectRules.obey(Firewall.read());
+      lastFirewallReadNs = System.nanoTime();
+    }
     synchronized (lock) {
       if (members.isEmpty()) {
         return SECOND_NS;
@@ -255,7 +264,7 @@ final class Supervisor implements AutoCloseable {
       tick();
       applyNetworkChanges();
       Sessions.closeStale(members, state.attachment());
-      DeviceProblem problem = healthCheck.check(state.network(), activeQueueCount, attachment);
+      DeviceProblem problem = findProblem();
       switch (problem.kind()) {
         case NONE -> advanceRecovery();
         case PAUSED -> pause(problem);
@@ -270,6 +279,16 @@ final class Supervisor implements AutoCloseable {
                 : Math.clamp(backoff.remainingDelayNs(), RECOVERY_POLL_NS, SECOND_NS);
       };
     }
+  }
+
+  /// The firewall only pauses AF_XDP, because detaching the program can reset the link.
+  private DeviceProblem findProblem() {
+    DeviceProblem problem = healthCheck.check(state.network(), activeQueueCount, attachment);
+    return redirectRules
+        .firewallRefusal()
+        .filter(_ -> problem.kind() == DeviceProblem.Kind.NONE)
+        .map(why -> new DeviceProblem(DeviceProblem.Kind.PAUSED, why.outcome(), why.remedy()))
+        .orElse(problem);
   }
 
   private void tick() {

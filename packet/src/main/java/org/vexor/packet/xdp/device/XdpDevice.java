@@ -13,6 +13,7 @@ import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.xdp.internal.Firewall;
 import org.vexor.packet.xdp.internal.LinkReset;
 import org.vexor.packet.xdp.internal.OverflowBalance;
 import org.vexor.packet.xdp.internal.ProcessGuard;
@@ -160,6 +161,15 @@ public final class XdpDevice {
   ///   SO_REUSEADDR, an address to which another socket is explicitly bound is not redirected
   public void take(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     supervisor.redirectRules().add(local, queues, options);
+    if (supervisor.redirectRules().firewallRefusal().isPresent()) {
+      nudge();
+    }
+  }
+
+  /// Pauses AF_XDP whenever the host's firewall can drop datagrams to a redirected port. The
+  /// control thread keeps the rules up to date.
+  public void obeyFirewall() {
+    supervisor.redirectRules().obey(Firewall.read());
   }
 
   /// Stops redirecting the datagrams that are addressed to `local` on these queues. This reverts

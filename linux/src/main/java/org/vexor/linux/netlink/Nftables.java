@@ -1,0 +1,33 @@
+package org.vexor.linux.netlink;
+
+import org.apiguardian.api.API;
+import org.vexor.linux.Errno;
+import org.vexor.linux.KernelException;
+
+/// Queries nftables in the calling thread's network namespace.
+@API(status = API.Status.INTERNAL)
+public final class Nftables {
+  private static final int NETLINK_NETFILTER = 12;
+  private static final int NFT_MSG_GETCHAIN = 0xA04;
+  private static final int NFTA_CHAIN_TYPE = 7;
+  private static final int NFGENMSG_BYTES = 4;
+
+  private Nftables() {}
+
+  /// Returns whether a base chain of type `filter` exists.
+  ///
+  /// @throws KernelException EPERM without CAP_NET_ADMIN
+  public static boolean hasFilterChain() {
+    var request = new Request("dump of nftables", NFT_MSG_GETCHAIN, NetlinkSocket.NLM_F_DUMP);
+    try (var socket = NetlinkSocket.open(NETLINK_NETFILTER, 0)) {
+      return socket.dump(request.header(new byte[NFGENMSG_BYTES])).stream()
+          .flatMap(chain -> chain.body().after(NFGENMSG_BYTES).attribute(NFTA_CHAIN_TYPE).stream())
+          .anyMatch(type -> type.text().equals("filter"));
+    } catch (KernelException e) {
+      if (e.errno() == Errno.EPROTONOSUPPORT || e.errno() == Errno.EINVAL) {
+        return false; // the kernel has no nftables
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package org.vexor.packet.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Backend;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.internal.SendOnly;
+import org.vexor.testkit.Await;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+/// Tests that automatic selection obeys rules that `nft` and `iptables` have loaded. The engine
+/// runs on the left host (10.77.0.1), whose interface is `v0`.
+@RequiresRoot
+final class FirewallSelectionTest {
+  private static final Endpoint BIND = Endpoint.parse("0.0.0.0:9004");
+  private static final Selection AUTOMATIC = Selection.automatic(BIND).withInterface("v0");
+
+  private final List<Integer> receivingPorts = new ArrayList<>();
+  private VirtualHosts hosts;
+  private NetworkNamespace namespace;
+
+  @BeforeEach
+  void enterHost() {
+    hosts = VirtualHosts.create("firewall");
+    namespace = NetworkNamespace.enter(hosts.left().path());
+  }
+
+  @AfterEach
+  void leaveHost() {
+    namespace.close();
+    hosts.close();
+  }
+
+  /// The last column is a part of the rule that must be named, or empty if the port is admitted.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          accept | udp dport 9004 counter drop                                | udp dport 9004
+          accept | udp dport 9005 drop; tcp dport 9004 reject with tcp reset  |
+          accept | ip saddr 192.0.2.7 drop; udp dport 9004 accept             | 192.0.2.7
+          accept | udp dport > 1024 limit rate over 9/second drop             | limit rate
+          accept | udp dport != @ports drop; ip6 saddr fd00::/8 drop          |
+          accept | udp dport @ports goto closed                               | in chain inet f closed
+          accept | ip daddr 10.77.0.0/24 udp dport 9000-9100 reject           | reject
+          accept | ip daddr 10.78.0.1 drop; ip saddr 127.0.0.0/8 drop         |
+          accept | log prefix "drop it "; udp dport 9004 accept comment "drop" |
+          accept | ip saddr . udp dport { 192.0.2.7 . 9004 } drop             | 192.0.2.7
+          accept | udp dport vmap { 53 : accept, 9004 : jump closed }         | in chain inet f closed
+          accept | ct state ! established,related drop                        | ct state
+          drop   | iif lo accept; ct state established,related accept         | policy drop
+          drop   | ct state invalid drop; udp dport @ports counter accept     |
+          drop   | meta l4proto { tcp, udp } th dport 9004 accept             |
+          drop   | ip saddr 10.0.0.0/8 udp dport 9004 accept                  | policy drop
+          drop   | udp dport 9004 limit rate 9/second accept                  | policy drop
+          drop   | iifname "eth1" accept                                      | policy drop
+          drop   | iifname "v*" jump open; drop                               |
+          drop   | udp sport 53 return; accept                                | policy drop
+          drop   | ct state vmap { invalid : drop, new : jump open }          |
+          drop   | fib saddr . iif oif missing drop; jump open                |
+          """)
+  void followsNftables(String policy, String rules, String named) {
+    load(policy, rules);
+    assertProspect(named);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -P INPUT DROP                                                        | policy
+          -P INPUT DROP; -A INPUT -p udp -m multiport --dports 53,9000:9010 -j ACCEPT |
+          -P INPUT DROP; -A INPUT -i v+ -m conntrack --ctstate NEW -m comment --comment x -j ACCEPT |
+          -P INPUT DROP; -A INPUT -s 10.0.0.0/8 -j ACCEPT                      | policy
+          -N c; -A c -m addrtype --dst-type LOCAL -j RETURN; -A c -j DROP; -A INPUT -j c |
+          -N c; -A c -p udp --dport 9004 -j REJECT; -A INPUT ! -i lo -g c      | 9004
+          -A INPUT -p udp -m recent --update --hitcount 6 -j DROP              | recent
+          -A INPUT -p udp ! --dport 9004 -j DROP; -A INPUT -p tcp -j DROP; -A INPUT -j LOG |
+          -t raw -A PREROUTING -p udp --dport 9004 -j DROP                     | 9004
+          -P FORWARD DROP; -t raw -A PREROUTING -d 172.17.0.2 ! -i docker0 -j DROP |
+          """)
+  void followsIptables(String commands, String named) {
+    for (String tool : List.of("iptables-nft", "iptables-legacy")) {
+      hosts.left().run("nft", "flush ruleset");
+      for (String command : commands.split("; ", -1)) {
+        hosts.left().run((tool + " -w " + command).split(" ", -1));
+      }
+      assertProspect(named);
+    }
+  }
+
+  @Test
+  void onlyARequestBypassesTheFirewall() {
+    load("drop", "iif lo accept");
+    try (PacketEngine engine = PacketEngines.open(AUTOMATIC)) {
+      assertNotEquals(Backend.AF_XDP, engine.report().backend());
+      assertTrue(engine.report().toText().contains("allow 9004/udp"), engine.report()::toText);
+    }
+    try (var engine = PacketEngines.open(AUTOMATIC.withPreference(BackendPreference.AF_XDP))) {
+      open(engine, 9004);
+      awaitDatagram(engine, 9004);
+    }
+  }
+
+  @Test
+  void followsRulesThatChangeAfterTheStart() {
+    try (PacketEngine engine = PacketEngines.open(AUTOMATIC)) {
+      open(engine, 9004);
+      open(engine, 9005);
+      awaitBackend(engine, true);
+      load("accept", "udp dport 9004 drop");
+      awaitBackend(engine, false);
+      send(9004);
+      awaitDatagram(engine, 9005);
+      assertFalse(receivingPorts.contains(9004));
+      hosts.left().run("nft", "flush ruleset");
+      awaitBackend(engine, true);
+      awaitDatagram(engine, 9004);
+      assertEquals(Backend.AF_XDP, engine.report().backend());
+    }
+  }
+
+  @Test
+  void checksEveryPortThatReceives() {
+    load("drop", "udp dport 9004 accept");
+    try (PacketEngine engine = PacketEngines.open(AUTOMATIC)) {
+      open(engine, 9004);
+      PacketPort _ = engine.open(PortOptions.bind(BIND.withPort(0)), SendOnly.HANDLER);
+      PacketPort closed = open(engine, 9005);
+      send(9005);
+      awaitDatagram(engine, 9004);
+      assertFalse(receivingPorts.contains(9005));
+      awaitBackend(engine, false);
+      closed.close();
+      awaitBackend(engine, true);
+    }
+  }
+
+  private void load(String policy, String rules) {
+    hosts
+        .left()
+        .run(
+            "nft",
+            """
+            table inet f {
+              set ports { type inet_service; elements = { 1, 2, 3, 4, 5, 6, 7, 9004 }; }
+              chain open { udp dport 9004 accept; }
+              chain closed { drop; }
+              chain input { type filter hook input priority 0; policy %s; %s; }
+            }
+            """
+                .formatted(policy, rules));
+  }
+
+  private static void assertProspect(String named) {
+    Prospect prospect = PacketEngines.availability(AUTOMATIC).getFirst();
+    assertTrue(
+        named == null
+            ? prospect instanceof Prospect.Open
+            : prospect instanceof Prospect.Closed closed && closed.outcome().contains(named),
+        prospect::toString);
+  }
+
+  private PacketPort open(PacketEngine engine, int port) {
+    return engine.open(PortOptions.bind(BIND.withPort(port)), (_, _) -> receivingPorts.add(port));
+  }
+
+  private void send(int port) {
+    hosts.right().run("bash", "-c", "echo hello >/dev/udp/10.77.0.1/" + port);
+  }
+
+  private void awaitDatagram(PacketEngine engine, int port) {
+    send(port);
+    drive(engine, () -> receivingPorts.contains(port));
+  }
+
+  private static void awaitBackend(PacketEngine engine, boolean isXdp) {
+    drive(engine, () -> (engine.report().backend() == Backend.AF_XDP) == isXdp);
+  }
+
+  private static void drive(PacketEngine engine, Await.Condition condition) {
+    Await.drive(
+        () -> engine.report().toText(),
+        condition,
+        () -> {
+          engine.await(1_000_000);
+          int _ = engine.doWork();
+        });
+  }
+}
