@@ -88,7 +88,7 @@ archive_classes() (
   url=$(await_line 's/^  JSON-RPC \(http:[^,]*\),.*/\1/p' "$work/localnet.out" "$node")
   if [ -n "$url" ]; then
     loaded transfer transfer --rpc "$url" --identity "$work/payer.json" --to 11111111111111111111111111111112 \
-      --lamports 1 --skip-preflight >"$work/transfer.out" 2>&1 &
+      --lamports 1 --allow-unfunded-recipient --skip-preflight >"$work/transfer.out" 2>&1 &
     sender=$!
     await_line '/^acknowledged/p' "$work/transfer.out" "$sender" >/dev/null
   fi

@@ -13,6 +13,7 @@ import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.Secrets;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,10 +51,16 @@ record SolanaConfig(Path directory) {
   }
 
   /// Returns the keypair file of the fee payer: `keypair_path` if it is set, otherwise `id.json`.
-  /// Returns empty if that file does not exist.
-  Optional<Path> keypairFile() throws UserException {
-    return Optional.of(setting("keypair_path").map(Path::of).orElse(directory.resolve("id.json")))
-        .filter(file -> !Files.notExists(file));
+  ///
+  /// @throws UserException if that is not an existing file, such as `usb://ledger`
+  Path keypairFile() throws UserException {
+    String path = setting("keypair_path").orElse(directory.resolve("id.json").toString());
+    if (Files.notExists(Path.of(path))) {
+      throw new UserException(
+          "no fee payer: the Solana CLI's keypair %s is not an existing file; set --identity KEYPAIR"
+              .formatted(Secrets.redactKeys(path)));
+    }
+    return Path.of(path);
   }
 
   private Optional<String> setting(String name) throws UserException {

@@ -84,6 +84,12 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   private String recipientAddress = "";
 
   @Option(
+      names = "--allow-unfunded-recipient",
+      description =
+          "Send even if the recipient has no balance, as for a first payment to a new key")
+  private boolean allowsUnfundedRecipient;
+
+  @Option(
       names = "--lamports",
       paramLabel = "N",
       required = true,
@@ -158,6 +164,9 @@ public final class TransferCommand implements Callable<Integer>, Validated {
         RpcClient client = landingOptions.createRpcClient();
         MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
+      if (!allowsUnfundedRecipient) {
+        requireFunded(rpc, recipient);
+      }
       try (Landing landing =
           landingOptions.startSender(
               rpc,
@@ -171,17 +180,25 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     }
   }
 
+  /// Addresses have no checksum, so an empty account is the only sign of a mistyped one.
+  private static void requireFunded(ClusterRpc rpc, Pubkey recipient) throws UserException {
+    try {
+      if (rpc.balance(recipient) == 0) {
+        throw new UserException(
+            "the recipient %s has no balance, so nothing was sent; check the address, and set --allow-unfunded-recipient if it is a new key"
+                .formatted(recipient));
+      }
+    } catch (RpcException e) {
+      throw new UserException(
+          "cannot check the recipient's balance, so nothing was sent: " + e.getMessage(), e);
+    }
+  }
+
   private Keypair loadPayer(SolanaConfig config, PrintWriter messages) throws UserException {
     if (identityFile != null) {
       return TransactionFiles.keypair("--identity", identityFile);
     }
-    Path file =
-        config
-            .keypairFile()
-            .orElseThrow(
-                () ->
-                    new UserException(
-                        "no fee payer: the Solana CLI's keypair file does not exist; set --identity KEYPAIR"));
+    Path file = config.keypairFile();
     messages.println("fee payer: the Solana CLI's keypair " + file);
     return TransactionFiles.keypair("Solana CLI keypair", file);
   }

@@ -91,6 +91,7 @@ final class LeaderListLocalnetTest {
             "--ws=" + cluster.webSocket(),
             "--identity=" + payer,
             "--to=" + leaders.get(0),
+            "--allow-unfunded-recipient",
             "--lamports=5",
             "--count=30",
             "--rate=6",

@@ -151,6 +151,26 @@ final class SendOptionsTest {
             .toList());
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, has no balance", "null, cannot check the recipient's balance"})
+  @EffectOf("transfer --allow-unfunded-recipient")
+  void paysARecipientWithoutAKnownBalanceOnlyOnRequest(String balance, String message) {
+    cluster
+        .rpc()
+        .stub(
+            "getBalance",
+            params ->
+                StubCluster.withContext(
+                    params.path(0).asText().equals(recipient.toString()) ? balance : "1"));
+
+    CliRun refused = RunningCommand.run(arguments("transfer"), "--skip-preflight", "--count=3");
+
+    assertEquals(2, refused.exitCode(), refused::toString);
+    assertTrue(refused.err().contains(message), refused.err());
+    assertEquals(List.of(), cluster.arrivals());
+    RunningCommand.runSuccessfully(arguments("transfer"), "--allow-unfunded-recipient");
+  }
+
   @Test
   void aTransfersSignatureIsPrintedBeforeItLands() throws Exception {
     cluster.landOnlyIf(() -> false);

@@ -157,21 +157,23 @@ final class TransactionFilesTest {
     Files.writeString(directory.resolve("id.json"), "[]");
     SolanaConfig withoutConfigFile = new SolanaConfig(directory);
     assertTrue(withoutConfigFile.rpcUrl().isEmpty());
-    assertTrue(withoutConfigFile.keypairFile().isPresent());
+    assertEquals(directory.resolve("id.json"), withoutConfigFile.keypairFile());
     Files.writeString(
         directory.resolve("cli/config.yml"),
         """
         ---
         json_rpc_url: "http://127.0.0.1:8899"
         websocket_url: ''
-        keypair_path: /nowhere/id.json
+        keypair_path: usb://ledger
         address_labels:
           "11111111111111111111111111111111": System Program
         """);
     SolanaConfig config = new SolanaConfig(directory);
     assertTrue(config.rpcUrl().orElseThrow().equals("http://127.0.0.1:8899"));
     assertTrue(config.webSocketUrl().isEmpty());
-    assertTrue(config.keypairFile().isEmpty());
+    String message =
+        String.valueOf(assertThrows(UserException.class, config::keypairFile).getMessage());
+    assertTrue(message.contains("usb://ledger is not an existing file"), message);
   }
 
   @Test
@@ -204,10 +206,10 @@ final class TransactionFilesTest {
 
     for (String text : List.of(setting, "\uFEFF" + setting, "  " + setting.replace(": ", ":\t"))) {
       Files.writeString(config.file(), text);
-      assertEquals(payer, config.keypairFile().orElseThrow());
+      assertEquals(payer, config.keypairFile());
     }
     Files.writeString(config.file(), setting, StandardCharsets.UTF_16);
-    assertEquals(payer, config.keypairFile().orElseThrow());
+    assertEquals(payer, config.keypairFile());
 
     // In ISO 8859-1, the non-ASCII letter in the setting's comment is not valid UTF-8.
     Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);

@@ -30,6 +30,7 @@ final class TransferCommandTest {
             payerFile.toString(),
             "--to",
             recipient.toString(),
+            "--allow-unfunded-recipient",
             "--lamports",
             "5");
     assertEquals(0, run.exitCode(), () -> run.out() + run.err());
