@@ -11,10 +11,12 @@ public interface Validated {
   ///
   /// @return values that were parsed during the checks, such as the contents of the files that the
   ///   options name; may be empty. Tests compare these values to verify how the files are read.
-  List<?> validate() throws UserException, ConfigException, InterruptedException;
+  default List<?> validate() throws UserException, ConfigException, InterruptedException {
+    return List.of();
+  }
 
-  /// Returns the warnings about this host's resources that the command would log at start-up. Call
-  /// it after [#validate].
+  /// Returns warnings about this host's resources, or about settings of a table that need not be
+  /// complete. Call it after [#validate].
   default List<String> resourceWarnings() {
     return List.of();
   }

@@ -36,8 +36,7 @@ final class LandingReport {
   /// The commitment level that a result must have; empty without an RPC node.
   private final Optional<String> commitment;
 
-  /// Creates a report for a sender without an RPC node, for which inclusion in a block counts as
-  /// success.
+  /// Creates a report for a sender without an RPC node, which learns no execution results.
   ///
   /// @param signatures the transactions, in the order in which they are reported
   LandingReport(TransactionHistory history, List<Signature> signatures) {
@@ -65,11 +64,11 @@ final class LandingReport {
     this.commitment = commitment;
   }
 
-  /// Whether every transaction has landed at the required commitment level and without a known
-  /// execution error.
+  /// Whether every transaction is known to have succeeded at the required commitment level.
   boolean isSuccess() {
     return signatures.stream()
-        .allMatch(signature -> history.find(signature).filter(this::isSuccess).isPresent());
+        .map(signature -> history.find(signature).map(this::outcome))
+        .allMatch(found -> found.orElse(null) instanceof TransactionOutcome.Succeeded);
   }
 
   /// The transactions that may have landed, or may still land.
@@ -83,12 +82,6 @@ final class LandingReport {
                     .filter(TransactionOutcome.Unknown.class::isInstance)
                     .isPresent())
         .toList();
-  }
-
-  private boolean isSuccess(TransactionStory story) {
-    return commitment.isPresent()
-        ? outcome(story) instanceof TransactionOutcome.Succeeded
-        : story.inclusion().isPresent();
   }
 
   private TransactionOutcome outcome(TransactionStory story) {

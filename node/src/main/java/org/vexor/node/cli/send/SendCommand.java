@@ -17,6 +17,7 @@ import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
 import org.vexor.node.sending.Broadcast;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -45,11 +46,11 @@ import picocli.CommandLine.Spec;
       "Example: vexor send --cluster devnet --commitment finalized transaction.b64",
       "With an RPC node, transactions that have already reached the --commitment level are skipped. Without --cluster, --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
       "With only --entrypoint, the leaders come from --leader or --leader-schedule. If neither is set, transactions go to at most 16 nodes: voting nodes or, if gossip carries no votes (Alpenglow), nodes with a TPU port.",
-      "Without an RPC node, transactions are confirmed from turbine blocks. This requires --leader, --leader-schedule or a cluster with a single voting node; otherwise each transaction is sent once to each node, and its status is unknown."
+      "Without an RPC node, execution results are unknown, so the exit status is 1. Transactions are resent until they appear in turbine blocks. This requires --leader, --leader-schedule or a cluster with a single voting node; otherwise each is sent once to each node."
     },
-    exitCodeList = {"1:A transaction failed or was not confirmed"},
+    exitCodeList = {"1:A transaction failed, or its outcome is unknown"},
     mixinStandardHelpOptions = true)
-public final class SendCommand implements Callable<Integer>, OptionEffects.Conditional {
+public final class SendCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
   /// Agave queries its long-term storage for each signature in turn, so the history is searched
@@ -82,6 +83,14 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
   public void checkEffects(OptionEffects effects) {
     effects.warnUnless(
         landingOptions.hasRpc(), "without an RPC node", "--commitment", "--skip-preflight", "--ws");
+  }
+
+  @Override
+  public List<String> resourceWarnings() {
+    return landingOptions.hasEntrypoints() && !landingOptions.hasRpc()
+        ? List.of(
+            "--entrypoint is set without an RPC node, so 'vexor send' cannot learn whether a transaction succeeded, and exits with 1; set --rpc")
+        : List.of();
   }
 
   @Override
@@ -157,11 +166,13 @@ public final class SendCommand implements Callable<Integer>, OptionEffects.Condi
       } else if (!broadcast.receivesBlocks()) {
         messages.println(
             "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
-      } else if (report.isSuccess() && !isSettled) {
+      } else {
         messages.println(
-            "a transaction is in a block that the received blocks have not built on; its fork may be dropped, so check its status");
+            isSettled
+                ? "the transactions are in blocks, but may have failed; to get their results, send the same bytes with --rpc URL"
+                : "a transaction is not in a block that the cluster has built on; check its status");
       }
-      return isSettled ? 0 : 1;
+      return report.isSuccess() ? 0 : 1;
     }
   }
 

@@ -70,6 +70,35 @@ final class SendCommandTest {
   }
 
   @Test
+  void inclusionInABlockIsNotSuccess(@TempDir Path directory) throws Exception {
+    try (RunningLocalnet cluster = RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT);
+        RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
+      cluster.awaitBlock();
+      Path schedule =
+          Files.writeString(
+              directory.resolve("schedule.json"), client.call("getLeaderSchedule").toString());
+      CliRun run =
+          CliRun.of(
+              "send",
+              "--entrypoint=" + cluster.localnet().entrypoint(),
+              "--leader-schedule=" + schedule,
+              Base64.getEncoder().encodeToString(transfer(blockhash(cluster)).toByteArray()));
+      assertTrue(run.err().contains("are in blocks, but may have failed"), run::toString);
+      assertEquals(1, run.exitCode());
+    }
+  }
+
+  @Test
+  void configCheckWarnsOfATableWithoutAnRpcNode(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("vexor.toml"), "[send]\nentrypoint = ['127.0.0.1:1']\n");
+    CliRun run = CliRun.of("config", "check", file.toString());
+    assertEquals(0, run.exitCode(), run::toString);
+    assertTrue(run.toString().contains("exits with 1"), run::toString);
+  }
+
+  @Test
   void sendsNothingIfALaterTransactionFailsPreflight() throws Exception {
     try (RunningLocalnet cluster = new RunningLocalnet(LocalnetRules.DEFAULT.withAccounts());
         RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
