@@ -38,14 +38,15 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   }
 
   /// Opens the vote history of a vote account. The history is empty if the directory has no file
-  /// for that account.
+  /// for that account. An empty history admits any vote, so check first that [#fileOf] exists,
+  /// unless the account has never voted.
   ///
   /// @param directory a directory on a disk that honors fsync; created if it is missing
   /// @throws IOException if the file is locked, unreadable or corrupt. The last vote is then
   ///   unknown, so no vote may be sent.
   public static VoteGuard open(Path directory, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(directory);
-    Path file = directory.resolve(voteAccount + ".vote-guard");
+    Path file = fileOf(directory, voteAccount);
     LockedFile lock = LockedFile.open(file, "vote history " + file);
     try {
       Optional<GuardCell> newestCell = readNewestCell(lock.channel(), file, voteAccount);
@@ -55,6 +56,11 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
       lock.close();
       throw e;
     }
+  }
+
+  /// Returns the file in `directory` that holds the history of a vote account. It need not exist.
+  public static Path fileOf(Path directory, Pubkey voteAccount) {
+    return directory.resolve(voteAccount + ".vote-guard");
   }
 
   private static Optional<GuardCell> readNewestCell(

@@ -32,7 +32,8 @@ public final class VoteHistory implements AutoCloseable {
     return new VoteHistory(Optional.empty(), -1);
   }
 
-  /// Opens or creates the history of a vote account.
+  /// Opens or creates the history of a vote account. A new history admits any vote, so check first
+  /// that [#fileOf] exists, unless the account has never voted.
   ///
   /// @param directory created if missing; must be on storage that honours fsync
   /// @throws IOException if the file is locked by another process, unreadable or corrupt; the node
@@ -42,6 +43,11 @@ public final class VoteHistory implements AutoCloseable {
     VoteHistory history = new VoteHistory(Optional.of(journal), journal.root());
     journal.votes().forEach(history::addToMemory);
     return history;
+  }
+
+  /// Returns the file in `directory` that holds the history of a vote account. It need not exist.
+  public static Path fileOf(Path directory, Pubkey voteAccount) {
+    return directory.resolve(voteAccount + ".votor-history");
   }
 
   private CastVotes.Joining addToMemory(Vote vote) {

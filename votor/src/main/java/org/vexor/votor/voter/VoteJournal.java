@@ -37,7 +37,7 @@ final class VoteJournal implements AutoCloseable {
   /// Locks and reads the journal of a vote account, creating the directory and file if necessary.
   static VoteJournal open(Path directoryPath, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(directoryPath);
-    Path file = directoryPath.resolve(voteAccount + ".votor-history");
+    Path file = VoteHistory.fileOf(directoryPath, voteAccount);
     LockedFile lock =
         LockedFile.open(directoryPath.resolve(voteAccount + ".votor-lock"), "vote history " + file);
     try {

@@ -30,7 +30,7 @@ import org.vexor.votor.voter.VoteHistory;
 /// vote history (the record of sent votes, which prevents double votes), fetches the validator set,
 /// joins gossip, sends the vote with [AlpenglowVoteSender] and prints the outcome.
 ///
-/// [VoteSendCommand] calls the static methods before it sends a Tower vote.
+/// [VoteSendCommand] calls [#requireTowerCluster] before it sends a Tower vote.
 final class AlpenglowVoteRunner {
   private final LandingOptions clusterOptions;
   private final PrintWriter out;
@@ -89,10 +89,6 @@ final class AlpenglowVoteRunner {
                   () ->
                       new UserException(
                           rpc.name() + " has no validator set for slot " + vote.slot()));
-      // The root is the last finalized slot that the history has recorded, or -1 if there is none.
-      if (history.votes().isEmpty() && history.root() < 0) {
-        warnOfNewHistory(historyDirectory, messages);
-      }
       // The cluster link can also receive blocks, but only gossip is needed here. Pass a
       // placeholder leader schedule, and a listener that ignores blocks.
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
@@ -102,14 +98,6 @@ final class AlpenglowVoteRunner {
     } catch (IOException | PortException | IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-  }
-
-  /// Warns that an empty vote history gives no protection against votes that were sent earlier.
-  static void warnOfNewHistory(Path historyDirectory, PrintWriter messages) {
-    messages.println(
-        "warning: the vote history in %s (--guard) is empty; it cannot prevent a conflict with votes that a validator has sent for this vote account"
-            .formatted(historyDirectory));
-    messages.flush();
   }
 
   /// Prints the outcome and returns the exit code.

@@ -2,6 +2,7 @@ package org.vexor.node.cli.vote;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.vexor.tpu.vote.VoteGuard;
 import org.vexor.tpu.vote.VoteOutcome;
 import org.vexor.tpu.vote.VoteSender;
 import org.vexor.tpu.vote.VoteWays;
+import org.vexor.votor.voter.VoteHistory;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -97,6 +99,12 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   private Path historyDirectory = Path.of("");
 
   @Option(
+      names = "--create-guard",
+      description =
+          "Start an empty vote history in --guard if the vote account has none; it cannot prevent a conflict with earlier votes")
+  private boolean createsHistory;
+
+  @Option(
       names = "--no-vote-udp",
       description = "Tower: do not send the vote over UDP; requires --vote-quic or --vote-gossip")
   private boolean udpDisabled;
@@ -109,8 +117,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
 
   @Option(
       names = "--vote-gossip",
-      description =
-          "Tower: also push the vote to gossip; requires --cluster or --entrypoint. The command joins gossip as --identity, so no other node may run with it")
+      description = "Tower: also push the vote to gossip; requires --cluster or --entrypoint")
   private boolean gossipEnabled;
 
   @Option(
@@ -153,17 +160,16 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
         authorizedVoterFile == null
             ? identityKeypair
             : TransactionFiles.keypair("--authorized-voter", authorizedVoterFile);
-    Pubkey voteAccountKey;
-    try {
-      voteAccountKey = Pubkey.fromBase58(voteAccount);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--vote-account: " + e.getMessage(), e);
-    }
+    Pubkey voteAccountKey = voteAccountKey();
     if (timeoutSeconds < 1) {
       throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
     }
     PrintWriter messages = spec.commandLine().getErr();
     Optional<Vote> alpenglowVote = voteOptions.alpenglowVote();
+    requireHistory(
+        alpenglowVote.isPresent()
+            ? VoteHistory.fileOf(historyDirectory, voteAccountKey)
+            : VoteGuard.fileOf(historyDirectory, voteAccountKey));
     landingOptions.applyCluster(
         alpenglowVote.isPresent() || quicEnabled || gossipEnabled, masqueOptions);
     if (alpenglowVote.isPresent()) {
@@ -194,9 +200,6 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
         MasqueOptions.Outbound outbound = masqueOptions.open(messages);
         VoteGuard voteHistory = VoteGuard.open(historyDirectory, voteAccountKey)) {
       AlpenglowVoteRunner.requireTowerCluster(client);
-      if (voteHistory.last().isEmpty()) {
-        AlpenglowVoteRunner.warnOfNewHistory(historyDirectory, messages);
-      }
       ClusterRpc rpc = new ClusterRpc(client);
       Optional<ClusterLink> link =
           landingOptions.createLink(gossipEnabled ? identityKeypair : Keypair.generate(), messages);
@@ -231,6 +234,23 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
       }
     } catch (IOException | PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private Pubkey voteAccountKey() throws UserException {
+    try {
+      return Pubkey.fromBase58(voteAccount);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--vote-account: " + e.getMessage(), e);
+    }
+  }
+
+  /// Refuses to start an empty history, which would admit a vote that conflicts with earlier ones.
+  private void requireHistory(Path history) throws UserException {
+    if (!createsHistory && Files.notExists(history)) {
+      throw new UserException(
+          "the vote history %s does not exist; correct --guard, or set --create-guard for the account's first vote"
+              .formatted(history.toAbsolutePath()));
     }
   }
 
@@ -336,7 +356,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   }
 
   /// Reads the files of `--identity` and `--authorized-voter` for `vexor config check` and returns
-  /// the keypairs. This method checks no other option.
+  /// the keypairs. Also checks that the vote history exists, for either consensus.
   @Override
   public List<?> validate() throws UserException {
     var keypairs = new ArrayList<Keypair>();
@@ -346,6 +366,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
     }
     if (authorizedVoterFile != null) {
       keypairs.add(TransactionFiles.keypair("--authorized-voter", authorizedVoterFile));
+    }
+    if (spec.commandLine().getParseResult().hasMatchedOption("--guard")) {
+      if (voteAccount.isEmpty()) {
+        requireHistory(historyDirectory);
+      } else if (Files.notExists(VoteGuard.fileOf(historyDirectory, voteAccountKey()))) {
+        requireHistory(VoteHistory.fileOf(historyDirectory, voteAccountKey()));
+      }
     }
     return keypairs;
   }

@@ -54,8 +54,10 @@ import org.vexor.solana.vote.VoteInstruction;
 import org.vexor.solana.vote.VoteTransactions;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.EffectOf;
+import org.vexor.tpu.vote.VoteGuard;
 import org.vexor.votor.message.VotorDatagrams;
 import org.vexor.votor.transport.VotorServer;
+import org.vexor.votor.voter.VoteHistory;
 
 /// The options of `vexor vote send`.
 final class VoteOptionsTest {
@@ -80,6 +82,7 @@ final class VoteOptionsTest {
             "--identity=" + directory.resolve("identity.json"),
             "--authorized-voter=" + directory.resolve("voter.json"),
             "--vote-account=" + voteAccount,
+            "--create-guard",
             "--guard=" + directory.resolve("guard")));
   }
 
@@ -120,6 +123,7 @@ final class VoteOptionsTest {
     "vote send --authorized-voter",
     "vote send --vote-account",
     "vote send --guard",
+    "vote send --create-guard",
     "vote send --rpc",
     "vote send --ws",
     "vote send --leaders",
@@ -150,7 +154,10 @@ final class VoteOptionsTest {
       try (Stream<Path> history = Files.list(directory.resolve("guard"))) {
         assertTrue(history.findAny().isPresent());
       }
-      CliRun again = RunningCommand.run(arguments(cluster), like());
+      CliRun again =
+          RunningCommand.run(
+              arguments(cluster).stream().filter(each -> !each.equals("--create-guard")).toList(),
+              like());
       assertTrue(again.out().startsWith("refused: "), again::toString);
     }
   }
@@ -177,6 +184,41 @@ final class VoteOptionsTest {
 
       assertEquals(expected, ports(cluster));
     }
+  }
+
+  @Test
+  void refusesToStartAnEmptyHistory() throws Exception {
+    Path guard = directory.resolve("guard");
+    try (var cluster = new StubCluster(1)) {
+      List<String> send =
+          arguments(cluster).stream().filter(each -> !each.equals("--create-guard")).toList();
+      for (boolean hasDirectory : List.of(false, true)) {
+        for (String vote : List.of(like(), "--skip=5")) {
+          CliRun run = RunningCommand.run(send, vote);
+          assertEquals(2, run.exitCode(), run::toString);
+          assertTrue(run.err().contains("--create-guard"), run.err());
+        }
+        assertEquals(hasDirectory, Files.exists(guard));
+        // Another account's history does not count.
+        VoteGuard.open(guard, Pubkey.ZERO).close();
+        VoteHistory.open(guard, Pubkey.ZERO).close();
+      }
+      assertEquals(List.of(), cluster.arrivals());
+    }
+  }
+
+  @Test
+  void configCheckReportsAMissingHistory() throws Exception {
+    Path guard = directory.resolve("guard");
+    Path file =
+        Files.writeString(
+            directory.resolve("vexor.toml"),
+            "[vote.send]\nguard = '%s'\nvote_account = '%s'\n".formatted(guard, voteAccount));
+    CliRun missing = CliRun.of("config", "check", file.toString());
+    assertEquals(2, missing.exitCode(), missing::toString);
+    assertTrue(missing.err().contains("does not exist"), missing.err());
+    VoteGuard.open(guard, voteAccount).close();
+    RunningCommand.runSuccessfully("config", "check", file.toString());
   }
 
   @Test

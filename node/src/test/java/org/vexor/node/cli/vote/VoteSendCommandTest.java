@@ -72,6 +72,7 @@ final class VoteSendCommandTest {
                 directory.resolve("id.json").toString(),
                 "--vote-account",
                 Pubkey.ZERO.toString(),
+                "--create-guard",
                 "--guard",
                 directory.resolve("guard").toString()));
     arguments.addAll(List.of(voteOptions));
