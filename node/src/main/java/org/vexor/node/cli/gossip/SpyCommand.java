@@ -1,12 +1,15 @@
 package org.vexor.node.cli.gossip;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.bootstrap.Bootstrap;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.gossip.crds.SocketKey;
@@ -17,12 +20,14 @@ import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.serve.json.ContactRow;
+import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +45,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:No node was discovered"},
     mixinStandardHelpOptions = true)
-public final class SpyCommand implements Callable<Integer>, OptionEffects.Conditional {
+public final class SpyCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   /// The timeout of the IP echo request, a TCP query to which an entrypoint responds with the
   /// cluster's shred version and this host's public address.
   private static final int IP_ECHO_TIMEOUT_MS = 3_000;
@@ -116,14 +121,31 @@ public final class SpyCommand implements Callable<Integer>, OptionEffects.Condit
       description = "Sort the nodes by one of ${COMPLETION-CANDIDATES} (default ${DEFAULT-VALUE})")
   private ContactRow.Order sortOrder = ContactRow.Order.IDENTITY;
 
-  @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
+  @Option(
+      names = "--contacts",
+      paramLabel = "FILE",
+      description = "File that stores known gossip peers, to speed up the next discovery")
+  private @Nullable Path contactsFile;
+
+  /// Never read: a node exits when another process joins gossip with its identity.
+  @Option(names = "--identity", hidden = true, paramLabel = "KEYPAIR", description = "Ignored")
+  private @Nullable Path ignoredIdentity;
 
   @Spec private CommandSpec spec;
 
   SpyCommand() {}
 
   @Override
+  public List<String> resourceWarnings() {
+    return ignoredIdentity == null
+        ? List.of()
+        : List.of(
+            "--identity has no effect on 'vexor spy', which always uses a temporary identity");
+  }
+
+  @Override
   public void checkEffects(OptionEffects effects) {
+    resourceWarnings().forEach(effects::warn);
     effects.warnIfRequiredProxyIsBypassed();
   }
 
@@ -169,10 +191,10 @@ public final class SpyCommand implements Callable<Integer>, OptionEffects.Condit
         GossipService.start(
             PacketEngines.local(EngineOptions.DEFAULT),
             PortOptions.bind(localAddress),
-            nodeOptions.keypair(),
+            Keypair.generate(),
             options,
             GossipListener.NONE,
-            nodeOptions.contactFile())) {
+            Optional.ofNullable(contactsFile))) {
       discoverNodes(service);
       print(service, clusterInfo.shredVersion());
       boolean hasPeers = !service.node().contacts().isEmpty();

@@ -164,12 +164,11 @@ public final class LandingOptions {
     return rpcOptions.localAddress();
   }
 
-  /// Like [#createLink(Keypair, PrintWriter)], with a newly generated gossip identity. Without
-  /// `--entrypoint`, the options `--gossip-bind` and `--tvu-bind` cause a warning instead of an
-  /// error.
+  /// Like [#createGossipLink], but without `--entrypoint`, the options `--gossip-bind` and
+  /// `--tvu-bind` cause a warning instead of an error.
   public Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
     if (hasEntrypoints()) {
-      return createLink(Keypair.generate(), messages);
+      return createGossipLink(messages);
     }
     if (linkOptions.hasBindAddress()) {
       messages.println("warning: --gossip-bind and --tvu-bind have no effect without --entrypoint");
@@ -180,12 +179,10 @@ public final class LandingOptions {
 
   /// Creates a cluster link that is not yet started. Returns empty if `--entrypoint` is not set.
   ///
-  /// @param identity the gossip identity; it must not be in use by another gossip node
   /// @throws UserException if `--gossip-bind` or `--tvu-bind` is set without `--entrypoint`, an
   ///   address is invalid, or the query to the entrypoints fails
-  public Optional<ClusterLink> createLink(Keypair identity, PrintWriter messages)
-      throws UserException {
-    return linkOptions.createLink(identity, messages);
+  public Optional<ClusterLink> createGossipLink(PrintWriter messages) throws UserException {
+    return linkOptions.createLink(messages);
   }
 
   /// Opens a sender that finds its targets through gossip alone, without an RPC node.
@@ -225,7 +222,7 @@ public final class LandingOptions {
       sender =
           Broadcast.join(
               new Broadcast.Dependencies(
-                  linkOptions.createLinkWithoutRpc(Keypair.generate(), messages),
+                  linkOptions.createLinkWithoutRpc(messages),
                   schedule,
                   sendOptions,
                   linkOptions.defaultBindAddress().toSocketAddress(),

@@ -70,18 +70,19 @@ final class LinkOptions {
 
   /// Creates a cluster link for use without an RPC node. Transactions can then be confirmed only
   /// from received blocks, so `--tvu-bind` is set to [#defaultBindAddress] if it is absent.
-  ClusterLink createLinkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
+  ClusterLink createLinkWithoutRpc(PrintWriter messages) throws UserException {
     if (tvuBindAddress == null) {
       tvuBindAddress = defaultBindAddress().toString();
     }
-    return createLink(identity, messages).orElseThrow();
+    return createLink(messages).orElseThrow();
   }
 
   /// Creates a cluster link that is not yet started, after querying the entrypoints for the shred
   /// version and this host's public address. Returns empty if `--entrypoint` is not set.
   ///
-  /// @param identity the gossip identity
-  Optional<ClusterLink> createLink(Keypair identity, PrintWriter messages) throws UserException {
+  /// The link has a temporary identity, because a node exits when another process joins gossip with
+  /// its key. Agave pushes gossip votes from any origin, so votes need no other identity either.
+  Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
     if (entrypoints.isEmpty()) {
       if (hasBindAddress()) {
         throw new UserException("--gossip-bind and --tvu-bind need --entrypoint");
@@ -104,7 +105,7 @@ final class LinkOptions {
           Optional.of(
               new ClusterLink(
                   new JoinPlan(
-                      identity,
+                      Keypair.generate(),
                       learned.shredVersion(),
                       gossipAddress,
                       learned.address().withPort(0),

@@ -77,7 +77,7 @@ final class AlpenglowVoteRunner {
     }
     try (RpcClient rpc = clusterOptions.createRpcClient();
         VoteHistory history = VoteHistory.open(historyDirectory, voteAccount);
-        ClusterLink link = clusterOptions.createLink(Keypair.generate(), messages).orElseThrow()) {
+        ClusterLink link = clusterOptions.createGossipLink(messages).orElseThrow()) {
       if (AlpenglowGenesis.slot(rpc).isEmpty()) {
         throw new UserException(
             "the cluster runs Tower consensus: use --like to copy a vote transaction");

@@ -201,8 +201,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
         VoteGuard voteHistory = VoteGuard.open(historyDirectory, voteAccountKey)) {
       AlpenglowVoteRunner.requireTowerCluster(client);
       ClusterRpc rpc = new ClusterRpc(client);
-      Optional<ClusterLink> link =
-          landingOptions.createLink(gossipEnabled ? identityKeypair : Keypair.generate(), messages);
+      Optional<ClusterLink> link = landingOptions.createGossipLink(messages);
       try (Landing landing =
               landingOptions.startSender(
                   rpc,

@@ -55,10 +55,11 @@ public final class GossipEntrypoint implements AutoCloseable {
 
   /// The contact info of a peer, if this node has it.
   public Optional<ContactInfo> contact(Pubkey peer) {
-    return service.node().contacts().stream()
-        .map(KnownContact::info)
-        .filter(info -> info.owner().equals(peer))
-        .findFirst();
+    return contacts().stream().filter(info -> info.owner().equals(peer)).findFirst();
+  }
+
+  public List<ContactInfo> contacts() {
+    return service.node().contacts().stream().map(KnownContact::info).toList();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.gossip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +22,7 @@ import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.signature.GossipSigner;
+import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.RunningCommand;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -73,6 +76,15 @@ final class GossipOptionsTest {
     RunningCommand.await(contacts::toString, () -> Files.exists(contacts));
   }
 
+  @Test
+  void configCheckWarnsOfASpyIdentity() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("vexor.toml"), "[spy]\nidentity = '%s'\n".formatted(identityFile));
+    CliRun run = RunningCommand.runSuccessfully("config", "check", file.toString());
+    assertTrue(run.toString().contains("spy.identity has no effect"), run::toString);
+  }
+
   /// Contact info for `node`, which answers its pings, with Agave 9.9.`patch` as the version.
   private static CrdsValue contact(Keypair owner, int patch, GossipEntrypoint node) {
     long nowMs = System.currentTimeMillis();
@@ -122,8 +134,19 @@ final class GossipOptionsTest {
               "--filter=agave",
               "--sort=VERSION",
               "--csv")) {
-        assertJoinsAt("127.0.0.6", spy);
+        spy.awaitErr("--identity has no effect");
         spy.awaitErr("\n2 nodes");
+        spy.await(
+            () ->
+                entrypoint.contacts().stream()
+                    .anyMatch(
+                        each ->
+                            each.socket(SocketKey.GOSSIP)
+                                .orElseThrow()
+                                .address()
+                                .getHostAddress()
+                                .equals("127.0.0.6")));
+        assertEquals(Optional.empty(), entrypoint.contact(identity));
 
         assertEquals(
             List.of(

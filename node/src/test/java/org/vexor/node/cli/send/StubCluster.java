@@ -56,7 +56,8 @@ public final class StubCluster implements AutoCloseable {
 
   /// A transaction that a leader received.
   ///
-  /// @param client the key in the client's certificate; empty without QUIC
+  /// @param client the key in the client's certificate, or the origin of a gossip vote; empty over
+  ///   UDP
   public record Arrival(
       int leader, Port port, Transaction transaction, Optional<Pubkey> client, long atNs) {}
 
@@ -239,7 +240,7 @@ public final class StubCluster implements AutoCloseable {
             new GossipListener() {
               @Override
               public void vote(CrdsData.Vote vote) {
-                add(0, Port.GOSSIP, vote.transaction().bytes(), Optional.empty());
+                add(0, Port.GOSSIP, vote.transaction().bytes(), Optional.of(vote.owner()));
               }
             });
     resources.push(entrypoint);

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.vote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -183,6 +184,12 @@ final class VoteOptionsTest {
           "--no-vote-udp");
 
       assertEquals(expected, ports(cluster));
+      Arrival gossiped =
+          cluster.arrivals().stream()
+              .filter(each -> each.port() == Port.GOSSIP)
+              .findFirst()
+              .orElseThrow();
+      assertNotEquals(identity.publicKey(), gossiped.client().orElseThrow(), "the gossip identity");
     }
   }
 
