@@ -1,14 +1,18 @@
 package org.vexor.masque.proxy.access;
 
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
@@ -95,8 +99,7 @@ public final class AccessList {
       return new AccessDecision.Granted("");
     }
     if (trustsClientCa && !peer.untrustedIssuer() && !peer.certificates().isEmpty()) {
-      return new AccessDecision.Granted(
-          peer.certificates().getFirst().getSubjectX500Principal().getName());
+      return new AccessDecision.Granted(nameOf(peer.certificates().getFirst()));
     }
     Optional<String> keyOwner =
         peer.ed25519()
@@ -114,6 +117,24 @@ public final class AccessList {
       }
     }
     return new AccessDecision.Missing();
+  }
+
+  /// Returns the subject or, if it is empty as in SPIFFE certificates, the first alternative name.
+  private static String nameOf(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    if (!subject.isEmpty()) {
+      return subject;
+    }
+    String serial = "serial " + certificate.getSerialNumber().toString(16);
+    try {
+      return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .flatMap(entry -> entry.get(1) instanceof String name ? Stream.of(name) : Stream.empty())
+          .findFirst()
+          .orElse(serial);
+    } catch (CertificateParsingException _) {
+      return serial;
+    }
   }
 
   /// @deprecated use [#authenticate]

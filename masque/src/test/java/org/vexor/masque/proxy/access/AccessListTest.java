@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +56,31 @@ final class AccessListTest {
           new AccessDecision.Granted("alice"),
           list.authenticate(authorization("authorization", basic("alice", password)), ANONYMOUS));
     }
+  }
+
+  @Test
+  void namesACertificateWithoutASubjectByItsAlternativeName() throws Exception {
+    String pem =
+        """
+        -----BEGIN CERTIFICATE-----
+        MIIBSzCB/qADAgECAhQGZCB6Rs57+ojOeDfa8gkvoBD+gjAFBgMrZXAwDTELMAkG
+        A1UEAwwCY2EwHhcNMjcwMTA1MDk1MDA0WhcNMjcwMTA2MDk1MDA0WjAAMCowBQYD
+        K2VwAyEA+hiRRkVtEU4SzvALoaV7fJFZ7s4wOLcXy1FHoaSsh6qjfTB7MB0GA1Ud
+        DgQWBBSC9BD+BbMOTMby/69tBtcgKMBVszAfBgNVHSMEGDAWgBT210QH9gJPh/fF
+        j26zNgkhJgTdxTAPBgNVHRMBAf8EBTADAQH/MCgGA1UdEQEB/wQeMByGGnNwaWZm
+        ZTovL2V4YW1wbGUub3JnL2FsaWNlMAUGAytlcANBAK+DWirn0bOZu2YC/HHbt5MC
+        Ommr4EZJ0GZ00hGNCbtmVK+adOHiQ03eIL5q+1UlWzPRkQg1RxRat6B27v+PGgo=
+        -----END CERTIFICATE-----
+        """;
+    var certificate =
+        (X509Certificate)
+            CertificateFactory.getInstance("X.509")
+                .generateCertificate(
+                    new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+    assertEquals(
+        new AccessDecision.Granted("spiffe://example.org/alice"),
+        AccessList.parse(List.of(), true)
+            .authenticate(FieldLines.EMPTY, new PeerIdentity(List.of(certificate))));
   }
 
   @Test
