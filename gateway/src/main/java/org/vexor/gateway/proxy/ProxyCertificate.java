@@ -36,10 +36,13 @@ public final class ProxyCertificate {
   private volatile boolean reloadRequested;
   private long loadedNs = System.nanoTime();
 
-  private ProxyCertificate(ProxyConfig config) throws ConfigException {
+  /// The message of the last reload if it failed, otherwise empty.
+  private String failure = "";
+
+  private ProxyCertificate(ProxyConfig config, boolean isDryRun) throws ConfigException {
     this.config = config;
     files = new FileWatcher(files(config));
-    current = read();
+    current = read(isDryRun);
     expiry =
         new CertificateExpiry(
             () -> current.certificates(),
@@ -52,7 +55,12 @@ public final class ProxyCertificate {
   ///
   /// @throws ConfigException if none is configured, or it is unusable
   public static ProxyCertificate open(ProxyConfig config) throws ConfigException {
-    return new ProxyCertificate(config);
+    return new ProxyCertificate(config, false);
+  }
+
+  /// Checks that [#open] would succeed, and returns the certificate. Writes no file.
+  static TlsIdentity validate(ProxyConfig config) throws ConfigException {
+    return new ProxyCertificate(config, true).current;
   }
 
   /// The certificate in use now; unlike [#identity], it does not follow reloads.
@@ -72,7 +80,7 @@ public final class ProxyCertificate {
         .orElse(List.of());
   }
 
-  private TlsIdentity read() throws ConfigException {
+  private TlsIdentity read(boolean isDryRun) throws ConfigException {
     try {
       if (config.cert().isPresent()) {
         Path cert = config.cert().get();
@@ -82,43 +90,47 @@ public final class ProxyCertificate {
         throw new ConfigException(
             "TLS needs a certificate: --cert FILE --key FILE, or --self-signed DIR");
       }
-      return selfSigned(config.selfSigned().get());
+      return selfSigned(config.selfSigned().get(), isDryRun);
     } catch (IllegalArgumentException | UncheckedIOException | IOException e) {
       throw new ConfigException("certificate: " + e.getMessage(), e);
     }
   }
 
   /// Loads or issues a certificate from a persistent local CA, so that clients keep their `ca.pem`.
-  private TlsIdentity selfSigned(Path directory) throws ConfigException, IOException {
+  private TlsIdentity selfSigned(Path directory, boolean isDryRun)
+      throws ConfigException, IOException {
     Set<String> names = names();
     Set<InetAddress> addresses = addresses();
     Instant now = Instant.now();
     var random = new SecureRandom();
-    Optional<LocalAuthority> existing;
+    Optional<LocalAuthority> existing = Optional.empty();
+    Optional<LocalAuthority> issued;
     try {
       existing = LocalAuthority.load(directory);
+      issued =
+          existing
+              .filter(each -> !each.isGoodFor(names, addresses, now))
+              .flatMap(each -> each.renewed(names, addresses, now, random));
     } catch (IllegalArgumentException e) {
       // An interrupted renewal leaves the new key with the old certificate.
-      LocalAuthority reissued =
-          LocalAuthority.reissue(directory, names, addresses, now, random).orElseThrow(() -> e);
-      reissued.save(directory);
-      return reissued.server();
+      issued =
+          Optional.of(
+              LocalAuthority.reissue(directory, names, addresses, now, random)
+                  .orElseThrow(() -> e));
     }
-    if (existing.isEmpty()) {
-      LocalAuthority created =
-          LocalAuthority.reissue(directory, names, addresses, now, random)
-              .orElseGet(() -> LocalAuthority.create(names, addresses, now, random));
-      created.save(directory);
-      return created.server();
+    if (existing.isPresent() && issued.isEmpty()) {
+      return existing.get().server();
     }
-    Optional<LocalAuthority> renewed =
-        existing.get().isGoodFor(names, addresses, now)
-            ? Optional.empty()
-            : existing.get().renewed(names, addresses, now, random);
-    if (renewed.isPresent()) {
-      renewed.get().save(directory);
+    LocalAuthority authority =
+        issued
+            .or(() -> LocalAuthority.reissue(directory, names, addresses, now, random))
+            .orElseGet(() -> LocalAuthority.create(names, addresses, now, random));
+    if (isDryRun) {
+      authority.checkSave(directory);
+    } else {
+      authority.save(directory);
     }
-    return renewed.orElse(existing.get()).server();
+    return authority.server();
   }
 
   private Set<String> names() {
@@ -171,28 +183,34 @@ public final class ProxyCertificate {
     reloadRequested = true;
   }
 
-  /// Reloads the certificate if it changed or is due.
+  /// Reloads the certificate if it changed or is due, or if the last attempt failed.
   ///
   /// @return a message for the operator; empty if nothing changed. An unusable certificate leaves
   ///   the old one in place
   public Optional<String> poll() {
-    boolean changed = files.settled();
-    if (!reloadRequested && !changed && System.nanoTime() - loadedNs < RELOAD_INTERVAL.toNanos()) {
+    boolean isDue =
+        files.settled()
+            || reloadRequested
+            || System.nanoTime() - loadedNs >= RELOAD_INTERVAL.toNanos();
+    // A failure is retried, because a change of permissions does not show as a changed file.
+    if (!isDue && failure.isEmpty()) {
       return Optional.empty();
     }
     reloadRequested = false;
     loadedNs = System.nanoTime();
+    String previousFailure = failure;
+    failure = "";
     try {
       FileWatcher.requireRegularFiles(files(config));
-      TlsIdentity now = read();
-      if (now.certificates().equals(current.certificates())) {
+      TlsIdentity now = read(false);
+      if (previousFailure.isEmpty() && now.certificates().equals(current.certificates())) {
         return Optional.empty();
       }
       current = now;
       return Optional.of("certificate reloaded: " + this);
     } catch (ConfigException e) {
-      return Optional.of(
-          "warning: certificate not reloaded, keeping the previous one: " + e.getMessage());
+      failure = "warning: certificate not reloaded, keeping the previous one: " + e.getMessage();
+      return Optional.of(failure).filter(message -> isDue || !message.equals(previousFailure));
     }
   }
 

@@ -24,6 +24,7 @@ import org.vexor.packet.select.Selection;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.tls.ClientCertificate;
 import org.vexor.quic.tls.PeerTrust;
+import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.ConfigException;
 
@@ -73,8 +74,9 @@ public final class ProxySetup {
   /// @return the options, without an identity if the certificate is self-signed
   public static ProxyOptions validate(ProxyConfig config) throws ConfigException {
     TlsOptions tls = TlsOptions.of("h3");
+    TlsIdentity certificate = ProxyCertificate.validate(config);
     if (config.selfSigned().isEmpty()) {
-      tls = tls.withIdentity(ProxyCertificate.open(config).current());
+      tls = tls.withIdentity(certificate);
     }
     ProxyOptions options = options(config, AccessList.allowAll(), tls);
     try {

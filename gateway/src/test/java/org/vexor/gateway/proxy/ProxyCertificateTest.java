@@ -77,6 +77,37 @@ final class ProxyCertificateTest {
     assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
   }
 
+  @Test
+  void validationReportsAFileThatWouldBeReplaced() throws Exception {
+    ProxyConfig config = config("127.0.0.1:1", "self_signed = \"" + pki + "\"\n");
+    var _ = ProxySetup.validate(config);
+    assertFalse(Files.exists(pki));
+    Path key = Files.writeString(Files.createDirectory(pki).resolve("key.pem"), "the user's");
+    String message =
+        String.valueOf(
+            assertThrows(ConfigException.class, () -> ProxySetup.validate(config)).getMessage());
+    assertTrue(message.contains(key + ": "), message);
+    assertThrows(ConfigException.class, () -> ProxyCertificate.open(config));
+    assertEquals("the user's", Files.readString(key));
+  }
+
+  /// The CA's key is not watched, so its repair is as invisible as a change of permissions.
+  @Test
+  void retriesAFailedReloadAndWarnsOnce() throws Exception {
+    ProxyCertificate certificate = selfSigned("127.0.0.1:1", "");
+    assertEquals(Optional.empty(), certificate.poll());
+    assertEquals(Optional.empty(), certificate.poll());
+    Path key = pki.resolve("ca-key.pem");
+    String pem = Files.readString(key);
+    Files.writeString(key, "nothing");
+    certificate.requestReload();
+    assertTrue(certificate.poll().orElseThrow().contains("keeping the previous one"));
+    assertEquals(Optional.empty(), certificate.poll());
+    Files.writeString(key, pem);
+    assertTrue(certificate.poll().orElseThrow().startsWith("certificate reloaded"));
+    assertEquals(Optional.empty(), certificate.poll());
+  }
+
   /// Directories written by older releases have no CA key.
   @Test
   void reportsUncoveredAddressesWhenTheCaKeyIsMissing() throws Exception {

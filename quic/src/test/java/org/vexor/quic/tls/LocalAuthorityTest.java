@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -111,6 +112,54 @@ final class LocalAuthorityTest {
           "rw-------",
           PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(key))));
     }
+  }
+
+  private static LocalAuthority authority() {
+    return LocalAuthority.create(List.of("a"), List.of(), Instant.now(), new SecureRandom());
+  }
+
+  /// Returns a file of a new authority as releases before 0.8.0 wrote it, with nothing after the
+  /// PEM block.
+  private String unmarked(String name) throws Exception {
+    Path other = Files.createTempDirectory(directory, "other");
+    authority().save(other);
+    return Files.readString(other.resolve(name)).replaceAll("Generated.*\n", "");
+  }
+
+  @Test
+  void replacesNoFileThatItDidNotGenerate() throws Exception {
+    for (String name : List.of("ca.pem", "ca-key.pem", "cert.pem", "key.pem")) {
+      Path pki = Files.createTempDirectory(directory, "pki");
+      String content = unmarked(name);
+      Path file = Files.writeString(pki.resolve(name), content);
+      assertEquals(
+          file.toString(),
+          assertThrows(FileAlreadyExistsException.class, () -> authority().save(pki)).getFile());
+      assertEquals(content, Files.readString(file));
+      try (var files = Files.list(pki)) {
+        assertEquals(List.of(file), files.toList());
+      }
+    }
+  }
+
+  @Test
+  void aRenewalReplacesOnlyItsOwnKeyAndLeavesTheCaFiles() throws Exception {
+    LocalAuthority created = authority();
+    created.save(directory);
+    Path key = directory.resolve("key.pem");
+    Files.writeString(key, Files.readString(key).replaceAll("Generated.*\n", ""));
+    String bundle = Files.readString(directory.resolve("ca.pem")) + unmarked("ca.pem");
+    Files.writeString(directory.resolve("ca.pem"), bundle);
+    LocalAuthority renewed =
+        created.renewed(List.of("b"), List.of(), Instant.now(), new SecureRandom()).orElseThrow();
+    renewed.save(directory);
+    assertEquals(
+        renewed.server().privateKey(),
+        LocalAuthority.load(directory).orElseThrow().server().privateKey());
+    assertEquals(bundle, Files.readString(directory.resolve("ca.pem")));
+
+    Files.writeString(key, unmarked("key.pem"));
+    assertThrows(FileAlreadyExistsException.class, () -> renewed.save(directory));
   }
 
   /// An empty result would make the proxy replace the CA that its clients trust.
