@@ -71,8 +71,10 @@ final class Filters {
 
   /// Validates a `Subscribe` request and returns its filters.
   ///
+  /// @param withMeta whether every transaction is reported as successful, and so matches `failed:
+  ///   false`
   /// @throws StatusRuntimeException if the request is invalid or not supported
-  static Filters of(SubscribeRequest request) {
+  static Filters of(SubscribeRequest request, boolean withMeta) {
     requireKnownFields(request);
     failIfUnsupported(request.getAccountsCount() > 0, "accounts filters require a validator");
     failIfUnsupported(
@@ -84,7 +86,16 @@ final class Filters {
     filters.validateAndCount(request.getTransactionsMap());
     request
         .getTransactionsMap()
-        .forEach((name, filter) -> filters.transactions.put(name, parse(name, filter)));
+        .forEach(
+            (name, filter) -> {
+              failIfUnsupported(
+                  filter.hasFailed() && (filter.getFailed() || !withMeta),
+                  ("filter '%s': 'failed: %s' is not supported, because this node does not execute"
+                          + " transactions and cannot tell which ones fail; remove the field"
+                          + " 'failed', and get the results from an RPC node")
+                      .formatted(name, filter.getFailed()));
+              filters.transactions.put(name, parse(name, filter));
+            });
     filters.validateAndCountUnindexed("blocks", request.getBlocksMap());
     request.getBlocksMap().forEach((name, filter) -> filters.blocks.put(name, parse(name, filter)));
     filters.addSlotFilters(request.getSlotsMap(), request.getCommitment());
@@ -148,8 +159,6 @@ final class Filters {
   }
 
   private static TransactionFilter parse(String name, SubscribeRequestFilterTransactions filter) {
-    failIfUnsupported(
-        filter.getFailed(), "failed: true requires a validator; transactions are not executed");
     failIfUnsupported(
         filter.hasTokenAccounts(), "token_accounts requires a validator; list the token accounts");
     failIfUnsupported(

@@ -1,10 +1,8 @@
 package org.vexor.serve.stream.geyser;
 
 import io.grpc.Status;
-import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeUpdatePing;
@@ -24,9 +22,7 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// commitment `PROCESSED` it sends blocks as they arrive; at higher commitments it sends only the
 /// finalized chain.
 final class GeyserFeed extends SubscriberFeed {
-  private static final System.Logger LOG = System.getLogger(GeyserFeed.class.getName());
-
-  private final AtomicBoolean hasWarnedAboutFailedFilter = new AtomicBoolean();
+  private final boolean withMeta;
   private final WholeBlocks wholeBlocks;
   private final BlockUpdates updates;
   private final FinalitySource finality;
@@ -42,6 +38,7 @@ final class GeyserFeed extends SubscriberFeed {
         withMeta
             ? TransactionRouter.LoadedAddresses.AWAITED
             : TransactionRouter.LoadedAddresses.OMITTED);
+    this.withMeta = withMeta;
     this.finality = finality;
     usesLegacyStatusCodes = config.legacyStatusCodes();
     wholeBlocks = new WholeBlocks(history, feed, router, index, withMeta);
@@ -113,7 +110,8 @@ final class GeyserFeed extends SubscriberFeed {
 
     @Override
     public Runnable onRequest(SubscribeRequest request) {
-      Filters newFilters = filtersOf(request.hasPing(), () -> Filters.of(request)).orElse(null);
+      Filters newFilters =
+          filtersOf(request.hasPing(), () -> Filters.of(request, withMeta)).orElse(null);
       if (newFilters == null) {
         return () -> pongIfPinged(request);
       }
@@ -131,13 +129,6 @@ final class GeyserFeed extends SubscriberFeed {
           "CONFIRMED and FINALIZED require a node with --ledger, and --rpc or --rank-map");
       Filters.failIfUnsupported(
           request.hasFromSlot() && !hasLedger, "from_slot requires a node with --ledger");
-      if (request.getTransactionsMap().values().stream().anyMatch(filter -> filter.hasFailed())
-          && !hasWarnedAboutFailedFilter.getAndSet(true)) {
-        LOG.log(
-            Level.WARNING,
-            "a gRPC subscriber set 'failed: false'; transactions are not executed,"
-                + " so it also receives those that fail");
-      }
       Runnable applyFilters = prepareFilters(newFilters);
       return () -> {
         applyFilters.run();

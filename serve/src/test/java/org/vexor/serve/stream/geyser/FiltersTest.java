@@ -49,7 +49,7 @@ final class FiltersTest {
   private static final FilterIndex<TransactionFilter> INDEX = new FilterIndex<>();
 
   private static Filters parse(String text) throws IOException {
-    return Filters.of(TextFormat.parse(text, SubscribeRequest.class));
+    return Filters.of(TextFormat.parse(text, SubscribeRequest.class), false);
   }
 
   @ParameterizedTest
@@ -72,12 +72,27 @@ final class FiltersTest {
   }
 
   @Test
+  void failedFalseIsAcceptedOnlyIfEveryTransactionIsReportedAsSuccessful() throws IOException {
+    String text = "transactions {key: 'swaps' value {failed: %s}}";
+    var successful = TextFormat.parse(text.formatted(false), SubscribeRequest.class);
+    var failed = TextFormat.parse(text.formatted(true), SubscribeRequest.class);
+    assertEquals(
+        "UNIMPLEMENTED: filter 'swaps': 'failed: false' is not supported, because this node does"
+            + " not execute transactions and cannot tell which ones fail; remove the field"
+            + " 'failed', and get the results from an RPC node",
+        assertThrows(StatusRuntimeException.class, () -> Filters.of(successful, false))
+            .getMessage());
+    assertEquals(1, Filters.of(successful, true).filterCount());
+    assertThrows(StatusRuntimeException.class, () -> Filters.of(failed, true));
+  }
+
+  @Test
   void anUnknownRequestFieldIsRefused() throws IOException {
     // An empty, length-delimited field with the undefined number 15.
     var request = SubscribeRequest.parseFrom(new byte[] {15 << 3 | 2, 0});
     assertEquals(
         "UNIMPLEMENTED: field 15 of SubscribeRequest is not supported",
-        assertThrows(StatusRuntimeException.class, () -> Filters.of(request)).getMessage());
+        assertThrows(StatusRuntimeException.class, () -> Filters.of(request, false)).getMessage());
   }
 
   /// Each expected digit is the number of a [SlotStatus]: 0 processed, 1 confirmed, 2 finalized, 3
@@ -210,7 +225,7 @@ final class FiltersTest {
         Filters filters =
             isDeshred
                 ? Filters.of(SubscribeDeshredRequest.parseFrom(bytes))
-                : Filters.of(SubscribeRequest.parseFrom(bytes));
+                : Filters.of(SubscribeRequest.parseFrom(bytes), false);
         INDEX.add(List.copyOf(filters.transactions.values()), each -> each).run();
         assertTrue(filters.filterCount() + filters.accountCount() <= bytes.length);
       } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
