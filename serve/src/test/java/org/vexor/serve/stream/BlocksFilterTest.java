@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GeyserGrpc;
@@ -300,18 +301,22 @@ final class BlocksFilterTest {
     }
   }
 
-  @Test
-  void aFinalizedTransactionThatAFilterCannotDecideIsDelivered() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"PROCESSED, true", "PROCESSED, false", "FINALIZED, true", "FINALIZED, false"})
+  void aTransactionThatAFilterCannotDecideIsDelivered(CommitmentLevel commitment, boolean hasRpc)
+      throws Exception {
     try (var rig =
-        rigWithTables(new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(20, List.of())))) {
-      var finalized = CommitmentLevel.FINALIZED;
+        rigWithTables(
+            hasRpc
+                ? new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(20, List.of()))
+                : new LookupTableResolver())) {
       var blocks =
           rig.subscribe(
-              blocks(filter().addAccountInclude(key(0).toString())).setCommitment(finalized));
+              blocks(filter().addAccountInclude(key(0).toString())).setCommitment(commitment));
       var byAccount =
           SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(key(0).toString());
       var transactions =
-          rig.subscribe(all().putTransactions("t", byAccount.build()).setCommitment(finalized));
+          rig.subscribe(all().putTransactions("t", byAccount.build()).setCommitment(commitment));
       rig.receiveAndFinalize(
           TestBlock.of(
               10,
@@ -344,12 +349,12 @@ final class BlocksFilterTest {
       var call = rig.subscribe(blocks(filter().addAccountInclude(key(0).toString())));
       var unfiltered = rig.subscribe(blocks(filter()));
       rig.receive(blockWithTables(10, 1));
-      assertEquals(List.of(), indexes(nextBlock(call)));
+      assertEquals(List.of(0L), indexes(nextBlock(call)));
       assertEquals(1, rig.metric("unresolved_transactions"));
       rig.receive(blockWithTables(11, 1, 2));
       unfiltered.until(status(11, SLOT_PROCESSED));
       resume.complete(null);
-      assertEquals(List.of(1L), indexes(nextBlock(call)));
+      assertEquals(List.of(0L, 1L), indexes(nextBlock(call)));
       assertEquals(2, rig.metric("unresolved_transactions"));
     }
   }

@@ -295,7 +295,7 @@ final class ClusterDoctor {
       report.addOk("lookup_tables", "getMultipleAccounts is available");
     } catch (RpcException e) {
       report.addWarning(
-          "lookup_tables", "account filters will miss transactions: " + e.getMessage(), RPC_FIX);
+          "lookup_tables", "streams with account filters will fail: " + e.getMessage(), RPC_FIX);
     }
   }
 

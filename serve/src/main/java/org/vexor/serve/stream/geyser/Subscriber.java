@@ -58,11 +58,11 @@ class Subscriber {
       this.name = Updates.names(List.of(name));
     }
 
-    /// @param isUndecidable whether some loaded accounts will stay unknown. A finalized transaction
-    ///   is then delivered rather than lost.
+    /// @param isUndecidable whether some loaded accounts will stay unknown. The transaction then
+    ///   matches unless its known accounts rule that out.
     boolean matches(
         TransactionView transaction, TransactionAccounts accounts, boolean isUndecidable) {
-      return (subscriber.isFinalizedOnly && isUndecidable)
+      return isUndecidable
           ? filter.mayMatch(transaction, accounts)
           : filter.matches(transaction, accounts);
     }

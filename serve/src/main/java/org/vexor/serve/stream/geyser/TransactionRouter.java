@@ -79,10 +79,10 @@ final class TransactionRouter {
   private final List<Subscriber.Route> unindexedRoutes = new ArrayList<>();
   private final List<Subscriber> matchedSubscribers = new ArrayList<>();
 
-  /// The recipients that take only finalized blocks.
-  private final List<Subscriber> finalizedRecipients = new ArrayList<>();
-
   private final Set<Subscriber> pendingFlush = new LinkedHashSet<>();
+
+  /// Whether a recipient takes only finalized blocks.
+  private boolean hasFinalizedRecipient;
 
   /// The current transaction: the one that is being matched and sent.
   private TransactionView view = deferredView;
@@ -145,7 +145,7 @@ final class TransactionRouter {
       while (reader.nextTransaction()) {
         Resolution resolution =
             select(reader.transaction(), position, transactionIndex, shouldResolve);
-        matchFilters(resolution);
+        matchFilters(recipients, resolution);
         if (resolution == Resolution.PENDING) {
           defer(recipients, position, transactionIndex);
         }
@@ -157,13 +157,11 @@ final class TransactionRouter {
 
   private void selectRecipients(List<Subscriber> recipients) {
     unindexedRoutes.clear();
-    finalizedRecipients.clear();
+    hasFinalizedRecipient = false;
     for (Subscriber subscriber : recipients) {
       subscriber.isRecipient = true;
       unindexedRoutes.addAll(subscriber.unindexed);
-      if (subscriber.isFinalizedOnly) {
-        finalizedRecipients.add(subscriber);
-      }
+      hasFinalizedRecipient |= subscriber.isFinalizedOnly;
     }
   }
 
@@ -181,8 +179,7 @@ final class TransactionRouter {
       accounts.reset(view);
       return Resolution.RESOLVED;
     }
-    Resolution resolution =
-        tables.resolve(view, position.slot(), !finalizedRecipients.isEmpty(), accounts);
+    Resolution resolution = tables.resolve(view, position.slot(), hasFinalizedRecipient, accounts);
     if (resolution == Resolution.ABSENT) {
       unresolved.add(position, transactionIndex);
     }
@@ -191,12 +188,12 @@ final class TransactionRouter {
 
   /// Records the filters that match the current transaction in each recipient's
   /// [Subscriber#matches].
-  private void matchFilters(Resolution resolution) {
+  private void matchFilters(List<Subscriber> recipients, Resolution resolution) {
     isUndecidable = resolution == Resolution.ABSENT;
     unindexedRoutes.forEach(testRoute);
     index.candidates(view, accounts, testRoute);
-    if (isUndecidable) {
-      finalizedRecipients.forEach(each -> each.transactionRoutes.forEach(testRoute));
+    for (int i = 0; isUndecidable && i < recipients.size(); i++) {
+      recipients.get(i).transactionRoutes.forEach(testRoute);
     }
   }
 
@@ -318,7 +315,7 @@ final class TransactionRouter {
         .recipients()
         .forEach(
             subscriber -> subscriber.removeDeferred(pending.position().slot(), pending.sequence()));
-    matchFilters(resolution);
+    matchFilters(pending.recipients(), resolution);
     sendToMatched(pending.position(), pending.index());
     for (Subscriber subscriber : pending.recipients()) {
       subscriber.isRecipient = false;

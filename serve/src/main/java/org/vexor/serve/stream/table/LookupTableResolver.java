@@ -2,15 +2,12 @@ package org.vexor.serve.stream.table;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.internal.Shutdown;
@@ -24,11 +21,10 @@ import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
-import org.vexor.turbine.store.ChainEntry;
 
 /// Resolves the accounts that transactions load from address lookup tables, using a cache of those
-/// tables. With an RPC node, a table is fetched after its first use. Without one, a table is known
-/// only if the node has received the block that created it.
+/// tables. A table is fetched from the RPC node after its first use. Blocks are no source of
+/// addresses, because an instruction that extends a table may have failed.
 ///
 /// A table is append-only within one fork, so only what a finalized response contains is kept.
 /// Newer addresses are read at `processed`; they are provisional, and never used for finalized
@@ -59,15 +55,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private final LongSupplier clockNs;
   private final FetchHealth health;
 
-  /// The tables that may have been extended in blocks that this node missed; used only without an
-  /// RPC node. Later extensions of these tables are ignored, because the indexes of the new
-  /// addresses are unknown.
-  private final Set<Pubkey> frozenTables = new HashSet<>();
-
-  /// The saved tables that may contain addresses from a failed or skipped extension; used only with
-  /// an RPC node. They count as provisional, and are fetched again at their first use.
-  private final Set<Pubkey> unverifiedTables = new HashSet<>();
-
   private final LookupCursor lookupCursor = new LookupCursor();
   private long revision;
   private long resolvedCount;
@@ -91,7 +78,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
         throws IOException;
   }
 
-  /// Creates a cache of the default size that learns tables from blocks alone.
+  /// Creates a cache of the default size that fetches nothing.
   public LookupTableResolver() {
     this(Optional.empty(), MemoryBudget.LOOKUP_TABLES.bytes(), System::nanoTime);
   }
@@ -103,7 +90,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
 
   /// Creates a cache.
   ///
-  /// @param source fetches tables; empty to learn them from blocks alone
+  /// @param source fetches tables; empty without an RPC node
   /// @param maxBytes the cache size
   /// @param clockNs a monotonic clock in nanoseconds
   public LookupTableResolver(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
@@ -194,12 +181,8 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     if (provisionalTables.size() == 0) {
       provisionalSinceNs = clockNs.getAsLong();
     }
-    if (request.queue().equals(requests)) {
-      request.keys().stream().filter(unverifiedTables::contains).forEach(tables::remove);
-      request.keys().forEach(unverifiedTables::remove);
-    }
     for (AddressTable table : response.tables()) {
-      byte[] addresses = TableCache.append(EMPTY, table.addresses());
+      byte[] addresses = TableCache.pack(table.addresses());
       // A response that is a prefix of the cached table comes from a lagging RPC node, and is
       // ignored.
       if (!TableCache.startsWith(cache.get(table.key()), addresses)) {
@@ -212,15 +195,8 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     return request.keys().size() >= keyLimit.get() ? Duration.ZERO : FETCH_PAUSE;
   }
 
-  /// Returns the table's known addresses, and requests it if it is unverified.
+  /// Returns the table's known addresses.
   private byte[] addresses(Pubkey key, boolean isFinalized) {
-    if (unverifiedTables.contains(key)) {
-      requests.requestFetch(key, 0);
-      notifyAll();
-      if (isFinalized) {
-        return EMPTY;
-      }
-    }
     byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
     byte[] provisional =
         isFinalized || provisionalTables.size() == 0 ? null : provisionalTables.get(key);
@@ -387,66 +363,36 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     return tables.snapshot();
   }
 
-  /// Returns a test for the tables that are now known to be finalized.
-  synchronized Predicate<Pubkey> finalizedTables() {
-    Set<Pubkey> unverified = Set.copyOf(unverifiedTables);
-    return key -> source.isPresent() && !unverified.contains(key);
-  }
-
-  /// Adds a table saved before a restart.
-  synchronized void restore(Pubkey key, byte[] addresses, boolean isFinalized) {
+  /// Adds a finalized table that was saved before a restart.
+  synchronized void restore(Pubkey key, byte[] addresses) {
     tables.put(key, addresses);
-    if (source.isEmpty()) {
-      frozenTables.add(key);
-    } else if (!isFinalized) {
-      unverifiedTables.add(key);
-    }
   }
 
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    pendingChanges.addBatch(slot, firstIndex, bytes, length);
+    pendingChanges.addBatch(slot, bytes, length);
   }
 
-  /// Applies a table instruction from a complete block. The instruction may have failed on chain,
-  /// so with an RPC node it only allows a new fetch.
-  private synchronized void applyChange(TableChange change) {
-    byte[] cached = tables.get(change.table());
+  /// Allows a new fetch of a table that a complete block may have changed.
+  private synchronized void invalidate(Pubkey table) {
     revision++;
-    if (source.isPresent()) {
-      requests.invalidate(change.table());
-      provisionalRequests.invalidate(change.table());
-    } else if (change.kind() == TableChange.Kind.CLOSED) {
-      tables.remove(change.table());
-    } else if (change.kind() == TableChange.Kind.CREATED) {
-      tables.put(change.table(), cached == null ? EMPTY : cached);
-    } else if (cached != null && !frozenTables.contains(change.table())) {
-      tables.put(change.table(), TableCache.append(cached, change.added()));
-    }
+    requests.invalidate(table);
+    provisionalRequests.invalidate(table);
   }
 
+  /// Does nothing, because a voided change costs only a fetch.
   @Override
-  public void voided(long slot, int beforeIndex) {
-    pendingChanges.discardBefore(slot, beforeIndex);
-  }
+  public void voided(long slot, int beforeIndex) {}
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
     clusterSlot = slot;
-    pendingChanges.remove(slot).forEach(this::applyChange);
+    pendingChanges.remove(slot).forEach(this::invalidate);
   }
 
   @Override
   public void abandoned(long slot) {
     var _ = pendingChanges.remove(slot);
-  }
-
-  @Override
-  public synchronized void gap(ChainEntry.Gap gap) {
-    if (source.isEmpty()) {
-      frozenTables.clear();
-      frozenTables.addAll(tables.snapshot().keySet());
-    }
   }
 
   /// Stops fetching.

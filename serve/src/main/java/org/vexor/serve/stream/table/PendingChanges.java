@@ -1,41 +1,49 @@
 package org.vexor.serve.stream.table;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Set;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.solana.transaction.InstructionCursor;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// The lookup table instructions of incomplete blocks. Not thread-safe.
+/// The lookup tables that the instructions of incomplete blocks may change. The table is the first
+/// account of every instruction of the lookup table program; see instruction.rs of the crate
+/// solana-address-lookup-table-interface. Not thread-safe.
 final class PendingChanges {
   private final EntryBatchReader reader = new EntryBatchReader();
+  private final InstructionCursor instruction = new InstructionCursor();
+  private final Map<Long, Set<Pubkey>> tablesBySlot = new HashMap<>();
 
-  /// By slot, and then by the first shred index of the batch.
-  private final Map<Long, NavigableMap<Integer, List<TableChange>>> changes = new HashMap<>();
-
-  void addBatch(long slot, int firstIndex, byte[] bytes, int length) {
-    List<TableChange> batchChanges = new ArrayList<>();
+  void addBatch(long slot, byte[] bytes, int length) {
     var _ = reader.wrap(bytes, 0, length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        batchChanges.addAll(TableChange.of(reader.transaction()));
+        addTransaction(slot, reader.transaction());
       }
     }
-    if (!batchChanges.isEmpty()) {
-      changes.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, batchChanges);
+  }
+
+  private void addTransaction(long slot, TransactionView transaction) {
+    byte[] bytes = transaction.bytes();
+    for (var cursor = instruction.wrap(transaction); cursor.next(); ) {
+      if (cursor.programIndex() < transaction.accountCount()
+          && WellKnownPrograms.ADDRESS_LOOKUP_TABLE.matches(
+              bytes, transaction.accountOffset(cursor.programIndex()))
+          && cursor.accountCount() > 0
+          && (bytes[cursor.accountsOffset()] & 0xff) < transaction.accountCount()) {
+        int tableOffset = transaction.accountOffset(bytes[cursor.accountsOffset()] & 0xff);
+        tablesBySlot.computeIfAbsent(slot, _ -> new HashSet<>()).add(Pubkey.of(bytes, tableOffset));
+      }
     }
   }
 
-  /// Discards the changes of the slot's batches before a shred index.
-  void discardBefore(long slot, int index) {
-    changes.getOrDefault(slot, new TreeMap<>()).headMap(index).clear();
-  }
-
-  /// Removes and returns the changes of a block, in order.
-  List<TableChange> remove(long slot) {
-    NavigableMap<Integer, List<TableChange>> batches = changes.remove(slot);
-    return batches == null ? List.of() : batches.values().stream().flatMap(List::stream).toList();
+  /// Removes and returns the tables of a block.
+  Set<Pubkey> remove(long slot) {
+    return Objects.requireNonNullElse(tablesBySlot.remove(slot), Set.of());
   }
 }

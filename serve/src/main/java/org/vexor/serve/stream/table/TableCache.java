@@ -76,13 +76,13 @@ final class TableCache {
         && Arrays.equals(table, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /// Returns a copy of the table with the added addresses, up to the maximum.
-  static byte[] append(byte[] table, List<Pubkey> added) {
-    int count = Math.min(added.size(), MAX_ADDRESSES - table.length / Pubkey.LENGTH);
-    byte[] extended = Arrays.copyOf(table, table.length + count * Pubkey.LENGTH);
+  /// Returns a table with these addresses, up to the maximum.
+  static byte[] pack(List<Pubkey> addresses) {
+    int count = Math.min(addresses.size(), MAX_ADDRESSES);
+    byte[] table = new byte[count * Pubkey.LENGTH];
     for (int i = 0; i < count; i++) {
-      added.get(i).copyTo(extended, table.length + i * Pubkey.LENGTH);
+      addresses.get(i).copyTo(table, i * Pubkey.LENGTH);
     }
-    return extended;
+    return table;
   }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -24,7 +23,8 @@ import org.vexor.solana.Pubkey;
 ///          in bytes, addresses, u32 CRC-32C of all preceding bytes of the file
 /// ```
 ///
-/// Version 1, "VEXALT01", has no finalized flag.
+/// Version 1, "VEXALT01", has no finalized flag. A table without the flag may be wrong, and is not
+/// loaded.
 public final class TableFile {
   /// The ASCII text "VEXALT02".
   private static final long MAGIC = 0x564558414c543032L;
@@ -65,7 +65,9 @@ public final class TableFile {
         if ((int) crc.getValue() != in.readInt()) {
           throw new IOException(path + ": checksum mismatch");
         }
-        tables.restore(Pubkey.of(key), addresses, isFinalized);
+        if (isFinalized) {
+          tables.restore(Pubkey.of(key), addresses);
+        }
       }
     }
     savedRevision = tables.revision();
@@ -77,8 +79,6 @@ public final class TableFile {
     if (revision == savedRevision) {
       return;
     }
-    // Before the snapshot, so that a table that is fetched in between stays unverified.
-    Predicate<Pubkey> isFinalized = tables.finalizedTables();
     Map<Pubkey, byte[]> snapshot = tables.snapshot();
     DurableFile.replace(
         path,
@@ -90,7 +90,7 @@ public final class TableFile {
           out.writeInt(snapshot.size());
           for (Map.Entry<Pubkey, byte[]> table : snapshot.entrySet()) {
             out.write(table.getKey().bytes());
-            out.writeBoolean(isFinalized.test(table.getKey()));
+            out.writeBoolean(true);
             out.writeShort(table.getValue().length);
             out.write(table.getValue());
             out.writeInt((int) crc.getValue());

@@ -40,7 +40,6 @@ import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
-import org.vexor.turbine.store.ChainEntry;
 
 /// Tests resolving, fetching and caching address lookup tables.
 final class LookupTableResolverTest {
@@ -109,28 +108,32 @@ final class LookupTableResolverTest {
   }
 
   @Test
-  void learnsTablesCreatedInCompleteBlocks() {
+  void takesNoAddressesFromBlocksBecauseAnExtensionMayHaveFailed() {
     var tables = new LookupTableResolver();
-    assertFalse(resolvesRecipient(tables));
-    deliverBatch(tables, 5, 0, tableInstruction(CREATE), tableInstruction(EXTEND, key(9)));
-    tables.voided(5, 32);
-    deliverBatch(
-        tables,
-        5,
-        32,
-        tableInstruction(CREATE),
-        tableInstruction(EXTEND, key(2)),
-        tableInstruction(EXTEND, RECIPIENT));
-    assertFalse(resolvesRecipient(tables));
+    deliverBatch(tables, 5, 0, tableInstruction(CREATE));
+    deliverBatch(tables, 5, 32, tableInstruction(EXTEND, key(8), key(9)));
+    deliverBatch(tables, 5, 64, tableInstruction(EXTEND, key(2), RECIPIENT));
     tables.finished(5, Optional.empty());
-    assertTrue(resolvesRecipient(tables));
+    var accounts = new TransactionAccounts();
+    assertEquals(Resolution.ABSENT, tables.resolve(transfer(), 6, true, accounts));
+    assertFalse(accounts.contains(key(9).bytes(), 0));
+  }
 
-    deliverBatch(tables, 6, 0, tableInstruction(CLOSE));
-    tables.abandoned(6);
-    assertTrue(resolvesRecipient(tables));
-    deliverBatch(tables, 7, 0, tableInstruction(CLOSE));
-    tables.finished(7, Optional.empty());
-    assertFalse(resolvesRecipient(tables));
+  @Test
+  void anExtensionInACompleteBlockAllowsANewFetchAtOnce() {
+    var tables =
+        new LookupTableResolver(
+            Optional.of((_, _, _) -> new ClusterRpc.Tables(4, List.of())), 1 << 20, () -> 0);
+    for (int commitment = 0; commitment < 2; commitment++) {
+      assertTrue(tables.isPending(transfer(), 6, false));
+      tables.fetch();
+    }
+    deliverBatch(tables, 5, 0, tableInstruction(EXTEND, key(2), RECIPIENT));
+    assertTrue(tables.isPending(transfer(), 6, false));
+    assertEquals(0, tables.status().getFirst().metrics().get("fetches_pending").intValue());
+    tables.finished(5, Optional.empty());
+    assertTrue(tables.isPending(transfer(), 6, false));
+    assertEquals(1, tables.status().getFirst().metrics().get("fetches_pending").intValue());
   }
 
   @Test
@@ -219,17 +222,6 @@ final class LookupTableResolverTest {
   }
 
   @Test
-  void ignoresExtensionsAfterAGap() {
-    var tables = new LookupTableResolver();
-    deliverBatch(tables, 5, 0, tableInstruction(CREATE), tableInstruction(EXTEND, key(2)));
-    tables.finished(5, Optional.empty());
-    tables.gap(new ChainEntry.Gap(6, 6, ChainEntry.Reason.OVERLOADED));
-    deliverBatch(tables, 7, 0, tableInstruction(EXTEND, RECIPIENT));
-    tables.finished(7, Optional.empty());
-    assertFalse(resolvesRecipient(tables));
-  }
-
-  @Test
   void parsesOnlyTableAccounts() {
     // A table account has 56 bytes of metadata, starting with the type 1, and then the addresses.
     byte[] data = new byte[56 + 64];
@@ -263,10 +255,10 @@ final class LookupTableResolverTest {
   @Test
   void loadsSavedTablesOnlyIfIntactAndFromTheSameCluster(@TempDir Path directory)
       throws IOException {
-    var saved = new LookupTableResolver();
-    deliverBatch(
-        saved, 5, 0, tableInstruction(CREATE), tableInstruction(EXTEND, key(2), RECIPIENT));
-    saved.finished(5, Optional.empty());
+    var saved =
+        new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(10, List.of(TABLE_CONTENT)));
+    assertFalse(resolvesRecipient(saved));
+    saved.fetch();
     new TableFile(directory, 1, saved).save();
     Path file = directory.resolve("lookup-tables.cache");
     byte[] intact = Files.readAllBytes(file);
@@ -280,43 +272,5 @@ final class LookupTableResolverTest {
     Files.write(file, intact);
     new TableFile(directory, 1, tables).load();
     assertTrue(resolvesRecipient(tables));
-  }
-
-  @Test
-  void aTableSavedWithoutAnRpcNodeIsFetchedAgainAndThenSavedAsFinalized(@TempDir Path directory)
-      throws IOException {
-    var fromBlocks = new LookupTableResolver();
-    Instruction failed = tableInstruction(EXTEND, key(8), key(9));
-    deliverBatch(
-        fromBlocks,
-        5,
-        0,
-        tableInstruction(CREATE),
-        failed,
-        tableInstruction(EXTEND, key(2), RECIPIENT));
-    fromBlocks.finished(5, Optional.empty());
-    new TableFile(directory, 1, fromBlocks).save();
-
-    var accounts = new TransactionAccounts();
-    for (boolean isFinalized : List.of(true, false)) {
-      var tables = load(directory);
-      assertEquals(
-          isFinalized ? Resolution.PENDING : Resolution.RESOLVED,
-          tables.resolve(transfer(), 6, isFinalized, accounts));
-      tables.fetch();
-      assertTrue(resolvesRecipient(tables));
-      if (!isFinalized) {
-        new TableFile(directory, 1, tables).save();
-      }
-    }
-    assertEquals(Resolution.RESOLVED, load(directory).resolve(transfer(), 6, true, accounts));
-    assertTrue(accounts.contains(RECIPIENT.bytes(), 0));
-  }
-
-  private static LookupTableResolver load(Path directory) throws IOException {
-    var tables =
-        new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(10, List.of(TABLE_CONTENT)));
-    new TableFile(directory, 1, tables).load();
-    return tables;
   }
 }

@@ -2,7 +2,6 @@ package org.vexor.serve.stream.table;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,11 +29,9 @@ final class TableFileFormatTest {
     new TableFile(directory, 1234, tables).load();
 
     Map<Pubkey, byte[]> loaded = tables.snapshot();
-    assertEquals(2, loaded.size());
-    assertArrayEquals(filled(32, 11), loaded.get(Pubkey.of(filled(32, 1))));
-    assertArrayEquals(filled(64, 12), loaded.get(Pubkey.of(filled(32, 2))));
-    assertEquals(version == 2, tables.finalizedTables().test(Pubkey.of(filled(32, 1))));
-    assertFalse(tables.finalizedTables().test(Pubkey.of(filled(32, 2))));
+    // Only the first table of version 2 is marked as finalized.
+    assertEquals(version == 2 ? 1 : 0, loaded.size());
+    assertArrayEquals(version == 2 ? filled(32, 11) : null, loaded.get(Pubkey.of(filled(32, 1))));
   }
 
   private static byte[] filled(int length, int value) {
