@@ -3,6 +3,7 @@ package org.vexor.runtime;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.finality.ChainLimits;
 import org.vexor.runtime.finality.ChainListener;
@@ -44,17 +45,22 @@ final class FinalityService extends ReportingService {
             node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
           }
         });
-    tracker.followUnverified(
-        ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
-        receiver::newestSlot,
+    Consumer<ChainEntry> reportUnverified =
         entry -> {
-          ledger.ifPresent(opened -> opened.unverified(entry.lastSlot()));
           node.subscriptions().unverifiedChain.forEach(consumer -> consumer.accept(entry));
           if (entry instanceof ChainEntry.Gap gap) {
             tracker.metrics().gap(gap);
             node.log().warn("without verified finality: " + gap.describe());
             listener.unverifiedGap(gap);
           }
+        };
+    tracker.followTower(receiver::newestSlot, reportUnverified);
+    tracker.followUnverified(
+        ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
+        receiver::newestSlot,
+        entry -> {
+          ledger.ifPresent(opened -> opened.unverified(entry.lastSlot()));
+          reportUnverified.accept(entry);
         });
     node.epochs().ifPresent(epochs -> epochs.compareWith(receiver::newestSlot));
     isEnabled = node.config.verifiesFinality();

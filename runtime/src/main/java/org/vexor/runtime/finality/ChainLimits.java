@@ -2,6 +2,7 @@ package org.vexor.runtime.finality;
 
 import java.time.Duration;
 import org.apiguardian.api.API;
+import org.vexor.turbine.store.ChainEntry;
 
 /// When the finalized chain reports a gap instead of waiting.
 ///
@@ -19,6 +20,11 @@ public record ChainLimits(boolean repairs, int backfillSlots, Duration timeout) 
   /// Requests no repair, and waits only for late turbine shreds.
   public static final ChainLimits WITHOUT_REPAIR =
       new ChainLimits(false, MAX_BACKFILL_SLOTS, Duration.ofSeconds(2));
+
+  /// The reason of a gap whose `timeout` has expired.
+  ChainEntry.Reason timeoutReason() {
+    return repairs ? ChainEntry.Reason.UNAVAILABLE : ChainEntry.Reason.REPAIR_DISABLED;
+  }
 
   /// How far the chain may fall behind the cluster; this bounds memory.
   int maxLagSlots() {

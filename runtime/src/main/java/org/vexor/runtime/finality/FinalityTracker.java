@@ -75,6 +75,8 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// Present until the verified chain starts, and again when the validator set becomes unavailable.
   private Optional<ClaimedChain> claims = Optional.empty();
 
+  private Optional<TowerGaps> towerGaps = Optional.empty();
+
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
   /// @param outputs are called in this order
   public FinalityTracker(
@@ -138,6 +140,14 @@ public final class FinalityTracker implements Agent, BlockListener {
     followUnverified(resumeAfter, head, output);
   }
 
+  /// Reports the blocks that are lost under Tower consensus. Call it before the agent runs.
+  ///
+  /// @param head the cluster's current slot according to turbine
+  /// @param output receives the gaps
+  public void followTower(LongSupplier head, Consumer<ChainEntry> output) {
+    towerGaps = Optional.of(new TowerGaps(limits, head, output, clockNs.getAsLong()));
+  }
+
   /// Sets the consumer of verified footer certificates.
   public void onVerified(Consumer<Finality> consumer) {
     onVerified = consumer;
@@ -146,18 +156,26 @@ public final class FinalityTracker implements Agent, BlockListener {
   @Override
   public void finished(BlockSummary block) {
     List<BlockComponent> components = block.content().components();
+    boolean hasMarker = components.stream().anyMatch(BlockComponent.Marker.class::isInstance);
+    long slot = block.slot();
+    if (block.chained()) {
+      long parent = block.parentSlot().orElse(-1);
+      submit(
+          () ->
+              towerGaps.ifPresent(
+                  gaps -> gaps.complete(slot, parent, !hasMarker, clockNs.getAsLong())));
+    }
     if (components.stream().allMatch(BlockComponent.Entries.class::isInstance)) {
       metrics.towerBlocks.increment();
       return;
     }
-    if (components.stream().noneMatch(BlockComponent.Marker.class::isInstance)
+    if (!hasMarker
         || block.blockId().isEmpty()
         || block.parentBlockId().isEmpty()
         || block.parentSlot().isEmpty()) {
       submit(metrics::unreadable);
       return;
     }
-    long slot = block.slot();
     var complete =
         new CompletedBlocks.Completed(
             new BlockRef(slot, block.blockId().get()),

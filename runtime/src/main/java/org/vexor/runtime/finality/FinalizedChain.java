@@ -26,7 +26,7 @@ final class FinalizedChain {
 
   /// Timeouts are paused once no new certificate has arrived for this long: the node itself may be
   /// offline, so missing responses do not show that peers lack a block.
-  private static final long OFFLINE_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
+  static final long OFFLINE_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
   /// More gaps than fit into the 512 slots behind the chain for which the TVU accepts shreds.
   private static final int MAX_RECENT_GAPS = 1_024;
@@ -211,9 +211,7 @@ final class FinalizedChain {
       gap(slot, ChainEntry.Reason.BACKFILL_LIMIT);
     } else if (onlineNs - missing.computeIfAbsent(slot, _ -> onlineNs)
         >= limits.timeout().toNanos()) {
-      gap(
-          slot,
-          limits.repairs() ? ChainEntry.Reason.UNAVAILABLE : ChainEntry.Reason.REPAIR_DISABLED);
+      gap(slot, limits.timeoutReason());
     } else {
       return false;
     }

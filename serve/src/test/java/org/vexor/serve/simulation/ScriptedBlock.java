@@ -132,6 +132,18 @@ record ScriptedBlock(
       return block(Hash.ZERO, entries, shredder.lastRoot(), transactions, false);
     }
 
+    /// Builds a block of Tower consensus, which has no markers.
+    ScriptedBlock buildTower() {
+      var shredder = new Shredder(new Ed25519Signer(leader)::sign, ScriptedChain.SHRED_VERSION);
+      shredder.startSlot(slot, parent.ref().slot(), parent.lastRoot().bytes());
+      var entries = new EntryChain(parent.lastEntry());
+      List<Transaction> transactions = firstBatch();
+      byte[] batch =
+          EntryBatches.serialize(List.of(entries.record(1, transactions), entries.tick(1)));
+      shredder.shred(batch, 0, batch.length, Integer.MAX_VALUE, true, output);
+      return block(Hash.of(shredder.lastRoot()), entries, shredder.lastRoot(), transactions, true);
+    }
+
     private ScriptedBlock block(
         Hash id, EntryChain entries, byte[] root, List<Transaction> transactions, boolean isValid) {
       return new ScriptedBlock(

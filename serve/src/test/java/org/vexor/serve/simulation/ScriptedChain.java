@@ -44,6 +44,7 @@ final class ScriptedChain {
 
   static final int SLOTS_PER_TABLE = 4;
   private static final Map<Integer, ScriptedChain> IRREGULAR_CHAINS = new ConcurrentHashMap<>();
+  private static final Map<Integer, ScriptedChain> TOWER_CHAINS = new ConcurrentHashMap<>();
   private static final JsonMapper JSON = new JsonMapper();
 
   /// The finalized chain.
@@ -55,6 +56,8 @@ final class ScriptedChain {
 
   private final Epochs epochs;
   private final List<Keypair> leaders = List.of(key(1), key(2), key(3));
+
+  private boolean isTower;
 
   private ScriptedChain(int slotsPerEpoch) {
     epochs = new Epochs(slotsPerEpoch, false);
@@ -94,6 +97,34 @@ final class ScriptedChain {
       }
     }
     chain.losingBlocks.put(LAST_SLOT + 2_000, chain.builder(LAST_SLOT + 2_000, 1).build());
+    return chain;
+  }
+
+  /// Returns a chain of Tower consensus with skipped slots, dead forks and a block that its leader
+  /// sends long before its slot. The first block of some forks reaches no node.
+  static ScriptedChain tower(int variant) {
+    return TOWER_CHAINS.computeIfAbsent(variant, ScriptedChain::buildTower);
+  }
+
+  private static ScriptedChain buildTower(int variant) {
+    var chain = new ScriptedChain(4_096);
+    chain.isTower = true;
+    var random = new SplittableRandom(variant);
+    for (long slot = FIRST_SLOT; slot <= LAST_SLOT; slot++) {
+      if (slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 16 && random.nextInt(20) == 0) {
+        boolean isFork = random.nextInt(3) > 0;
+        ScriptedBlock parent = chain.tip();
+        long firstSentSlot = slot + random.nextInt(2);
+        for (long end = slot + random.nextInt(1, 9); slot < end; slot++) {
+          parent = new ScriptedBlock.Builder(slot, 1, chain.leader(slot), parent).buildTower();
+          if (isFork && slot >= firstSentSlot) {
+            chain.losingBlocks.put(slot, parent);
+          }
+        }
+      }
+      chain.blocks.put(slot, chain.builder(slot, 0).buildTower());
+    }
+    chain.losingBlocks.put(LAST_SLOT + 2_000, chain.builder(LAST_SLOT + 2_000, 1).buildTower());
     return chain;
   }
 
@@ -202,7 +233,7 @@ final class ScriptedChain {
         switch (method) {
           case "getSlot" -> currentSlot;
           case "getEpochSchedule" -> Map.of("slotsPerEpoch", epochs.slotsPerEpoch());
-          case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
+          case "getAgGenesisCert" -> isTower ? JSON.nullNode() : Map.of("block", Map.of("slot", 0));
           case "getLeaderSchedule" ->
               LongStream.range(0, epochs.slotsPerEpoch())
                   .boxed()

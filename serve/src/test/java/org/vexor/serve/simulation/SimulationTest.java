@@ -35,6 +35,13 @@ final class SimulationTest {
     Simulation.run(seed, directory);
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void onTowerTheNodeReportsExactlyTheLostBlocks(long seed, @TempDir Path directory)
+      throws Exception {
+    TowerSimulation.run(seed, directory);
+  }
+
   @Test
   void aDeadForkInAnOutageDoesNotHideOlderBlocks(@TempDir Path directory) throws Exception {
     int variant = 4;

@@ -14,8 +14,9 @@ final class BlockOrder {
   /// parent is missing.
   private static final int MAX_SLOTS = 1_024;
 
-  /// The limit under Tower consensus, where no gap reports a parent that never arrives.
-  private static final int MAX_TOWER_SLOTS = 16;
+  /// The limit under Tower consensus, where nothing retracts the blocks of a dead fork. It exceeds
+  /// the number of blocks that normally pass until a lost parent is reported as a gap.
+  private static final int MAX_TOWER_SLOTS = 128;
 
   private record Held(long parent, Runnable send) {}
 

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.entries.internal.MissingAncestors;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Selects the next block for one consumer that replays stored blocks. The cursor first follows the
@@ -40,9 +41,6 @@ final class Cursor<S> {
   /// The maximum number of delivered, unfinalized blocks that are tracked. Beyond it, the oldest is
   /// settled.
   private static final int MAX_UNFINALIZED = 16_384;
-
-  /// How many slots before a missing block are examined for a fork.
-  private static final int MAX_FORK_SLOTS = 32;
 
   final Position<S> position;
   private final History history;
@@ -254,25 +252,11 @@ final class Cursor<S> {
   }
 
   /// Returns the step that reports the missing block of `lastSlot`, whose ancestors are unknown.
-  /// The gap begins after the preceding delivered block, or at the first of the recent slots that
-  /// only unfinalized blocks have skipped: those blocks may be on a dead fork. It is a single
-  /// range, so that a consumer that ends at it has been told everything and resumes after
-  /// `lastSlot`.
+  /// The gap is a single range, so that a consumer that ends at it has been told everything and
+  /// resumes after `lastSlot`.
   private Step missingUpTo(long lastSlot, boolean mayArrive) {
-    long holeSlot = firstUndeliveredSlotBefore(lastSlot);
-    for (long slot : delivered.subMap(holeSlot - MAX_FORK_SLOTS, holeSlot).keySet()) {
-      long skippedSlot = firstUndeliveredSlotBefore(slot);
-      if (skippedSlot < slot) {
-        return notStored(skippedSlot, lastSlot, mayArrive);
-      }
-    }
-    return notStored(holeSlot, lastSlot, mayArrive);
-  }
-
-  /// The slot after the last block that was delivered or settled before `slot`.
-  private long firstUndeliveredSlotBefore(long slot) {
-    Long previousSlot = delivered.lowerKey(slot);
-    return previousSlot == null ? nextSlot : previousSlot + 1;
+    long firstSlot = MissingAncestors.firstSlot(delivered.navigableKeySet(), nextSlot, lastSlot);
+    return notStored(firstSlot, lastSlot, mayArrive);
   }
 
   private static Step notStored(long first, long last, boolean mayArrive) {
