@@ -223,6 +223,23 @@ final class ArchitectureTest {
     assertEquals(Set.of(), violations, "outbound TCP must use org.vexor.base.net.Connector");
   }
 
+  /// `UserSwitch` only passes the variables on, and the examples use only the public API.
+  @Test
+  void variablesAreReadThroughEnvironment() {
+    assertEquals(
+        List.of(),
+        vexorClasses.stream()
+            .filter(
+                type ->
+                    !type.getName()
+                        .matches(".*\\.(Environment|UserSwitch|(testkit|examples)\\..*)"))
+            .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+            .filter(call -> call.getTarget().getFullName().startsWith("java.lang.System.getenv("))
+            .map(call -> call.getDescription())
+            .toList(),
+        "use org.vexor.base.text.Environment, which removes trailing line ends");
+  }
+
   /// The wall clock steps, so an interval that is measured with it can stall or expire at once.
   @Test
   void onlyListedClassesUseTheWallClock() {

@@ -274,7 +274,7 @@ public final class PostgresIndexer {
     properties.setProperty("options", "-c idle_in_transaction_session_timeout=60s");
     String password = System.getenv("PGPASSWORD");
     if (password != null) {
-      properties.setProperty("password", password);
+      properties.setProperty("password", password.replaceFirst("\\R+\\z", ""));
     }
     Connection database = DriverManager.getConnection(jdbcUrl, properties);
     database.setAutoCommit(false);
@@ -285,7 +285,7 @@ public final class PostgresIndexer {
     var headers = new Metadata();
     String token = System.getenv("X_TOKEN");
     if (token != null) {
-      headers.put(Metadata.Key.of("x-token", Metadata.ASCII_STRING_MARSHALLER), token);
+      headers.put(Metadata.Key.of("x-token", Metadata.ASCII_STRING_MARSHALLER), token.strip());
     }
     return Grpc.newChannelBuilderForAddress(
             node.getHost(),

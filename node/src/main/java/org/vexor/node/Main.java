@@ -10,6 +10,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
+import org.vexor.base.text.Environment;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.linux.internal.LibcMessages;
 import org.vexor.node.cli.StandardOutput;
@@ -76,7 +77,7 @@ public final class Main {
     // With the default of 16 KiB, a long RPC response changes threads four times as often.
     setIfAbsent("jdk.httpclient.bufsize", "65536");
     SystemTrust.install();
-    Connector.install(new OutboundRouter(System.getenv()));
+    Connector.install(new OutboundRouter(Environment.PROCESS));
     // systemd ends a start that hangs with SIGTERM, which otherwise is an orderly exit.
     FailedStarts.install(() -> hasFailed || Systemd.isStarting());
     int status = StandardOutput.execute(VexorCommand.commandLineFor(arguments), arguments);

@@ -11,7 +11,8 @@ import java.util.Map;
 /// @param home the value of `~`
 public record PathResolver(Path workingDirectory, String home) {
   /// The working directory and the home directory of this process.
-  public static final PathResolver PROCESS = new PathResolver(Path.of(""), homeOf(System.getenv()));
+  public static final PathResolver PROCESS =
+      new PathResolver(Path.of(""), homeOf(Environment.PROCESS));
 
   /// Returns `HOME` of `environment` if it is not empty, and the user's home directory otherwise.
   public static String homeOf(Map<String, String> environment) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.vexor.base.text.Environment;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.PathConverter;
@@ -64,7 +65,7 @@ public final class VexorCommand implements Callable<Integer> {
   /// Creates a command line with all commands and Vexor's error handlers. The caller executes it
   /// and exits with the result. The returned object is not thread-safe.
   public static CommandLine commandLine() {
-    return commandLine(COMMANDS, System.getenv());
+    return commandLine(COMMANDS, Environment.PROCESS);
   }
 
   /// Creates the command line for the main program. Unlike the one from [#commandLine()], it sets
@@ -72,9 +73,9 @@ public final class VexorCommand implements Callable<Integer> {
   /// only the command named by the first argument where possible, and none for `vexor --help`.
   public static CommandLine commandLineFor(String... arguments) {
     if (arguments.length == 1 && Set.of("--help", "-h").contains(arguments[0])) {
-      return commandLine(List.of(), System.getenv());
+      return commandLine(List.of(), Environment.PROCESS);
     }
-    return commandLine(commandsFor(arguments), System.getenv())
+    return commandLine(commandsFor(arguments), Environment.PROCESS)
         .withService(ServiceLayout.PACKAGED)
         .setExecutionStrategy(VexorCommand::executeAsMain);
   }
@@ -131,7 +132,7 @@ public final class VexorCommand implements Callable<Integer> {
         new ConfiguredCommandLine(
             new VexorCommand(),
             () -> configure(new CommandLine(new VexorCommand()), commands),
-            environment);
+            Environment.of(environment));
     var _ = configure(commandLine, commands);
     return commandLine;
   }

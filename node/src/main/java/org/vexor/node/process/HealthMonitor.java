@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.vexor.base.text.Environment;
 import org.vexor.base.text.Printable;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -70,7 +71,7 @@ public final class HealthMonitor {
   /// Schedules the monitoring of `sources` on the supervisor. Monitoring begins when the supervisor
   /// starts.
   public static void attach(MonitoringSources sources, Supervisor supervisor, NodeLog log) {
-    String watchdogMicros = System.getenv().getOrDefault("WATCHDOG_USEC", "");
+    String watchdogMicros = Environment.PROCESS.getOrDefault("WATCHDOG_USEC", "");
     Duration watchdogTimeout =
         Duration.of(
             watchdogMicros.matches("[0-9]{1,18}") ? Long.parseLong(watchdogMicros) : 0,

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.text.Environment;
 
 /// A security provider that adds the operating system's CA bundle, or the file named by
 /// `SSL_CERT_FILE`, to the JVM's default trust store. The Java runtime that ships with Vexor would
@@ -73,7 +74,7 @@ public final class SystemTrust extends Provider {
       } catch (GeneralSecurityException e) {
         throw new IOException("cannot read the JDK's trust store", e);
       }
-      Optional.ofNullable(System.getenv("SSL_CERT_FILE"))
+      Optional.ofNullable(Environment.PROCESS.get("SSL_CERT_FILE"))
           .filter(name -> !name.isEmpty())
           .map(Path::of)
           .or(() -> CA_BUNDLE_PATHS.stream().map(Path::of).filter(Files::isReadable).findFirst())

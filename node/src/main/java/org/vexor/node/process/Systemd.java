@@ -1,11 +1,12 @@
 package org.vexor.node.process;
 
 import java.util.function.Consumer;
+import org.vexor.base.text.Environment;
 import org.vexor.linux.process.NotifySocket;
 
 /// The connection to the service manager that started this process. Thread-safe.
 public final class Systemd {
-  private static final String PATH = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
+  private static final String PATH = Environment.PROCESS.getOrDefault("NOTIFY_SOCKET", "");
   private static final Consumer<String> SOCKET =
       PATH.isEmpty() ? _ -> {} : new NotifySocket(PATH).open();
 

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.vexor.base.text.Environment;
 import org.vexor.base.text.PathResolver;
 import org.vexor.gateway.config.SpellingHint;
 import org.vexor.gateway.config.TomlTable;
@@ -71,7 +72,7 @@ public final class Settings {
 
   /// Returns the environment variables with which `command` is executed.
   public static Map<String, String> environment(CommandSpec command) {
-    return holder(command).map(Holder::environment).orElseGet(System::getenv);
+    return holder(command).map(Holder::environment).orElse(Environment.PROCESS);
   }
 
   private enum Origin {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.text.Environment;
 import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.internal.ProcessGuard;
 import org.vexor.packet.xdp.internal.ResetGuard;
@@ -40,7 +41,8 @@ public final class FailedStarts implements ResetGuard {
   ///
   /// @param hasFailed whether the process exits because of a failure
   public static void install(BooleanSupplier hasFailed) {
-    String unitDirectory = System.getenv().getOrDefault("STATE_DIRECTORY", "").split(":", -1)[0];
+    String unitDirectory =
+        Environment.PROCESS.getOrDefault("STATE_DIRECTORY", "").split(":", -1)[0];
     var guard =
         new FailedStarts(
             unitDirectory.isEmpty()

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.text.Environment;
 
 /// The private directory of a user's status sockets, the Unix sockets that `vexor status` queries.
 /// By default, a process creates its socket there as `PID.sock`. The directory is `/run/vexor` for
@@ -30,7 +31,7 @@ final class StatusDirectory {
 
   /// The directory of this process's user.
   static StatusDirectory ofThisUser() {
-    return new StatusDirectory(locate(uid(), System.getenv(), Path.of("/")));
+    return new StatusDirectory(locate(uid(), Environment.PROCESS, Path.of("/")));
   }
 
   /// Returns the readable directories under `/tmp` and `/run/user` in which a process of this user

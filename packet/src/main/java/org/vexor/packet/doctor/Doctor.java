@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.text.Environment;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.Link;
@@ -76,7 +77,7 @@ public final class Doctor {
   public List<Finding> examineFor(
       Validator validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
-    String searchPath = System.getenv().getOrDefault("PATH", "");
+    String searchPath = Environment.PROCESS.getOrDefault("PATH", "");
     findings.add(new ProgramFinding(validator, searchPath).of(program));
     findings.addAll(new KernelFindings(environment).forValidatorClients());
     for (Link link : interfacesToCheck(selection)) {

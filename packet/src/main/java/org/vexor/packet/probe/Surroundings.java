@@ -2,6 +2,7 @@ package org.vexor.packet.probe;
 
 import java.util.Optional;
 import org.apiguardian.api.API;
+import org.vexor.base.text.Environment;
 import org.vexor.linux.host.HostFiles;
 
 /// The environment of this process (its privileges and the host's files), and a factory for the
@@ -22,7 +23,7 @@ public record Surroundings(
   /// Returns the environment of the current process, reading host files through `files`.
   public static Surroundings in(HostFiles files) {
     Privileges privileges = Privileges.here(files);
-    String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
+    String path = Optional.ofNullable(Environment.PROCESS.get("PATH")).orElse("");
     return new Surroundings(
         files, privileges, JavaLauncher.here(files), AsRoot.of(privileges.uid(), path));
   }
