@@ -1,5 +1,6 @@
 /// User input and output: [UserFile] and [TextLine] read files that users write, [PathResolver]
-/// converts their paths, and [Printable] escapes text for display. Internal.
+/// converts their paths, [Environment] holds their variables, and [Printable] and [Urls] format
+/// text for display. Internal.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.base.text;

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.vexor.base.text.Urls;
 import org.vexor.gateway.config.Choice;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.client.ClientOptions;
@@ -201,11 +202,7 @@ public record MasqueConfig(
   @Override
   public String toString() {
     return "MasqueConfig[enabled=%s, host=%s, port=%d, policy=%s]"
-        .formatted(
-            enabled,
-            host.map(name -> name.substring(name.lastIndexOf('@') + 1)).orElse(""),
-            port,
-            policy.word());
+        .formatted(enabled, host.map(Urls::redact).orElse(""), port, policy.word());
   }
 
   /// The echo server of the health check, if one is configured.

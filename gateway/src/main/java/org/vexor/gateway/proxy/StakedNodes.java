@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.base.internal.DiskThreads;
 import org.vexor.base.text.PathResolver;
+import org.vexor.base.text.Urls;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
@@ -56,21 +57,16 @@ public final class StakedNodes {
               .map(StakedNodes::line)
               .toList();
     } catch (ConfigException | IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new ConfigException("--stakes " + redactedSource() + ": " + e.getMessage(), e);
+      throw new ConfigException(
+          "--stakes " + Urls.redactUnlessPath(source) + ": " + e.getMessage(), e);
     }
     if (admitted.isEmpty()) {
       throw new ConfigException(
-          "--stakes " + redactedSource() + ": no node has the minimum stake; lower --min-stake");
+          "--stakes "
+              + Urls.redactUnlessPath(source)
+              + ": no node has the minimum stake; lower --min-stake");
     }
     return admitted;
-  }
-
-  private String redactedSource() {
-    try {
-      return source.contains("://") ? RpcUrl.parse(source).toString() : source;
-    } catch (IllegalArgumentException _) {
-      return "URL";
-    }
   }
 
   private Map<Pubkey, Long> stakes() throws IOException, ConfigException {
@@ -78,7 +74,8 @@ public final class StakedNodes {
       try {
         return StakesReader.read(PathResolver.PROCESS.resolve(source));
       } catch (IOException e) {
-        throw new ConfigException("cannot read " + source + ": " + FileFailure.reason(e), e);
+        throw new ConfigException(
+            "cannot read " + Urls.redactUnlessPath(source) + ": " + FileFailure.reason(e), e);
       }
     }
     try (var client = new RpcClient(List.of(RpcUrl.parse(source)), TIMEOUT)) {

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
+import org.vexor.base.text.Urls;
 
 /// The URI template of a proxy, such as
 /// `https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/`. Immutable.
@@ -123,7 +124,7 @@ public final class UriTemplate {
     }
     Matcher matcher = AUTHORITY.matcher(authority);
     if (!matcher.matches()) {
-      throw invalid(text, "'" + redact(authority) + "' is not HOST or HOST:PORT");
+      throw invalid(text, "'" + Urls.redact(authority) + "' is not HOST or HOST:PORT");
     }
     String portText = matcher.group("port");
     int port = portText == null || portText.isEmpty() ? HTTPS_PORT : Integer.parseInt(portText);
@@ -144,16 +145,11 @@ public final class UriTemplate {
     return NetUtil.isValidIpV6Address(host);
   }
 
-  /// Masks user information, which may contain a password.
-  private static String redact(String text) {
-    return text.replaceFirst("^((?i)https://)?.*@", "$1***@");
-  }
-
   /// Creates the exception for an invalid template, with any password masked.
   static IllegalArgumentException invalid(String text, String reason) {
     return new IllegalArgumentException(
         "'"
-            + redact(text)
+            + Urls.redact(text)
             + "' is not a valid proxy URI template: "
             + reason
             + "; use https://HOST:PORT or https://HOST:PORT/PATH/{target_host}/{target_port}/");

@@ -1,11 +1,9 @@
 package org.vexor.node.settings;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.base.text.Urls;
 
 /// Redacts the secrets in text that quotes the user's input, such as a key that was given instead
 /// of its file. Secrets are recognized by their syntax, so a bare password or seed is not.
@@ -28,24 +26,24 @@ public final class Secrets {
               "(?:\\[%1$s*+)?(?<!\\d)\\d{1,3}(?:%1$s++\\d{1,3}\\b){31,}+(?:%1$s*+])?"
                   .formatted(SEPARATOR)));
 
-  /// A URL up to any trailing punctuation. It has only one slash if it was converted to a path.
+  /// A URL up to any trailing punctuation, except that of a shred source. It has only one slash if
+  /// it was converted to a path, and is recognized by `USER:PASSWORD@`, `HOST:PORT/` or a query if
+  /// it has no scheme.
   private static final Pattern URL =
-      Pattern.compile("(?i)\\b(https?|wss?|nats|tls|grpcs?|socks5h?)://?+(\\S*[^\\s'\",;:)])");
-
-  /// The credentials and the API key of an address with another scheme, or with none.
-  private static final Pattern CREDENTIALS =
       Pattern.compile(
-          "(?<![\\w.-])[\\w.-]++:(?!/|PASSWORD@)[^\\s']+(?=@)"
-              + "|(?<=[?&][\\w-]{0,16}(?i:key|token)=)\\w[^\\s'&:;]*");
+          "(?i)(?:\\b(?!udp:|shredstream:|file:)(?<scheme>[a-z][a-z0-9]*+(?=://)|https?|wss?|nats|tls)://?+"
+              + "|(?<![^\\s'\"=(])(?!\\S*://)(?=[\\w.-]++:[^\\s']+@|[^\\s']*@[\\w.-]++:\\d|[\\w.-]++(?::\\d++/|[^\\s']*\\?[\\w-]++=)))"
+              + "(?<rest>\\S*[^\\s'\",;:)])");
+
+  /// A placeholder in a message that shows the syntax of a URL.
+  private static final Pattern SYNTAX_HINT = Pattern.compile("(?:^|[@\\]])HOST\\b");
 
   private Secrets() {}
 
-  /// Redacts the keys in a message, and the credentials and API keys of its URLs.
+  /// Redacts the keys in a message, and all but the scheme, host and port of its URLs.
   public static String redact(String message) {
-    String text =
-        URL.matcher(redactKeys(message))
-            .replaceAll(url -> Matcher.quoteReplacement(redactMatch(url)));
-    return CREDENTIALS.matcher(text).replaceAll("***");
+    return URL.matcher(redactKeys(message))
+        .replaceAll(url -> Matcher.quoteReplacement(redactMatch(url)));
   }
 
   /// Replaces each keypair or PEM key with [#KEY_MARKER].
@@ -53,36 +51,10 @@ public final class Secrets {
     return KEY.matcher(text).replaceAll(KEY_MARKER);
   }
 
-  /// Redacts an option's value. A URL keeps only its scheme, host and port.
-  static String redactValue(String value) {
-    return redactKeys(value)
-        .replaceFirst("^(.*?://)[^?#]*@", "$1***@")
-        .replaceFirst("^[^/]*:[^/]*@", "***@")
-        .replaceFirst("(://[^/?#]*)[/?#].+", "$1/***")
-        .replaceFirst("\\?.+", "?***");
-  }
-
   private static String redactMatch(MatchResult match) {
-    String url = match.group(1) + "://" + match.group(2);
-    boolean isSyntaxHint = url.matches(".*[/@\\]]HOST\\b.*");
-    // Variables of a URI template are not secret, and neither are parameters that they fill.
-    String literal = url.replaceAll("([?&]\\w+=)?\\{[\\w?&,]*}", "");
-    // RpcUrl also omits an empty port.
-    return isSyntaxHint || redactUrl(literal).replace(":/", "/").equals(literal.replace(":/", "/"))
-        ? match.group()
-        : redactUrl(url);
-  }
-
-  private static String redactUrl(String url) {
-    if (url.contains("@")) {
-      // The password may contain delimiters that are not percent-encoded.
-      return redactValue(url.replaceFirst("://.*@", "://***@"));
-    }
-    try {
-      var parsed = new URI(url);
-      return parsed.getHost() == null ? redactValue(url) : RpcUrl.redact(parsed);
-    } catch (URISyntaxException _) {
-      return redactValue(url);
-    }
+    String rest = match.group("rest");
+    String url = match.group("scheme") == null ? rest : match.group("scheme") + "://" + rest;
+    String redacted = Urls.redact(url);
+    return redacted.equals(url) || SYNTAX_HINT.matcher(rest).find() ? match.group() : redacted;
   }
 }

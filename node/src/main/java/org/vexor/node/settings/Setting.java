@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.vexor.base.text.PathResolver;
+import org.vexor.base.text.Urls;
 import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.runtime.status.ConfigException;
@@ -109,10 +110,12 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   }
 
   private String redactAddress(String value) {
-    boolean lacksScheme =
-        option.longestName().matches("--(rpc|ws|nats|report-to)") && !value.contains("://");
-    String redacted = Secrets.redactValue(value);
-    return lacksScheme ? redacted.replaceFirst("/.+", "/***") : redacted;
+    String text = Secrets.redactKeys(value);
+    // A shred source has no secret part.
+    if (!option.paramLabel().contains("URL") || option.longestName().equals("--source")) {
+      return Secrets.redact(text);
+    }
+    return option.paramLabel().contains("FILE") ? Urls.redactUnlessPath(text) : Urls.redact(text);
   }
 
   private boolean isSecret(String value) {

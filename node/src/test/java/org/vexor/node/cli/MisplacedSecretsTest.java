@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.settings.Secrets;
@@ -36,6 +38,10 @@ final class MisplacedSecretsTest {
           "rpc.invalid:1/?api-key=a213",
           "https://rpc.invalid/?api-key=a213",
           "wss://rpc.invalid/v2/" + "a213".repeat(8),
+          "https://rpc.invalid/a213",
+          "rpc.invalid:1/a213",
+          "a213@nats.invalid:1",
+          "opentls://a213@nats.invalid",
           "nats://user:213#213@nats.invalid");
 
   @ParameterizedTest
@@ -122,20 +128,47 @@ final class MisplacedSecretsTest {
     assertHidden(CliRun.of(Map.of("VEXOR_AGGREGATE_TOKEN", "a213"), "config", "show", "aggregate"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "run | nats | a213@h:1 | ***@h:1",
+        "run | nats | a213@h:1,u:a213@i:2,tls://a213@j | ***@h:1,***@i:2,tls://***@j",
+        "run | nats | nats://u:a213,a213@h | nats://***@h",
+        "run | rpc | https://h/?k=a213,a213 | https://h/***",
+        "run | rpc | https://h/?k=a213@a213 | https://***",
+        "run | report_to | h?a213 | h/***",
+        "run | source | udp://239.0.0.1:1?interface=a | udp://239.0.0.1:1?interface=a",
+        "proxy | upstream | a213@h:1/a213 | ***@h:1/***",
+        "proxy | stakes | rpc.invalid/a213 | rpc.invalid/***",
+        "proxy | stakes | /etc/stakes.csv | /etc/stakes.csv"
+      })
+  void configShowPrintsOnlySchemeHostAndPort(
+      String command, String key, String value, String shown) {
+    String variable = ("VEXOR_" + command + "_" + key).toUpperCase(Locale.ROOT);
+    String out = CliRun.of(Map.of(variable, value), "config", "show", command).out();
+    assertTrue(out.contains(key + " = " + shown + "   ("), out);
+  }
+
+  @Test
+  void aTrailingLineEndIsNotPartOfAVariable() {
+    String out = CliRun.of(Map.of("VEXOR_RUN_LEDGER", "a \r\n"), "config", "show", "run").out();
+    assertTrue(out.contains("ledger = a    (VEXOR_RUN_LEDGER)"), out);
+  }
+
   @Test
   void otherTextIsKept() {
     for (String message :
         List.of(
             "sent/" + BASE58 + ".b64: no such file",
             "Vote111111111111111111111111111111111111111 has no stake",
-            "http://127.0.0.1:8899/v2?api-key=...: connection refused",
+            "http://127.0.0.1:8899/***: connection refused",
             "use http://[NAME:PASSWORD@]HOST:PORT or https://HOST[:PORT]",
             "'https:/proxy.invalid:1' is not valid",
-            "'https://https:/proxy.invalid:1' is not valid",
             "udp://GROUP:PORT?interface=NAME",
-            "'https://proxy.invalid/masque?h={target_host}&p={port}' is not valid",
+            "--cut-off 1@5: conf.d/a.toml allows 10.0.0.0/8",
             "--ca requires an https:// URL",
-            "'https://proxy.invalid/udp/{target_host}/' lacks {target_port}")) {
+            "'https://proxy.invalid/***' lacks {target_port}")) {
       assertEquals(message, Secrets.redact(message));
     }
   }

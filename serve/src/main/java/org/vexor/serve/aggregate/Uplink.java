@@ -18,6 +18,7 @@ import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.base.net.Target;
 import org.vexor.base.net.WebSocketServer;
+import org.vexor.base.text.Urls;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -99,7 +100,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     /// Omits the token.
     @Override
     public String toString() {
-      return name + " to " + aggregator;
+      return name + " to " + Urls.redact(aggregator.toString());
     }
 
     private URI address() {

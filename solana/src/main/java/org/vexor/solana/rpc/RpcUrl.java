@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.vexor.base.net.Target;
 import org.vexor.base.net.WebSocketServer;
+import org.vexor.base.text.Urls;
 
 /// The URL of a JSON-RPC endpoint. It may contain API keys: [#toString] redacts them and is safe to
 /// log, while [#uri] and [#authorization] are only for requests.
@@ -32,10 +32,6 @@ public final class RpcUrl {
 
   /// The endpoint under mainnet's newer name (solana.com/docs/references/clusters).
   private static final String MAINNET_FALLBACK = "https://api.mainnet.solana.com";
-
-  /// Path segments of this length are treated as keys. Names such as `v2` and `solana-mainnet` are
-  /// shorter.
-  private static final int MIN_KEY_LENGTH = 16;
 
   private static final int MIN_SECRET_LENGTH = 4;
   private static final String REDACTED = "...";
@@ -158,9 +154,7 @@ public final class RpcUrl {
   String redact(String text) {
     List<String> secrets = new ArrayList<>();
     for (String path : Arrays.asList(uri.getRawPath(), uri.getPath())) {
-      Arrays.stream(Objects.toString(path, "").split("/", -1))
-          .filter(RpcUrl::isKey)
-          .forEach(secrets::add);
+      secrets.addAll(List.of(Objects.toString(path, "").split("/", -1)));
     }
     for (String query : Arrays.asList(uri.getRawQuery(), uri.getQuery())) {
       for (String part : Objects.toString(query, "").split("&", -1)) {
@@ -219,36 +213,18 @@ public final class RpcUrl {
         parsed.uri, parsed.toString(), parsed.authorization, parsed::redact, () -> {});
   }
 
-  /// Formats a URL for display, without user, password, query values, and path segments that may be
-  /// keys.
+  /// Formats a URL for display, with only its scheme, host and port.
   public static String redact(URI url) {
     if (url.getHost() == null) {
       return url.getScheme() == null ? REDACTED : url.getScheme() + ":" + REDACTED;
     }
-    String path =
-        url.getRawPath() == null
-            ? ""
-            : Arrays.stream(url.getRawPath().split("/", -1))
-                .map(part -> isKey(part) ? REDACTED : part)
-                .collect(Collectors.joining("/"));
-    String query =
-        url.getRawQuery() == null
-            ? ""
-            : Arrays.stream(url.getRawQuery().split("&", -1))
-                .map(part -> part.contains("=") ? part.substring(0, part.indexOf('=') + 1) : "")
-                .map(name -> name + REDACTED)
-                .collect(Collectors.joining("&", "?", ""));
-    return url.getScheme() + "://" + url.getHost() + port(url) + path + query;
+    return Urls.redact(url.toString());
   }
 
   /// @deprecated use [#redact]
   @Deprecated(since = "0.3.0")
   public static String shown(URI url) {
     return redact(url);
-  }
-
-  private static boolean isKey(String part) {
-    return part.length() >= MIN_KEY_LENGTH;
   }
 
   /// Returns the URL without secrets.

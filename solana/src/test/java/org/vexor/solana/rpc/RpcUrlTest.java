@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RpcUrlTest {
   @ParameterizedTest
   @CsvSource({
-    "https://rpc.example.com/?api-key=SECRET, https://rpc.example.com/?api-key=...",
-    "https://rpc.example.com/?SECRET&a=SECRET, https://rpc.example.com/?...&a=...",
-    "https://x.example.com/v2/SECRETaaaa0123456789, https://x.example.com/v2/...",
-    "https://me:SECRET@rpc.example.com:8899/x, https://rpc.example.com:8899/x",
+    "https://rpc.example.com/?api-key=SECRET, https://rpc.example.com/***",
+    "https://rpc.example.com/?SECRET&a=SECRET, https://rpc.example.com/***",
+    "https://x.example.com/v2/SECRETaaaa0123456789, https://x.example.com/***",
+    "https://me:SECRET@rpc.example.com:8899/x, https://rpc.example.com:8899/***",
     "http://127.0.0.1:8899, http://127.0.0.1:8899",
     "'http://[::1]:8899/', 'http://[::1]:8899/'"
   })
@@ -79,7 +79,7 @@ final class RpcUrlTest {
     assertEquals(rpc.uri(), both.uri());
     assertEquals("wss://other.example/ws?key=SECRET", server.url().toString());
     assertEquals(Optional.of("Basic YTpi"), server.authorization());
-    assertEquals("wss://other.example/ws?key=...", server.toString());
+    assertEquals("wss://other.example/***", server.toString());
     assertEquals("bad key ...", server.redactor().apply("bad key SECRET"));
   }
 
@@ -90,6 +90,11 @@ final class RpcUrlTest {
         assertThrows(
             IllegalArgumentException.class, () -> RpcUrl.parse("h:1").withWebSocket(given));
     assertFalse(String.valueOf(e.getMessage()).contains("SECRET"), e.getMessage());
+  }
+
+  @Test
+  void removesAShortKeyInThePathFromAResponse() {
+    assertEquals("no route /...", RpcUrl.parse("https://h/SECRET").redact("no route /SECRET"));
   }
 
   @Test

@@ -80,7 +80,7 @@ final class WebSocketFailoverTest {
     }
 
     String shown() {
-      return "ws://" + address + "/ws?key=...";
+      return "ws://" + address + "/***";
     }
   }
 
