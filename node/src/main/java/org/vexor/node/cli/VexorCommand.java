@@ -9,12 +9,14 @@ import org.vexor.base.text.Environment;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.PathConverter;
+import org.vexor.node.cli.common.RequiredProxy;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.doctor.RunOnlyOptions;
 import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.ServiceLayout;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -98,6 +100,21 @@ public final class VexorCommand implements Callable<Integer> {
     } catch (UserException | InterruptedException e) {
       throw new CommandLine.ExecutionException(command.commandLine(), "cannot start", e);
     }
+    return execute(parseResult);
+  }
+
+  /// Runs the parsed command, unless it would bypass a required proxy.
+  private static int execute(ParseResult parseResult) {
+    Integer helpExitCode = CommandLine.executeHelpRequest(parseResult);
+    if (helpExitCode != null) {
+      return helpExitCode;
+    }
+    CommandLine command = parseResult.asCommandLineList().getLast();
+    try {
+      RequiredProxy.enforce(command.getCommandSpec());
+    } catch (UserException | ConfigException e) {
+      throw new CommandLine.ExecutionException(command, "cannot start", e);
+    }
     return new CommandLine.RunLast().execute(parseResult);
   }
 
@@ -156,6 +173,7 @@ public final class VexorCommand implements Callable<Integer> {
     }
     return rootCommandLine
         .registerConverter(Path.class, new PathConverter())
+        .setExecutionStrategy(VexorCommand::execute)
         .setUsageHelpAutoWidth(true)
         .setHelpSectionKeys(List.of("page"))
         .setHelpSectionMap(

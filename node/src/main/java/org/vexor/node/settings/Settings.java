@@ -353,6 +353,9 @@ public final class Settings {
       Setting setting = entry.setting();
       if (OptionTable.isProxyShorthand(setting.option())) {
         String url = setting.values().getLast();
+        if (!values.keys().contains("policy")) {
+          values = values.with("policy", MasqueConfig.Policy.REQUIRE.word(), setting.source());
+        }
         values =
             values
                 .with("enabled", true, setting.source())

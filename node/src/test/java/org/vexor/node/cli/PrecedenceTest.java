@@ -95,8 +95,8 @@ final class PrecedenceTest {
       textBlock =
           """
           --enable-masque       | enabled=true   | enabled=false
-          --proxy=a:1           | enabled=true;proxy_host='https://a:1' | proxy_host='b';proxy_port=2
-          --proxy=https://a     | enabled=true;proxy_host='https://a'   | enabled=false;proxy_port=2
+          --proxy=a:1           | enabled=true;proxy_host='https://a:1';policy='require' | proxy_host='b';proxy_port=2
+          --proxy=https://a     | enabled=true;proxy_host='https://a';policy='race' | enabled=false;proxy_port=2;policy='race'
           --masque-proxy-host=a | proxy_host='a' | proxy_host='b'
           --masque-proxy-port=1 | proxy_port=1   | proxy_port=2
           --masque-ca=/a        | ca='/a'        | ca='/b'

@@ -25,13 +25,12 @@ import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The MASQUE client options. Each option other than `--config` overrides the corresponding key in
 /// the `[masque]` table of the configuration file; `--proxy` overrides `enabled`, `proxy_host` and
-/// `proxy_port`.
+/// `proxy_port`, and makes `require` the default policy.
 ///
 /// The started client is a [ProxyUse], and a [ProxyVerdict] is the result of its latest health
 /// check of the proxy.
@@ -49,7 +48,7 @@ public final class MasqueOptions implements Validated {
       names = "--proxy",
       paramLabel = "URL",
       description =
-          "Use this MASQUE proxy according to --masque-policy: https://HOST:PORT or HOST:PORT")
+          "Send all traffic through this MASQUE proxy, unless --masque-policy is set: https://HOST:PORT or HOST:PORT")
   private @Nullable String proxyUrl;
 
   @Option(
@@ -97,7 +96,7 @@ public final class MasqueOptions implements Validated {
       names = "--masque-policy",
       paramLabel = "direct|race|require",
       description =
-          "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths) or require (always) (default: direct)")
+          "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths) or require (always) (default: require with --proxy, otherwise direct)")
   private @Nullable String policy;
 
   @Option(
@@ -144,7 +143,6 @@ public final class MasqueOptions implements Validated {
   /// @throws UserException if a setting is invalid, the client cannot start, or a required proxy is
   ///   unavailable
   public Outbound open(PrintWriter messages) throws UserException {
-    requireNoBypass();
     printWarnings(messages);
     Optional<MasqueConfig> enabledConfig = enabledConfig();
     if (enabledConfig.isEmpty()) {
@@ -191,28 +189,12 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Checks that no option of the command would send traffic around a proxy that is required by
-  /// `--masque-policy require`.
-  ///
-  /// @throws UserException if such an option is set
+  /// Applies [RequiredProxy] to this command.
   public void requireNoBypass() throws UserException {
-    if (!isProxyRequired()) {
-      return;
-    }
-    // Only `vexor run` can send its gossip traffic through the proxy.
-    if (!command.name().equals("run") && !optionValues("--entrypoint").isEmpty()) {
-      requireDirectGossipAllowed("--entrypoint");
-    }
-    if (!optionValues("--forward").stream().allMatch(Target::isLoopbackAuthority)) {
-      throw bypassError("--forward", "forward only to loopback");
-    }
-    if (!optionValues("--report-proxy").stream()
-        // Remove the scheme and the credentials, which leaves HOST:PORT.
-        .map(url -> url.replaceFirst(".*[@/](?=.)", ""))
-        .allMatch(Target::isLoopbackAuthority)) {
-      throw bypassError(
-          "--report-proxy",
-          "remove it, and set HTTPS_PROXY if the MASQUE proxy is behind an HTTP proxy");
+    try {
+      RequiredProxy.check(command);
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -222,22 +204,13 @@ public final class MasqueOptions implements Validated {
   /// @throws UserException if the proxy is required
   public void requireDirectGossipAllowed(String cause) throws UserException {
     if (isProxyRequired()) {
-      throw bypassError(cause, "use --rpc, or send through the --rpc-bind port of 'vexor run'");
+      throw RequiredProxy.error(
+          command, cause, "use --rpc, send through the --rpc-bind port of 'vexor run', or ");
     }
   }
 
   private boolean isProxyRequired() throws UserException {
     return enabledConfig().filter(MasqueConfig::isRequired).isPresent();
-  }
-
-  private List<String> optionValues(String option) {
-    OptionSpec optionSpec = command.findOption(option);
-    return optionSpec == null ? List.of() : optionSpec.stringValues();
-  }
-
-  private static UserException bypassError(String option, String fix) {
-    return new UserException(
-        option + " would bypass the proxy, which --masque-policy require forbids; " + fix);
   }
 
   /// Prints a warning if MASQUE settings are present but have no effect.

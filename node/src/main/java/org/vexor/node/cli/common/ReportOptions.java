@@ -57,9 +57,6 @@ public final class ReportOptions implements OptionEffects.Conditional {
         "--report-as",
         "--report-token",
         "--report-proxy");
-    if (aggregatorUrl != null) {
-      effects.warnIfRequiredProxyIsBypassed();
-    }
   }
 
   /// Starts reporting if `--report-to` is set. The caller closes the returned [Uplink], the

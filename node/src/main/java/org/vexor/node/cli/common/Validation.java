@@ -29,6 +29,7 @@ public record Validation(List<Object> values, List<String> warnings) {
         throw new UserException(
             ParseErrorMessages.simplify(String.valueOf(parsed.errors().getFirst().getMessage())));
       }
+      RequiredProxy.check(command);
       var values = new ArrayList<Object>();
       validate(command, values);
       new OutputPaths(command).requireFile("--log");

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "Runs until Ctrl-C or SIGTERM, or for --seconds, then prints its counters."
     },
     mixinStandardHelpOptions = true)
-final class GossipServeCommand implements Callable<Integer>, OptionEffects.Conditional {
+final class GossipServeCommand implements Callable<Integer> {
   private static final long POLL_INTERVAL_NS = 100_000_000;
 
   @Option(
@@ -78,11 +78,6 @@ final class GossipServeCommand implements Callable<Integer>, OptionEffects.Condi
   @Spec private CommandSpec spec;
 
   GossipServeCommand() {}
-
-  @Override
-  public void checkEffects(OptionEffects effects) {
-    effects.warnIfRequiredProxyIsBypassed();
-  }
 
   @Override
   public Integer call() throws UserException {

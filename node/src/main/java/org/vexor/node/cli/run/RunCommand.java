@@ -165,7 +165,6 @@ public final class RunCommand
   /// Validates the options, and returns the configuration that they describe. Writes no file and
   /// leaves no port open.
   private NodeConfig.Builder configure() throws UserException, ConfigException {
-    masqueOptions.requireNoBypass();
     var _ = httpOptions.validate();
     Selection tvu = nodeOptions.tvu();
     ClusterConfig cluster = nodeOptions.clusterConfig(tvu.bind());

@@ -78,7 +78,6 @@ final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditiona
   @Override
   public void checkEffects(OptionEffects effects) {
     effects.warnUnless(shuffle || lossFraction != 0, "without --loss or --shuffle", "--seed");
-    effects.warnIfRequiredProxyIsBypassed();
   }
 
   @Override

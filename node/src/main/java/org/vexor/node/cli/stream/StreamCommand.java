@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Target;
+import org.vexor.base.text.Urls;
 import org.vexor.node.cli.common.InputFile;
-import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.ReportOptions;
 import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
@@ -43,7 +43,6 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.rpc.RpcUrl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -60,8 +59,7 @@ import picocli.CommandLine.Spec;
       "Works with 'vexor run --grpc' and any other server that implements the Yellowstone gRPC method SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
     },
     mixinStandardHelpOptions = true)
-public final class StreamCommand
-    implements Callable<Integer>, OptionEffects.Conditional, Validated {
+public final class StreamCommand implements Callable<Integer>, Validated {
   private static final int HTTPS_PORT = 443;
 
   /// How long to wait for a node that is still starting.
@@ -107,17 +105,11 @@ public final class StreamCommand
   StreamCommand() {}
 
   @Override
-  public void checkEffects(OptionEffects effects) {
-    effects.warnIfRequiredProxyIsBypassed();
-  }
-
-  @Override
   public Integer call() throws UserException, InterruptedException {
-    OptionEffects.report(spec);
     SubscribeDeshredRequest request = buildRequest();
     Supplier<GrpcClient> clients = clients();
     Status finalStatus = subscribe(clients, request);
-    String server = RpcUrl.redact(URI.create(url));
+    String server = Urls.redact(url);
     if (isUnreachable(finalStatus)) {
       spec.commandLine()
           .getErr()

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
@@ -65,24 +67,80 @@ final class CommandPrivacyTest {
     INVALID_URLS.forEach(CommandPrivacyTest::assertStreamOmitsCredentials);
   }
 
-  /// Each command fails after its warning, because an argument is invalid.
+  private static void assertRefused(String cause, Map<String, String> environment, String command) {
+    CliRun run = CliRun.of(environment, command.split(" ", -1));
+    assertEquals(2, run.exitCode(), run::toString);
+    assertTrue(run.err().replace("'", "").contains(cause + " would bypass"), run::toString);
+  }
+
+  private static void assertNotRefused(Map<String, String> environment, String command) {
+    CliRun run = CliRun.of(environment, command.split(" ", -1));
+    assertFalse(run.err().isEmpty() || run.err().contains("bypass"), run::toString);
+  }
+
+  private Path write(String text) throws IOException {
+    return Files.writeString(directory.resolve("a.toml"), text);
+  }
+
+  /// Each command has an invalid argument, so that it sends nothing if it is not refused.
+  @ParameterizedTest
+  @CsvSource({
+    "vexor spy, spy",
+    "vexor gossip serve, gossip serve --listen=a --shred-version=0",
+    "vexor stream, stream ftp://remote.invalid/@localhost",
+    "vexor shreds replay, shreds replay absent --to=a",
+    "vexor perf send, perf send a --size=0",
+    "vexor proxy, proxy",
+    "--report-to to another host, localnet --nodes=0 --report-to=a",
+    "--forward to another host, run --forward=a",
+    "--report-proxy to another host, run --report-to=a --report-proxy=a"
+  })
+  void refusesToBypassARequiredProxy(String cause, String command) throws IOException {
+    String config = " --config=" + write("[masque]\npolicy = 'require'\n");
+    assertRefused(cause, Map.of(), command + config);
+    assertRefused(cause, Map.of("VEXOR_MASQUE_POLICY", "require\n"), command);
+    assertNotRefused(Map.of("VEXOR_MASQUE_POLICY", "direct"), command + config);
+  }
+
   @Test
-  void warnsOfBypassingARequiredProxy() throws IOException {
-    Path file = Files.writeString(directory.resolve("a.toml"), "[masque]\npolicy = \"require\"\n");
-    for (String command :
-        List.of(
-            "spy",
-            "gossip serve --listen=a --shred-version=0",
-            "stream a",
-            "shreds replay absent --to=a",
-            "localnet --nodes=1 --report-to=a")) {
-      String err = CliRun.of(Map.of(), (command + " --config=" + file).split(" ", -1)).err();
-      assertTrue(err.contains("bypasses that proxy"), command + ": " + err);
-    }
-    String variable = "VEXOR_MASQUE_POLICY";
-    assertTrue(CliRun.of(Map.of(variable, "require"), "spy").err().contains("bypasses"));
-    assertFalse(
-        CliRun.of(Map.of(variable, "race"), "spy", "--config=" + file).err().contains("bypasses"));
+  void aRequiredProxyAllowsLoopback() {
+    var environment = Map.of("VEXOR_MASQUE_POLICY", "require");
+    assertNotRefused(environment, "stream ftp://127.0.0.1:1");
+    assertNotRefused(environment, "shreds replay absent --to=localhost:1");
+    assertNotRefused(environment, "localnet --nodes=0 --report-to=http://[::1]:1/");
+  }
+
+  @Test
+  void theProxyOptionIsRequiredUnlessAPolicyIsSet() throws IOException {
+    String run = "run --forward=a --masque-proxy-host=127.0.0.1";
+    assertRefused("--forward to another host", Map.of(), run + " --proxy=127.0.0.1:1");
+    assertNotRefused(Map.of(), run + " --enable-masque");
+    assertNotRefused(Map.of(), run + " --proxy=127.0.0.1:1 --masque-policy=race");
+    assertNotRefused(
+        Map.of(), run + " --proxy=127.0.0.1:1 --config=" + write("[masque]\npolicy = 'direct'\n"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--ip-pool, ip_pool = ['10.99.0.0/24']",
+    "--bound-udp, bound_udp = ['127.0.0.1']",
+    "--stakes with the URL of another host, stakes = 'http://a_b'",
+    "--report-to to another host, report_to = 'http://a_b'"
+  })
+  void refusesToBypassAnUpstreamProxy(String cause, String setting) throws IOException {
+    String upstream = "--upstream=https://127.0.0.1:1";
+    assertRefused(
+        cause, Map.of(), "proxy " + upstream + " --config=" + write("[proxy]\n" + setting));
+    Path file = write("[proxy]\nupstream = 'https://127.0.0.1:1'\n" + setting);
+    assertRefused("", Map.of(), "config check " + file);
+  }
+
+  @Test
+  void configCheckReportsACommandThatWouldBeRefused() throws IOException {
+    Path file =
+        write(
+            "[masque]\nenabled = true\nproxy_host = 'localhost'\npolicy = 'require'\n[spy]\nseconds = 1");
+    assertRefused("vexor spy", Map.of(), "config check " + file);
   }
 
   @Test
