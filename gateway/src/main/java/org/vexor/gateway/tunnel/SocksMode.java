@@ -29,7 +29,7 @@ public final class SocksMode implements TunnelMode {
             limits,
             login,
             events);
-    events.onListening(listener.address(), "by SOCKS5");
+    events.onListening(listener.address(), "to any target over SOCKS5");
   }
 
   @Override

@@ -47,6 +47,19 @@ final class TunnelCommandTest {
   }
 
   @Test
+  void socksNamesItsAddressAndItsProxy() {
+    CliRun run =
+        CliRun.of(
+            "tunnel",
+            "socks",
+            "--proxy=127.0.0.1:9",
+            "--listen=127.0.0.1:0",
+            "--status-socket=none",
+            "--seconds=1");
+    assertTrue(run.out().contains(" leads to any target over SOCKS5 by 127.0.0.1:9"), run.out());
+  }
+
+  @Test
   void aMissingListenAddressEndsWithStatusOneAfterTheDuration() {
     CliRun run =
         CliRun.of(
