@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/// An nftables table that lives as long as this process. From Linux 5.12 it is owned by an `nft -i`
-/// child, which exits when its input closes, even after `kill -9`, and no other program can change
-/// it. Not thread-safe.
+/// An nftables table that, unless it is persistent, lives as long as this process. From Linux 5.12
+/// it is owned by an `nft -i` child, which exits when its input closes, even after `kill -9`, and
+/// no other program can change it. Not thread-safe.
 public final class NftTable implements HostState.Setting {
   private static final System.Logger LOG = System.getLogger(NftTable.class.getName());
   private static final long EXIT_TIMEOUT_SECONDS = 5;
@@ -26,12 +26,18 @@ public final class NftTable implements HostState.Setting {
 
   private final HostState host;
   private final String name;
-  private final boolean needsOwner;
+  private final Lifetime lifetime;
   private List<String> rules;
   private volatile Optional<Process> owner = Optional.empty();
 
   /// Without an owner, the rules as `nft` listed them after their creation.
   private String listing = "";
+
+  private enum Lifetime {
+    OWNED,
+    OWNED_IF_POSSIBLE,
+    PERSISTENT
+  }
 
   /// The result of creating a table.
   public sealed interface Attempt {
@@ -44,11 +50,11 @@ public final class NftTable implements HostState.Setting {
     record Refused(String reason) implements Attempt {}
   }
 
-  private NftTable(HostState host, String name, List<String> rules, boolean needsOwner) {
+  private NftTable(HostState host, String name, List<String> rules, Lifetime lifetime) {
     this.host = host;
     this.name = name;
     this.rules = rules;
-    this.needsOwner = needsOwner;
+    this.lifetime = lifetime;
   }
 
   /// Deletes a table that an earlier process left behind.
@@ -77,12 +83,22 @@ public final class NftTable implements HostState.Setting {
   /// @param rules each with `%s` for the table's name
   /// @throws IllegalStateException if `nft` fails for any reason but a missing feature
   public static Attempt open(HostState host, String name, List<String> rules) {
-    return new NftTable(host, name, rules, false).open();
+    return new NftTable(host, name, rules, Lifetime.OWNED_IF_POSSIBLE).open();
   }
 
   /// Like [#open], for rules that would harm the host if they outlived a killed process.
   public static Attempt openOwned(HostState host, String name, List<String> rules) {
-    return new NftTable(host, name, rules, true).open();
+    return new NftTable(host, name, rules, Lifetime.OWNED).open();
+  }
+
+  /// Creates or atomically replaces a table that stays until it is deleted, and has `host` keep it.
+  ///
+  /// @throws IllegalStateException if `nft` fails
+  public static NftTable openPersistent(HostState host, String name, List<String> rules) {
+    var table = new NftTable(host, name, rules, Lifetime.PERSISTENT);
+    table.recreate();
+    host.keep("nftables table " + name, POLL_INTERVAL, table::restore);
+    return table;
   }
 
   private Attempt open() {
@@ -100,7 +116,7 @@ public final class NftTable implements HostState.Setting {
     String all = rules.stream().map(each -> each.formatted(name)).collect(Collectors.joining("; "));
     String deletion = "delete table " + name + "; ";
     Optional<Process> running = owner.filter(Process::isAlive);
-    if (listing.isEmpty()) {
+    if (listing.isEmpty() && lifetime != Lifetime.PERSISTENT) {
       Process process = running.orElseGet(this::startOwner);
       Optional<String> error =
           execute(
@@ -112,7 +128,7 @@ public final class NftTable implements HostState.Setting {
         return error;
       }
       stop(process);
-      if (needsOwner) {
+      if (lifetime == Lifetime.OWNED) {
         return Optional.of("a table with an owner needs Linux 5.12 and `nft -i`: " + error.get());
       }
     }

@@ -21,9 +21,10 @@ import org.vexor.masque.link.ProxyResolver;
 /// Resolves the proxy's name outside the tunnel, so that a proxy that moved is found while all
 /// other DNS traffic stays inside. Thread-safe.
 ///
-/// The first lookup precedes the tunnel's routes and uses the system resolver. Later ones use
-/// `/etc/hosts` and the host's current name servers, over marked sockets. If that fails, the last
-/// known addresses are used while the system resolver is tried in the background.
+/// The first lookup precedes the tunnel's routes and uses the system resolver, unless a
+/// [KillSwitch] blocks that. Later ones use `/etc/hosts` and the host's current name servers, over
+/// marked sockets. If that fails, the last known addresses are used while the system resolver is
+/// tried in the background.
 public final class BypassResolver implements ProxyResolver {
   /// The firewall mark of traffic that bypasses Vexor's tunnels.
   public static final int MARK = 0x7678_0001;
@@ -37,6 +38,7 @@ public final class BypassResolver implements ProxyResolver {
   private final List<InetAddress> fallbackServers;
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private volatile List<InetAddress> lastAddresses = List.of();
+  private volatile String lastHost = "";
   private long resolvedNs;
 
   /// Creates a resolver.
@@ -50,16 +52,38 @@ public final class BypassResolver implements ProxyResolver {
 
   @Override
   public synchronized List<InetAddress> resolve(String host) throws UnknownHostException {
-    if (lastAddresses.isEmpty()
-        || NetUtil.isValidIpV4Address(host)
-        || NetUtil.isValidIpV6Address(host)) {
+    lastHost = host;
+    if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
       lastAddresses = SYSTEM.resolve(host);
+    } else if (lastAddresses.isEmpty()) {
+      resolveFirst(host);
     } else if (System.nanoTime() - resolvedNs < CACHE_NS) {
       return lastAddresses;
     } else if (!query(host) && refreshing.compareAndSet(false, true)) {
       Thread.ofPlatform().daemon().name("resolve-proxy").start(() -> refresh(host));
     }
     resolvedNs = System.nanoTime();
+    return lastAddresses;
+  }
+
+  private void resolveFirst(String host) throws UnknownHostException {
+    try {
+      lastAddresses = SYSTEM.resolve(host);
+    } catch (UnknownHostException e) {
+      if (!query(host)) {
+        lastAddresses = KillSwitchRules.recordedAddresses(host);
+      }
+      if (lastAddresses.isEmpty()) {
+        throw e;
+      }
+    }
+  }
+
+  String lastHost() {
+    return lastHost;
+  }
+
+  List<InetAddress> lastAddresses() {
     return lastAddresses;
   }
 

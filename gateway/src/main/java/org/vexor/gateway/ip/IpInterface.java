@@ -28,6 +28,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   private final String guardTable;
   private final RouteOptions options;
+  private final Optional<KillSwitch> killSwitch;
   private final HostState host;
   private final TunnelRoutes routes;
   private final NameServers nameServers;
@@ -44,11 +45,17 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private boolean isConfigured;
 
   /// @param name of an existing interface
+  /// @param killSwitch engaged when the proxy advertises a default route
   /// @param logger receives state changes
   /// @throws KernelException if policy routing cannot be set up
   public IpInterface(
-      String name, RouteOptions options, Consumer<String> logger, Consumer<String> warnings) {
+      String name,
+      RouteOptions options,
+      Optional<KillSwitch> killSwitch,
+      Consumer<String> logger,
+      Consumer<String> warnings) {
     this.options = options;
+    this.killSwitch = killSwitch;
     this.logger = logger;
     this.warnings = warnings;
     String tableSuffix = name.replaceAll("\\W", "_");
@@ -56,6 +63,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     nameServers = new NameServers(name, options.dns());
     routes = new TunnelRoutes(name, options);
     host = new HostState(warnings);
+    killSwitch.ifPresent(each -> each.keep(host));
     host.keep("the policy rules", HostState.ON_CHANGE, routes::restoreRules);
     host.keep(
         "the rules for replies",
@@ -78,9 +86,16 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   @Override
   public void configured(IpConfiguration configuration) {
+    if (isFull(configuration) && !killSwitch.orElseThrow().engage()) {
+      return;
+    }
     outage = Optional.empty();
     pending.set(configuration);
     host.wake();
+  }
+
+  private boolean isFull(IpConfiguration configuration) {
+    return killSwitch.isPresent() && TunnelRoutes.isDefault(configuration.routes());
   }
 
   @Override
@@ -107,6 +122,9 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     if (next == null) {
       return routes.restoreRoutes();
     }
+    if (isFull(next)) {
+      routes.setFull();
+    }
     String summary = routes.apply(next);
     updateGuard();
     pending.compareAndSet(next, null);
@@ -115,7 +133,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     report(
         summary
             + (!routes.capturesIpv6()
-                ? "; IPv6 is not tunneled"
+                ? (isFull(next) ? "; IPv6 is blocked" : "")
                 : ipv6 ? "" : "; IPv6 is blocked (withdrawn by the proxy, or MTU below 1280)"));
     return false;
   }

@@ -15,7 +15,7 @@ import org.vexor.gateway.host.Nft;
 /// interfaces, whatever the host's routing and resolver are changed to.
 final class LeakGuard {
   /// Matches this tunnel and other VPNs; 65534 is ARPHRD_NONE.
-  private static final String TO_TUNNEL = "meta oiftype 65534";
+  static final String TO_TUNNEL = "meta oiftype 65534";
 
   private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
 
@@ -122,27 +122,29 @@ final class LeakGuard {
     return hasElements(table + " asked") && !hasElements(table + " answered");
   }
 
-  private static boolean hasElements(String set) {
+  static boolean hasElements(String set) {
     return Nft.run("list set " + set).output().contains("elements");
   }
 
   private static void addExemptions(
       List<String> rules, String chain, Collection<Integer> uplinks, List<InetAddress> dns) {
-    String notUplink =
-        uplinks.stream()
-            .sorted()
-            .map(index -> "oif != " + index + " ")
-            .collect(Collectors.joining());
     var matches = new ArrayList<>(List.of(TO_TUNNEL, "oif lo", "meta mark != 0"));
     for (String family : FAMILIES) {
       // Containers. The LAN may be on a bridge too, so uplinks and name servers stay guarded.
       matches.add(
           "meta oifkind \"bridge\" "
-              + notUplink
+              + notUplink(uplinks)
               + (family.equals("ip") ? PRIVATE_IPV4 : "ip6 daddr fc00::/7")
               + set(family, dns).map(set -> " " + family + " daddr != " + set).orElse(""));
     }
     matches.forEach(match -> rules.add("add rule %s " + chain + " " + match + " return"));
+  }
+
+  static String notUplink(Collection<Integer> uplinks) {
+    return uplinks.stream()
+        .sorted()
+        .map(index -> "oif != " + index + " ")
+        .collect(Collectors.joining());
   }
 
   private static Optional<String> set(String family, Collection<InetAddress> addresses) {

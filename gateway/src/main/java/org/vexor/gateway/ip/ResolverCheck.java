@@ -47,6 +47,10 @@ final class ResolverCheck implements HostState.Setting {
       close();
     } else if (socket.isPresent()) {
       NameServers.listed().forEach(this::probe);
+      if (tunnelServers.isEmpty()) {
+        throw new IOException(
+            "they are blocked outside the tunnel; have the host's resolver use a name server that the proxy reaches");
+      }
       throw new IOException(
           "no response through the tunnel from %s; check that the proxy allows that server%s"
               .formatted(

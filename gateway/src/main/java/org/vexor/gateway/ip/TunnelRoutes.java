@@ -32,7 +32,7 @@ import org.vexor.packet.Endpoint;
 /// The kernel deletes an interface's routes when it goes down or loses its address, and a lookup in
 /// an empty table continues with the next rule. So every route has a backup through a second TUN
 /// interface, the guard, which is never read. Unlike a blackhole route it disappears with the
-/// process, so `kill -9` does not take the host offline.
+/// process, so a killed split tunnel blocks nothing.
 final class TunnelRoutes implements AutoCloseable {
   /// Above the kernel's default for both address families.
   private static final int GUARD_METRIC = 4_096;
@@ -57,6 +57,7 @@ final class TunnelRoutes implements AutoCloseable {
   private final Map<Boolean, Family> families = new HashMap<>();
 
   private int linkMtu;
+  private boolean isFull;
   private Set<IpPrefix> hostDns;
 
   /// What the routes of one address family have in common.
@@ -123,8 +124,8 @@ final class TunnelRoutes implements AutoCloseable {
 
   private void applyFamily(List<IpPrefix> assigned, List<IpRange> ranges, int mtu) {
     IpPrefix source = assigned.getFirst();
-    // A default route arrives in pieces around the proxy's addresses; these are not subnets.
-    boolean isDefault = ranges.stream().anyMatch(TunnelRoutes::startsAtZero);
+    // The pieces of a default route are not subnets.
+    boolean isDefault = isDefault(ranges);
     for (IpRange range : ranges) {
       List<Network> networks = range.networks();
       networks.forEach(each -> addBounded(routes, prefix(each)));
@@ -157,6 +158,11 @@ final class TunnelRoutes implements AutoCloseable {
         setup.replaceRoute(routing.table(), route, family.source(), family.mtu());
       }
     }
+  }
+
+  /// Whether the ranges are a default route, which may have gaps for the proxy's addresses.
+  static boolean isDefault(List<IpRange> ranges) {
+    return ranges.stream().anyMatch(TunnelRoutes::startsAtZero);
   }
 
   private static boolean startsAtZero(IpRange range) {
@@ -202,6 +208,12 @@ final class TunnelRoutes implements AutoCloseable {
     return routing.uplinks();
   }
 
+  /// Sends all DNS queries that would take the default route into the tunnel.
+  void setFull() {
+    isFull = true;
+    hostDns = Set.of();
+  }
+
   /// Updates the rules for the host's name servers.
   void followNameServers() {
     Set<IpPrefix> current = directNameServers();
@@ -212,7 +224,7 @@ final class TunnelRoutes implements AutoCloseable {
   }
 
   private Set<IpPrefix> directNameServers() {
-    return hosts(options.dns().isEmpty() ? NameServers.privateOfHost() : List.of());
+    return hosts(options.dns().isEmpty() && !isFull ? NameServers.privateOfHost() : List.of());
   }
 
   /// Restores the policy rules, and returns whether any was missing.

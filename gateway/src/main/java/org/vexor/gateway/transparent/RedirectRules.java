@@ -14,7 +14,7 @@ import org.vexor.packet.Endpoint;
 public record RedirectRules(List<Network> only, List<Network> outside) {
   /// The packet and connection mark of captured traffic. It avoids the bits that kube-proxy
   /// (0x4000), kubelet (0x8000) and CNI's portmap (0x2000) act on.
-  static final int MARK = 0x7678_0003;
+  public static final int MARK = 0x7678_0003;
 
   public RedirectRules {
     only = List.copyOf(only);

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.vexor.base.internal.Metrics;
 import org.vexor.gateway.ip.IpInterface;
+import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.RouteOptions;
 import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.linux.KernelException;
@@ -34,7 +35,8 @@ public final class IpMode implements TunnelMode {
       String name,
       UriTemplate template,
       IpScope scope,
-      RouteOptions options) {
+      RouteOptions options,
+      Optional<KillSwitch> killSwitch) {
     TunDevice device;
     try {
       device = TunDevice.create(name);
@@ -52,7 +54,11 @@ public final class IpMode implements TunnelMode {
                       "interface " + device.name() + ": " + text);
       configuration =
           new IpInterface(
-              device.name(), options, logger.apply(Level.INFO), logger.apply(Level.WARNING));
+              device.name(),
+              options,
+              killSwitch,
+              logger.apply(Level.INFO),
+              logger.apply(Level.WARNING));
     } catch (KernelException e) {
       device.close();
       throw new IllegalStateException(e.getMessage(), e);

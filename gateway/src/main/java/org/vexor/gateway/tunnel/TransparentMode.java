@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.NameServers;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
@@ -18,6 +19,7 @@ import org.vexor.masque.ProxyClient;
 import org.vexor.masque.front.FrontCounters;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.TransparentFront;
+import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
@@ -31,24 +33,34 @@ public final class TransparentMode implements TunnelMode {
 
   private final HostState host;
 
-  /// @param selection what to capture; the proxy and the host's name servers are always excluded
+  /// @param selection what to capture; the proxy is excluded, and in a split tunnel the host's name
+  ///   servers are too
   /// @param captureBridges whether to capture containers' traffic too
+  /// @param killSwitch present for a full tunnel
   /// @throws IllegalStateException if the listener or the rules cannot be set up
   public TransparentMode(
       ProxyClient proxy,
       TunnelEvents events,
       FrontLimits limits,
       RedirectRules selection,
-      boolean captureBridges) {
+      boolean captureBridges,
+      ProxyResolver resolver,
+      Optional<KillSwitch> killSwitch) {
     this.events = events;
+    killSwitch.filter(each -> !each.engage()).ifPresent(KillSwitch::throwIfRefused);
     UriTemplate template = proxy.client().options().template();
     List<Network> only = selection.only();
     List<Network> fixed =
-        Stream.concat(hosts(resolve(template.host())), selection.outside().stream()).toList();
+        Stream.concat(hosts(resolve(resolver, template.host())), selection.outside().stream())
+            .toList();
     Supplier<RedirectRules> traffic =
         () ->
             new RedirectRules(
-                only, Stream.concat(hosts(NameServers.ofHost()), fixed.stream()).toList());
+                only,
+                Stream.concat(
+                        hosts(killSwitch.isPresent() ? List.of() : NameServers.ofHost()),
+                        fixed.stream())
+                    .toList());
     listener = TransparentFront.start(proxy.client(), limits, events);
     host = new HostState(warning -> report(Level.WARNING, warning));
     // IPv6 destinations are selected, but there is no IPv6 listener.
@@ -68,15 +80,17 @@ public final class TransparentMode implements TunnelMode {
       listener.close();
       throw e;
     }
-    if (captureBridges) {
-      try {
+    String uncaptured = killSwitch.isPresent() ? " is blocked: " : " bypasses the proxy: ";
+    try {
+      if (captureBridges) {
         rules
             .captureBridges(traffic, listener.udp())
-            .ifPresent(why -> report(Level.WARNING, "bridged containers bypass the proxy: " + why));
-      } catch (IllegalStateException e) {
-        close();
-        throw e;
+            .ifPresent(why -> report(Level.WARNING, "containers' traffic" + uncaptured + why));
       }
+      killSwitch.ifPresent(each -> each.keep(host));
+    } catch (IllegalStateException e) {
+      close();
+      throw e;
     }
     report(
         Level.INFO,
@@ -90,7 +104,7 @@ public final class TransparentMode implements TunnelMode {
     if (!rules.capturesUdp()) {
       report(
           Level.WARNING,
-          "UDP bypasses the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");
+          "UDP" + uncaptured + "this kernel has no TPROXY; try `modprobe nft_tproxy`");
     }
     host.start();
   }
@@ -102,9 +116,9 @@ public final class TransparentMode implements TunnelMode {
   }
 
   /// The addresses of the proxy's host, which refuses tunnels to itself.
-  private static List<InetAddress> resolve(String proxy) {
+  private static List<InetAddress> resolve(ProxyResolver resolver, String proxy) {
     try {
-      return List.of(InetAddress.getAllByName(proxy));
+      return resolver.resolve(proxy);
     } catch (UnknownHostException e) {
       throw new IllegalStateException("cannot resolve the host of --proxy: " + e.getMessage(), e);
     }

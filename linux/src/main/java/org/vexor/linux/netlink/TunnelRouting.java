@@ -33,6 +33,7 @@ public final class TunnelRouting implements AutoCloseable {
 
   private static final int BLOCK = 20;
   private static final int MAX_TUNNELS = 64;
+  private static final int END_PRIORITY = FIRST_PRIORITY + MAX_TUNNELS * BLOCK;
 
   private static final int MARKED = 0;
   private static final int TUNNEL_SOURCE = 1;
@@ -88,12 +89,11 @@ public final class TunnelRouting implements AutoCloseable {
   /// @throws KernelException if the kernel refuses, or all tables are in use
   public static TunnelRouting open(int mark) {
     NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0);
-    int end = FIRST_PRIORITY + MAX_TUNNELS * BLOCK;
     try {
       deleteStale(socket);
       Set<Integer> used =
           NetworkReader.routes(socket).stream().map(RouteEntry::table).collect(Collectors.toSet());
-      for (int base = FIRST_PRIORITY; base < end; base += BLOCK) {
+      for (int base = FIRST_PRIORITY; base < END_PRIORITY; base += BLOCK) {
         Optional<NamespaceLock> lock = used.contains(base) ? Optional.empty() : lock(base);
         if (lock.isPresent()) {
           return new TunnelRouting(socket, lock.get(), base, mark);
@@ -176,7 +176,36 @@ public final class TunnelRouting implements AutoCloseable {
   /// @throws KernelException if the kernel refuses
   @API(status = API.Status.INTERNAL)
   public Set<Integer> uplinks() {
-    return NetworkReader.routes(socket).stream()
+    return uplinks(NetworkReader.routes(socket));
+  }
+
+  /// The routes that are not a tunnel's.
+  ///
+  /// @param uplinks as [TunnelRouting#uplinks()] returns them
+  /// @param destinations those of all routes except the default routes
+  @API(status = API.Status.INTERNAL)
+  public record HostRoutes(Set<Integer> uplinks, List<IpPrefix> destinations) {}
+
+  /// Reads the routes of the calling thread's network namespace.
+  ///
+  /// @throws KernelException if the kernel refuses
+  @API(status = API.Status.INTERNAL)
+  public static HostRoutes hostRoutes() {
+    try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0)) {
+      List<RouteEntry> routes = NetworkReader.routes(socket);
+      return new HostRoutes(
+          uplinks(routes),
+          routes.stream()
+              .filter(each -> each.table() < FIRST_PRIORITY || each.table() >= END_PRIORITY)
+              .map(each -> new IpPrefix(each.high(), each.low(), each.prefix()))
+              .filter(each -> each.length() > 0)
+              .distinct()
+              .toList());
+    }
+  }
+
+  private static Set<Integer> uplinks(List<RouteEntry> routes) {
+    return routes.stream()
         .filter(each -> each.table() == RuleRequest.RT_TABLE_MAIN)
         .filter(each -> new IpPrefix(each.high(), each.low(), each.prefix()).length() == 0)
         .map(each -> each.route().interfaceIndex())

@@ -150,9 +150,8 @@ final class HostIntegrityTest {
     String initialState = networkState(lab.laptop) + networkState(lab.proxyHost);
     VexorProcess proxy = lab.startProxy("198.51.100.2", 99);
     kill(lab.startTunnel(mode));
-    await(
-        "traffic goes direct after the tunnel is killed",
-        () -> sourceSeenOverUdp(lab.laptop, SERVER, 64).equals("192.0.2.2"));
+    assertNotEquals("192.0.2.2", sourceSeenOverUdp(lab.laptop, SERVER, 64));
+    assertHostWorks(inboundConnections);
     VexorProcess tunnel = lab.startTunnel(mode);
     var _ =
         lab.spawn(
@@ -161,9 +160,7 @@ final class HostIntegrityTest {
     for (Host host : List.of(lab.laptop, lab.container)) {
       lab.startLeakProbe(host, SERVER, PORT);
       lab.startLeakProbe(host, SERVER_V6, PORT);
-      if (isIpTunnel) {
-        lab.startLeakProbe(host, DNS, 53);
-      }
+      lab.startLeakProbe(host, DNS, 53);
     }
     awaitTunneled();
     assertHostWorks(inboundConnections);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.NoNameServers;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
@@ -54,8 +55,7 @@ final class IpTunnelRecoveryTest {
   }
 
   private VexorProcess start(VirtualHosts.Host host, String... arguments) throws IOException {
-    return VexorProcess.startWithWrapper(
-        List.of("ip", "netns", "exec", host.namespace()), arguments);
+    return VexorProcess.startWithWrapper(NoNameServers.on(host), arguments);
   }
 
   private VexorProcess startProxy() throws IOException {

@@ -72,8 +72,9 @@ final class LeakGuardTest {
       tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("queries go to 2001:db8:1:"));
 
       assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
+      sh(lab.laptop, KillSwitch.CLEANUP_COMMAND);
       await(
-          "direct queries after the tunnel is killed",
+          "direct queries after the cleanup",
           () -> lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53).equals("192.0.2.2"));
     }
   }
@@ -101,12 +102,12 @@ final class LeakGuardTest {
   }
 
   @Test
-  void transparentModeExemptsOnlyTheCurrentNameServers() throws IOException {
+  void aSplitTransparentTunnelExemptsOnlyTheCurrentNameServers() throws IOException {
     try (var lab = new NetworkLab(directory)) {
       sh(lab.router, "ip addr add %s dev lo".formatted(TUNNEL_DNS));
       lab.startServer(lab.router, TUNNEL_DNS, 53);
       var _ = lab.startProxy(PROXY, 99);
-      var _ = lab.startTunnel("transparent");
+      var _ = lab.startTunnel("transparent --route 203.0.113.0/24");
       for (String server : List.of(TUNNEL_DNS, LAN_DNS)) {
         Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver " + server + "\n");
         String source = server.equals(TUNNEL_DNS) ? "192.0.2.2" : PROXY;

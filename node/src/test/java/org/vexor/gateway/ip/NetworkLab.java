@@ -168,7 +168,7 @@ final class NetworkLab implements AutoCloseable {
 
   /// Starts Vexor in a private mount namespace whose `resolv.conf` points to [#DNS]. Programs in
   /// the lab's directory come first on its PATH.
-  private VexorProcess spawnVexor(Host host, String arguments) throws IOException {
+  VexorProcess spawnCommand(Host host, String arguments) throws IOException {
     String mounts =
         "mount -t tmpfs run /run && mount -t overlay -o lowerdir=%s:/etc etc /etc && exec \"$@\""
             .formatted(directory.resolve("etc"));
@@ -188,9 +188,13 @@ final class NetworkLab implements AutoCloseable {
                 "-c",
                 mounts,
                 "-"),
-            (arguments.strip() + " --status-socket none").split(" ", -1));
+            arguments.split(" ", -1));
     resources.push(process::close);
     return process;
+  }
+
+  private VexorProcess spawnVexor(Host host, String arguments) throws IOException {
+    return spawnCommand(host, arguments.strip() + " --status-socket none");
   }
 
   /// Waits until a process has printed `readyText`.
@@ -215,12 +219,22 @@ final class NetworkLab implements AutoCloseable {
 
   /// Starts a proxy without waiting for it.
   VexorProcess spawnProxy(String address, int poolNumber) throws IOException {
+    return spawnProxy(
+        address, "--ip-pool 10.%1$d.0.0/24 --ip-pool fd%1$d::/64".formatted(poolNumber));
+  }
+
+  /// Starts a proxy on 198.51.100.2 that assigns no IPv6 addresses.
+  VexorProcess startIpv4Proxy() throws IOException {
+    return awaitReady(spawnProxy("198.51.100.2", "--ip-pool 10.99.0.0/24"), "IP tunnels");
+  }
+
+  private VexorProcess spawnProxy(String address, String pools) throws IOException {
     return spawnVexor(
         proxyHost,
         ("proxy --listen %1$s:443 --name proxy.test --self-signed %2$s/pki --auth %2$s/auth"
                 + " --allow 203.0.113.0/24 --allow 2001:db8:80::/64"
-                + " --ip-pool 10.%3$d.0.0/24 --ip-pool fd%3$d::/64 --ip-egress nat")
-            .formatted(address, directory, poolNumber));
+                + " %3$s --ip-egress nat")
+            .formatted(address, directory, pools));
   }
 
   /// Starts `vexor tunnel` on the laptop, and waits for the start-up line that shows it is ready.

@@ -114,7 +114,7 @@ final class NftFailureTest {
     VexorProcess tunnel = lab.startTunnel("transparent");
     String tables = sh(lab.laptop, "nft list tables");
     var owners = ProcessHandle.of(tunnel.pid()).orElseThrow().children().toList();
-    assertEquals(3, owners.size());
+    assertEquals(4, owners.size());
     owners.forEach(
         each ->
             sh(

@@ -23,11 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.proxy.LocalProxy;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.masque.proxy.MasqueProxy;
+import org.vexor.node.NoNameServers;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.ProxyFiles;
 import org.vexor.testkit.net.RequiresRoot;
@@ -134,7 +136,7 @@ final class TunnelTransparentTest {
   private VexorProcess startTunnel(VirtualHosts hosts, int proxyPort) throws IOException {
     VexorProcess tunnel =
         VexorProcess.startWithWrapper(
-            List.of("ip", "netns", "exec", hosts.right().namespace()),
+            NoNameServers.on(hosts.right()),
             "tunnel",
             "transparent",
             "--proxy",
@@ -227,6 +229,7 @@ final class TunnelTransparentTest {
           assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
           int _ = tunnel.awaitExit();
         }
+        clientHost.run("sh", "-c", KillSwitch.CLEANUP_COMMAND);
         assertEquals(
             clientAddress, runOn(clientHost, () -> sourceSeenOverUdp(SERVER_ADDRESSES.getFirst())));
 

@@ -3,13 +3,17 @@ package org.vexor.node.cli.tunnel;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.vexor.gateway.ip.KillSwitch;
+import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.ip.RouteOptions;
 import org.vexor.gateway.tunnel.IpMode;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +27,7 @@ import picocli.CommandLine.Option;
       "LAN traffic and inbound connections such as SSH bypass the tunnel. Needs CAP_NET_ADMIN; the interface and its routes are removed on exit."
     },
     mixinStandardHelpOptions = true)
-final class TunnelIpCommand implements Callable<Integer> {
+final class TunnelIpCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--tun",
       paramLabel = "NAME",
@@ -58,7 +62,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       names = "--dns",
       paramLabel = "ADDR",
       description =
-          "Name server to query through the tunnel, set with systemd-resolved; repeatable")
+          "Name server to query through the tunnel, set with systemd-resolved; repeatable. A full tunnel needs it if the host has a private name server")
   private List<String> nameServers = List.of();
 
   @Option(
@@ -112,6 +116,25 @@ final class TunnelIpCommand implements Callable<Integer> {
             includedNetworks, nameServers.stream().map(InetAddress::ofLiteral).toList(), maxMtu);
     return session.runWithMarkedSockets(
         options.dns(),
-        (proxy, events) -> new IpMode(proxy, events, interfaceName, template, scope, options));
+        killSwitchRules(),
+        (_, killSwitch) ->
+            (proxy, events) ->
+                new IpMode(proxy, events, interfaceName, template, scope, options, killSwitch));
+  }
+
+  private Optional<KillSwitchRules> killSwitchRules() {
+    return Optional.of(KillSwitchRules.ofIpTunnel(!nameServers.isEmpty()))
+        .filter(_ -> target.equals("*") && KillSwitch.isFull(routes));
+  }
+
+  @Override
+  public List<?> validate() {
+    return List.of();
+  }
+
+  /// Only a warning, since the proxy's routes decide whether the tunnel is full.
+  @Override
+  public List<String> resourceWarnings() {
+    return killSwitchRules().flatMap(KillSwitchRules::dnsProblem).stream().toList();
   }
 }

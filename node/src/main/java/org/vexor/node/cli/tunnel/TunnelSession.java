@@ -8,9 +8,13 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.vexor.gateway.ip.BypassResolver;
+import org.vexor.gateway.ip.KillSwitch;
+import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.masque.CredentialReload;
 import org.vexor.gateway.tunnel.TunnelEvents;
 import org.vexor.gateway.tunnel.TunnelMode;
@@ -47,6 +51,14 @@ final class TunnelSession {
   /// The time added to the default shutdown timeout for restoring the host's network settings.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final TunnelEvents.Event CLEANUP_NOTICE =
+      new TunnelEvents.Event(
+          Level.INFO,
+          "cleanup",
+          Map.of("command", KillSwitch.CLEANUP_COMMAND),
+          "if a full tunnel crashes, direct traffic stays blocked until the next start, or until you run: sudo "
+              + KillSwitch.CLEANUP_COMMAND);
+
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
@@ -66,23 +78,32 @@ final class TunnelSession {
   @Option(names = "--json", description = "Print events as JSON lines")
   private boolean json;
 
+  private volatile boolean hasLostThread;
+
   /// Runs a tunnel until it is stopped or `--seconds` have elapsed, and returns the exit code 0.
   ///
   /// @throws UserException if the configuration is invalid, or a port cannot be bound
   int run(TunnelMode.Factory modeFactory) throws UserException {
-    return run(modeFactory, ProxyClient::start);
+    return run(modeFactory, ProxyClient::start, Optional.empty());
   }
 
   /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic. Connections to
   /// the proxy carry a firewall mark (`SO_MARK`), so that they bypass the tunnel.
   ///
   /// @param nameServers those of the tunnel; see [BypassResolver]
-  int runWithMarkedSockets(List<InetAddress> nameServers, TunnelMode.Factory modeFactory)
+  /// @param rules those of the kill switch; empty if the options select a split tunnel
+  int runWithMarkedSockets(
+      List<InetAddress> nameServers,
+      Optional<KillSwitchRules> rules,
+      BiFunction<BypassResolver, Optional<KillSwitch>, TunnelMode.Factory> modeFactory)
       throws UserException {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
+      var resolver = new BypassResolver(sockets, nameServers);
+      Optional<KillSwitch> killSwitch = rules.map(each -> new KillSwitch(resolver, each));
       return run(
-          modeFactory,
-          options -> ProxyClient.start(options, sockets, new BypassResolver(sockets, nameServers)));
+          modeFactory.apply(resolver, killSwitch),
+          options -> ProxyClient.start(options, sockets, resolver),
+          killSwitch);
     } catch (IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -95,7 +116,9 @@ final class TunnelSession {
   }
 
   private int run(
-      TunnelMode.Factory modeFactory, Function<ClientOptions, ProxyClient> clientFactory)
+      TunnelMode.Factory modeFactory,
+      Function<ClientOptions, ProxyClient> clientFactory,
+      Optional<KillSwitch> killSwitch)
       throws UserException {
     OptionEffects.report(command);
     AddressWait.of(command).await();
@@ -104,14 +127,19 @@ final class TunnelSession {
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
     var reload = new CredentialReload(accessOptions.access());
-    try (ProxyClient proxyClient = clientFactory.apply(accessOptions.access().options());
+    if (killSwitch.isPresent()) {
+      print(CLEANUP_NOTICE);
+      noteUncaughtExceptions();
+    }
+    try (var _ = killSwitch.orElse(null);
+        ProxyClient proxyClient = clientFactory.apply(accessOptions.access().options());
         var tunnel =
             new TunnelRunner(
                 proxyClient,
                 new TunnelEvents(accessOptions.access().toString(), this::print),
                 modeFactory)) {
       reload.start(proxyClient.client());
-      serve(proxyClient, tunnel, stop);
+      serve(proxyClient, tunnel, stop, killSwitch);
     } catch (ConfigException | PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     } finally {
@@ -120,7 +148,21 @@ final class TunnelSession {
     return 0;
   }
 
-  private void serve(ProxyClient proxyClient, TunnelRunner tunnel, StopSignal stop)
+  /// An uncaught exception in another thread requests a stop as a signal does, but is a crash.
+  private void noteUncaughtExceptions() {
+    Thread.UncaughtExceptionHandler exit = Thread.getDefaultUncaughtExceptionHandler();
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          hasLostThread = true;
+          exit.uncaughtException(thread, failure);
+        });
+  }
+
+  private void serve(
+      ProxyClient proxyClient,
+      TunnelRunner tunnel,
+      StopSignal stop,
+      Optional<KillSwitch> killSwitch)
       throws UserException {
     PrintWriter messages = command.commandLine().getErr();
     Components components = tunnel.components();
@@ -138,8 +180,15 @@ final class TunnelSession {
                     "masque-local",
                     proxyClient.tcpLoops()))) {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(durationSeconds);
+      killSwitch.ifPresent(KillSwitch::started);
       tunnel.run(
-          () -> stop.isRequested() || (durationSeconds != 0 && System.nanoTime() - endNs >= 0));
+          () -> {
+            killSwitch.ifPresent(KillSwitch::throwIfRefused);
+            return stop.isRequested() || (durationSeconds != 0 && System.nanoTime() - endNs >= 0);
+          });
+      if (!hasLostThread) {
+        killSwitch.ifPresent(KillSwitch::stopped);
+      }
       printSummary(tunnel.metrics());
     }
   }

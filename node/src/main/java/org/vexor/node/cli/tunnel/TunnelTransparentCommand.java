@@ -1,12 +1,16 @@
 package org.vexor.node.cli.tunnel;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.vexor.gateway.ip.KillSwitch;
+import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.tunnel.TransparentMode;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,10 +21,10 @@ import picocli.CommandLine.Option;
     description = {
       "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
       "Example: vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
-      "The LAN, the host's name servers, and inbound and already open connections bypass the tunnel. Needs root and nft; the rules are removed on exit."
+      "The LAN, and inbound and already open connections bypass the tunnel. Needs root and nft; the rules are removed on exit."
     },
     mixinStandardHelpOptions = true)
-final class TunnelTransparentCommand implements Callable<Integer> {
+final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--route",
       paramLabel = "CIDR",
@@ -56,12 +60,10 @@ final class TunnelTransparentCommand implements Callable<Integer> {
   /// is not redirected into the tunnel.
   @Override
   public Integer call() throws UserException {
-    List<Network> includedNetworks;
-    List<Network> excludedNetworks;
+    List<Network> includedNetworks = parse(includedDestinations);
+    List<Network> excludedNetworks = parse(excludedDestinations);
     FrontLimits limits;
     try {
-      includedNetworks = includedDestinations.stream().map(Network::parse).toList();
-      excludedNetworks = excludedDestinations.stream().map(Network::parse).toList();
       // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP
       // flow.
       limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
@@ -72,6 +74,33 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     session.checkOpenFileLimit(maxTunnels);
     return session.runWithMarkedSockets(
         List.of(),
-        (proxy, events) -> new TransparentMode(proxy, events, limits, rules, !noContainers));
+        killSwitchRules(excludedNetworks),
+        (resolver, killSwitch) ->
+            (proxy, events) ->
+                new TransparentMode(
+                    proxy, events, limits, rules, !noContainers, resolver, killSwitch));
+  }
+
+  private Optional<KillSwitchRules> killSwitchRules(List<Network> excluded) {
+    return Optional.of(KillSwitchRules.ofTransparentTunnel(excluded, !noContainers))
+        .filter(_ -> KillSwitch.isFull(includedDestinations));
+  }
+
+  @Override
+  public List<?> validate() throws UserException {
+    Optional<String> problem =
+        killSwitchRules(parse(excludedDestinations)).flatMap(KillSwitchRules::dnsProblem);
+    if (problem.isPresent()) {
+      throw new UserException(problem.get());
+    }
+    return List.of();
+  }
+
+  private static List<Network> parse(List<String> networks) throws UserException {
+    try {
+      return networks.stream().map(Network::parse).toList();
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
   }
 }

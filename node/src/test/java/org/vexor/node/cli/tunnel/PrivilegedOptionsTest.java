@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.node.NoNameServers;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.RunningCommand;
 import org.vexor.node.cli.proxy.PemIdentity;
@@ -122,11 +123,8 @@ final class PrivilegedOptionsTest {
   /// Starts a command, whose standard input is one empty line.
   private static VexorProcess start(Host host, Object... arguments) throws IOException {
     return VexorProcess.startWithWrapper(
-        List.of(
-            "ip",
-            "netns",
-            "exec",
-            host.namespace(),
+        NoNameServers.on(
+            host,
             "env",
             "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
             "PATH=" + directory.resolve("bin") + ":" + System.getenv("PATH"),
@@ -275,7 +273,7 @@ final class PrivilegedOptionsTest {
             "--tunnels=1")) {
       assertReportsItsState(tunnel);
       assertFalse(hosts.right().run("nft", "list", "tables").contains("bridges"));
-      assertFalse(tunnel.out().toString().contains("bridged containers"), tunnel.out()::toString);
+      assertFalse(tunnel.out().toString().contains("containers' traffic"), tunnel.out()::toString);
 
       for (String address : List.of("192.0.2.2", "192.0.2.100", "192.0.2.1")) {
         resources.push(connect(address, PORT));

@@ -1,0 +1,146 @@
+package org.vexor.gateway.ip;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.host.Nft;
+import org.vexor.gateway.host.NftTable;
+import org.vexor.linux.socket.NamespaceLock;
+
+/// Blocks the traffic that would bypass a full tunnel, with an nftables table that outlives the
+/// process unless it stops in order. The next start replaces the table atomically. Of several full
+/// tunnels in a network namespace, one maintains it.
+public final class KillSwitch implements AutoCloseable {
+  static final String TABLE = "inet vexor_kill_switch";
+
+  /// Opens the direct path after a crash.
+  public static final String CLEANUP_COMMAND = "nft delete table " + TABLE;
+
+  /// A copy that ends with the process, and that a firewall reload cannot delete.
+  private static final String OWNED_TABLE = TABLE + "_owned";
+
+  private static final Duration TAKEOVER_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+  private final BypassResolver resolver;
+  private final KillSwitchRules rules;
+  private volatile boolean isEngaged;
+  private volatile Optional<String> refusal = Optional.empty();
+
+  // Confined to the thread of the `HostState` while that runs.
+  private final List<NftTable> tables = new ArrayList<>();
+  private Optional<NamespaceLock> lock = Optional.empty();
+  private boolean isInherited;
+
+  private boolean hasStarted;
+  private boolean hasStopped;
+
+  public KillSwitch(BypassResolver resolver, KillSwitchRules rules) {
+    this.resolver = resolver;
+    this.rules = rules;
+  }
+
+  /// Whether the networks of `--route` select all traffic.
+  public static boolean isFull(List<String> routes) {
+    return routes.isEmpty() || routes.contains("0.0.0.0/0");
+  }
+
+  /// Declares that the tunnel is full, so that the next check installs the rules. Thread-safe.
+  ///
+  /// @return false if the tunnel must not start; see [#throwIfRefused]
+  public boolean engage() {
+    if (!isEngaged && refusal.isEmpty()) {
+      refusal = rules.dnsProblem();
+      isEngaged = refusal.isEmpty();
+    }
+    return isEngaged;
+  }
+
+  /// Throws an [IllegalStateException] if [#engage] has failed. Thread-safe.
+  public void throwIfRefused() {
+    refusal.ifPresent(KillSwitch::fail);
+  }
+
+  private static void fail(String problem) {
+    throw new IllegalStateException(problem);
+  }
+
+  /// Has `host` keep the rules, and check that the host can resolve names with them.
+  ///
+  /// @throws IllegalStateException if the switch is engaged, and `nft` fails
+  public void keep(HostState host) {
+    boolean _ = update(host);
+    host.keep("the kill switch", HostState.ON_CHANGE, () -> update(host));
+    host.keep(
+        "the takeover of the kill switch", TAKEOVER_INTERVAL, () -> lock.isEmpty() && update(host));
+    if (rules.dnsRemedy().isPresent()) {
+      host.keep("name resolution", POLL_INTERVAL, this::requireUsableNameServers);
+      host.keep(
+          "the host's DNS queries",
+          POLL_INTERVAL,
+          new ResolverCheck(List.of(), () -> isEngaged, KillSwitch::hasBlockedQueries));
+    }
+  }
+
+  private boolean requireUsableNameServers() {
+    rules.dnsProblem().filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
+    return false;
+  }
+
+  private static boolean hasBlockedQueries() {
+    return LeakGuard.hasElements(TABLE + " queries")
+        || LeakGuard.hasElements(OWNED_TABLE + " queries");
+  }
+
+  private boolean update(HostState host) {
+    if (!isEngaged || !tryLock()) {
+      return false;
+    }
+    List<String> current = rules.current(resolver);
+    if (tables.isEmpty()) {
+      isInherited = Nft.listRules("table " + TABLE).succeeded();
+      tables.add(NftTable.openPersistent(host, TABLE, current));
+      if (NftTable.openOwned(host, OWNED_TABLE, current)
+          instanceof NftTable.Attempt.Done(NftTable owned)) {
+        tables.add(owned);
+      }
+    }
+    tables.forEach(table -> table.update(current));
+    return false;
+  }
+
+  private boolean tryLock() {
+    lock = lock.or(() -> NamespaceLock.tryAcquire("vexor-kill-switch"));
+    return lock.isPresent();
+  }
+
+  /// Ends the start-up. A failure from here on leaves the direct path closed.
+  public void started() {
+    hasStarted = true;
+  }
+
+  /// Records an orderly stop.
+  public void stopped() {
+    hasStopped = true;
+  }
+
+  /// Opens the direct path after an orderly stop, or after a failed start that found it open. Call
+  /// it after the `HostState` has closed.
+  @Override
+  public void close() {
+    try {
+      boolean isOwn = !tables.isEmpty();
+      if (isOwn ? hasStopped || !(hasStarted || isInherited) : hasStopped && isLeftOver()) {
+        boolean _ = NftTable.deleteStale(TABLE);
+      }
+    } finally {
+      lock.ifPresent(NamespaceLock::close);
+    }
+  }
+
+  private boolean isLeftOver() {
+    return tryLock() && Nft.listRules("table " + TABLE).succeeded();
+  }
+}

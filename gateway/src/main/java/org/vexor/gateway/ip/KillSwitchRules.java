@@ -1,0 +1,166 @@
+package org.vexor.gateway.ip;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.vexor.gateway.host.Nft;
+import org.vexor.gateway.transparent.RedirectRules;
+import org.vexor.linux.netlink.TunnelRouting;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.packet.Endpoint;
+
+/// The nftables rules of a [KillSwitch].
+///
+/// @param excluded the networks that the user has excluded from the tunnel
+/// @param forwarded matches the forwarded packets that belong in the tunnel; empty for none
+/// @param dnsRemedy what to do about a private name server; empty if queries are redirected
+public record KillSwitchRules(
+    List<Network> excluded, Optional<String> forwarded, Optional<String> dnsRemedy) {
+  private static final List<Network> PRIVATE =
+      Stream.of(
+              "10.0.0.0/8 100.64.0.0/10 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 fc00::/7 fe80::/10"
+                  .split(" "))
+          .map(Network::parse)
+          .toList();
+
+  private static final String QUERY = "meta l4proto { tcp, udp } th dport { 53, 853 } ";
+
+  /// The rules for an IP tunnel, which carries all forwarded packets.
+  public static KillSwitchRules ofIpTunnel(boolean hasNameServers) {
+    return new KillSwitchRules(
+        List.of(),
+        Optional.of("iif != 0"),
+        Optional.of("set --dns to a name server that the proxy reaches")
+            .filter(_ -> !hasNameServers));
+  }
+
+  /// The rules for a transparent tunnel.
+  public static KillSwitchRules ofTransparentTunnel(
+      List<Network> excluded, boolean capturesBridges) {
+    return new KillSwitchRules(
+        excluded,
+        Optional.of("meta iifkind \"bridge\"").filter(_ -> capturesBridges),
+        Optional.of(
+            "give the host only public name servers, or query that one directly with --except"));
+  }
+
+  /// Why the host could not resolve names under these rules; empty if it could.
+  public Optional<String> dnsProblem() {
+    List<Network> local =
+        Stream.concat(PRIVATE.stream(), networks(TunnelRouting.hostRoutes()).stream()).toList();
+    return NameServers.ofHost().stream()
+        .map(KillSwitchRules::host)
+        .filter(server -> covers(local, server) && !covers(excluded, server))
+        .findFirst()
+        .map(server -> Endpoint.address(server.high(), server.low()).getHostAddress())
+        .flatMap(
+            server ->
+                dnsRemedy.map(
+                    remedy ->
+                        "a full tunnel blocks DNS queries to the private name server "
+                            + server
+                            + "; "
+                            + remedy));
+  }
+
+  /// Returns the rules for the host's current routes, each with `%s` for the table's name.
+  List<String> current(BypassResolver resolver) {
+    var rules = new ArrayList<String>();
+    rules.add("add set %s queries { type inet_service; flags dynamic; timeout 15s; }");
+    rules.add("add chain %s allowed");
+    allowed(resolver).forEach(rule -> rules.add("add rule %s allowed " + rule));
+    rules.add("add chain %s block");
+    rules.add("add rule %s block jump allowed");
+    rules.add("add rule %s block drop");
+    // Frames that are only bridged have neither a local source nor an input interface.
+    rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
+    rules.add("add rule %s leave fib saddr type local goto block");
+    forwarded.ifPresent(match -> rules.add("add rule %s leave " + match + " goto block"));
+    // Rejects, so that programs fall back to IPv4 at once, which postrouting cannot do. A packet
+    // that was routed again still has its first output interface here.
+    rules.add("add chain %s refuse { type filter hook output priority filter; }");
+    rules.add("add rule %s refuse meta mark != 0 accept");
+    rules.add("add rule %s refuse ct status dnat accept");
+    rules.add("add rule %s refuse jump allowed");
+    rules.add("add rule %s refuse meta l4proto tcp reject with tcp reset");
+    rules.add("add rule %s refuse reject");
+    return rules;
+  }
+
+  private List<String> allowed(BypassResolver resolver) {
+    TunnelRouting.HostRoutes routes = TunnelRouting.hostRoutes();
+    var rules = new ArrayList<String>();
+    rules.add("oif lo accept");
+    rules.add(LeakGuard.TO_TUNNEL + " accept");
+    rules.add("ct direction reply accept");
+    rules.add("meta mark != 0 meta mark != " + RedirectRules.MARK + " accept");
+    rules.addAll(accept(excluded));
+    // Queries may go only to containers, and to a service address that is translated to one.
+    rules.add(
+        QUERY + "meta oifkind \"bridge\" " + LeakGuard.notUplink(routes.uplinks()) + "accept");
+    rules.add(QUERY + "ct status & dnat == 0 update @queries { th dport } return");
+    rules.add(QUERY + "ct state untracked,invalid return");
+    rules.addAll(accept(networks(routes)));
+    for (InetAddress each : resolver.lastAddresses()) {
+      rules.addAll(
+          accept(List.of(host(each))).stream()
+              .map(rule -> rule + comment(resolver.lastHost()))
+              .toList());
+    }
+    // Multicast, DHCP and neighbor discovery keep the link configured.
+    rules.add("fib daddr type { broadcast, multicast } accept");
+    rules.add("udp sport 68 udp dport 67 accept");
+    rules.add("icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept");
+    // Connections that were open before the tunnel, even if conntrack has not seen their start.
+    rules.add("ct mark " + RedirectRules.MARK + " return");
+    rules.add("fib saddr type local tcp flags & (syn | ack) != syn accept");
+    rules.add("fib saddr type local ct state established accept");
+    rules.add("iif != 0 ct state established accept");
+    return rules;
+  }
+
+  private static List<Network> networks(TunnelRouting.HostRoutes routes) {
+    return routes.destinations().stream()
+        .map(each -> new Network(each.high(), each.low(), each.bits()))
+        .toList();
+  }
+
+  private static boolean covers(List<Network> networks, Network host) {
+    return networks.stream().anyMatch(each -> each.contains(host.high(), host.low()));
+  }
+
+  private static List<String> accept(List<Network> networks) {
+    return networks.stream()
+        .collect(
+            Collectors.groupingBy(
+                each -> Endpoint.isIpv4(each.high(), each.low()) ? "ip" : "ip6",
+                Collectors.mapping(Network::toString, Collectors.joining(", "))))
+        .entrySet()
+        .stream()
+        .map(each -> each.getKey() + " daddr { " + each.getValue() + " } accept")
+        .toList();
+  }
+
+  /// Tags a rule with the proxy's name, which may be too long for a comment.
+  private static String comment(String proxy) {
+    return " comment \"proxy " + Integer.toHexString(proxy.hashCode()) + "\"";
+  }
+
+  /// The addresses of a proxy in the table that a crashed process has left.
+  static List<InetAddress> recordedAddresses(String proxy) {
+    return Pattern.compile("daddr (\\S+) accept" + comment(proxy))
+        .matcher(Nft.listRules("table " + KillSwitch.TABLE).output())
+        .results()
+        .map(match -> InetAddress.ofLiteral(match.group(1)))
+        .toList();
+  }
+
+  private static Network host(InetAddress address) {
+    Endpoint endpoint = Endpoint.of(address, 0);
+    return new Network(endpoint.high(), endpoint.low(), 128);
+  }
+}

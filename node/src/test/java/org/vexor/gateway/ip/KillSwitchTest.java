@@ -1,0 +1,173 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gateway.ip.NetworkLab.DNS;
+import static org.vexor.gateway.ip.NetworkLab.PORT;
+import static org.vexor.gateway.ip.NetworkLab.SERVER;
+import static org.vexor.gateway.ip.NetworkLab.SERVER_V6;
+import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.gateway.ip.NetworkLab.kill;
+import static org.vexor.gateway.ip.NetworkLab.networkState;
+import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
+import static org.vexor.gateway.ip.NetworkLab.sourceSeenOverUdp;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts.Host;
+
+/// Verifies that nothing bypasses a full tunnel, while it runs and after it has crashed.
+@RequiresRoot
+final class KillSwitchTest {
+  private static final String PROXY = "198.51.100.2";
+  private static final String LAPTOP = "192.0.2.2";
+  private static final String LAN_DNS = "192.0.2.53";
+
+  @TempDir private Path directory;
+  private NetworkLab lab;
+
+  @BeforeEach
+  void open() throws IOException {
+    lab = new NetworkLab(directory);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    if (lab != null) {
+      lab.close();
+    }
+  }
+
+  private void useNameServer(String address) throws IOException {
+    Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver " + address + "\n");
+  }
+
+  private void assertBlocked(Host host, String address, int port) {
+    String seen = lab.sourceSeenOverTcp(host, address, port);
+    assertTrue(seen.contains("Exception"), address + " saw " + seen);
+  }
+
+  private void awaitTunneled() {
+    await("the tunnel", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(PROXY));
+  }
+
+  /// The proxy's name is known only to a local resolver, whose upstream server no file names.
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void aCrashLeavesOnlyTheLanAndInboundConnectionsOpen(String mode) throws Exception {
+    sh(lab.router, "ip addr add %s dev lan".formatted(LAN_DNS));
+    lab.startServer(lab.router, LAN_DNS, 53);
+    lab.startServer(lab.router, LAN_DNS, 80);
+    lab.startServer(lab.laptop, "::", 22);
+    lab.startServer(lab.container, "172.17.0.2", 80);
+    var _ =
+        lab.spawn(
+            lab.laptop,
+            "resolver",
+            "dnsmasq -d -C /dev/null -R -h -c 0 -z -a 127.0.0.1 -S 192.0.2.1");
+    await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.1:53"));
+    useNameServer("127.0.0.1");
+    var _ = lab.startProxy(PROXY, 99);
+    String initialState = networkState(lab.laptop);
+    Socket session = lab.connect(lab.router, LAPTOP, 22);
+    VexorProcess tunnel = lab.startTunnel(mode);
+    awaitTunneled();
+    assertTrue(tunnel.out().toString().contains(KillSwitch.CLEANUP_COMMAND));
+    sh(
+        lab.router,
+        """
+        nft 'add table inet t; add chain inet t c { type filter hook prerouting priority 0; }
+          add rule inet t c iifname lan th dport { 53, 8001 } counter'
+        """);
+    assertBlocked(lab.laptop, LAN_DNS, 53);
+    assertBlocked(lab.container, LAN_DNS, 53);
+    sh(
+        lab.laptop,
+        "set $(ip -6 route show default); ! bash -c \"echo query > /dev/udp/$3%eth0/53\"");
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("blocked outside the tunnel"));
+    Socket tunneled = lab.connect(lab.laptop, SERVER_V6, PORT);
+    assertTrue(sourceAddressSeen(tunneled).startsWith("2001:db8:2:"));
+
+    kill(tunnel);
+    await("the end of the owners", () -> !sh(lab.laptop, "nft list ruleset").contains("owner"));
+    for (Host host : List.of(lab.laptop, lab.container)) {
+      assertBlocked(host, SERVER, PORT);
+      assertBlocked(host, LAN_DNS, 53);
+      assertTrue(sourceSeenOverUdp(host, SERVER_V6, 64).contains("Exception"));
+      assertEquals(LAPTOP, lab.sourceSeenOverTcp(host, LAN_DNS, 80));
+    }
+    tunneled.close();
+    assertEquals(SERVER, sourceAddressSeen(session));
+    assertEquals(SERVER, lab.sourceSeenOverTcp(lab.router, LAPTOP, 22));
+    assertEquals(SERVER, lab.sourceSeenOverTcp(lab.router, LAPTOP, 8080));
+
+    lab.startLeakProbe(lab.container, SERVER, PORT);
+    assertEquals(2, lab.spawnTunnel(mode + " --metrics 192.0.2.2:22").awaitExit());
+    VexorProcess next = lab.startTunnel(mode);
+    awaitTunneled();
+    String leaks = sh(lab.router, "nft list table inet t");
+    assertTrue(leaks.contains("packets 0 "), leaks);
+    assertEquals(0, next.terminate());
+    assertEquals(initialState, networkState(lab.laptop));
+  }
+
+  @Test
+  void ipv6IsRefusedWithoutAnIpv6AddressUntilTheCleanupCommand() throws Exception {
+    var _ = lab.startIpv4Proxy();
+    VexorProcess tunnel = lab.startTunnel("ip");
+    awaitTunneled();
+    assertTrue(lab.sourceSeenOverTcp(lab.laptop, SERVER_V6, PORT).contains("refused"));
+    assertBlocked(lab.container, SERVER_V6, PORT);
+    sh(lab.laptop, "nft flush ruleset");
+    assertBlocked(lab.laptop, SERVER_V6, PORT);
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("restored nftables table"));
+    kill(tunnel);
+    assertBlocked(lab.laptop, SERVER, PORT);
+    sh(lab.laptop, KillSwitch.CLEANUP_COMMAND);
+    await("IPv4", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(LAPTOP));
+    assertTrue(lab.sourceSeenOverTcp(lab.laptop, SERVER_V6, PORT).startsWith("2001:db8:1:"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ip, 0", "transparent, 2"})
+  void configCheckReportsAPrivateNameServer(String mode, int status) throws Exception {
+    useNameServer("fe80::1%eth0");
+    Path file =
+        Files.writeString(directory.resolve("vexor.toml"), "[tunnel." + mode + "]\nseconds = 9\n");
+    VexorProcess check = lab.spawnCommand(lab.laptop, "config check " + file);
+    assertEquals(status, check.awaitExit(), check.err()::toString);
+    String output = check.out() + " " + check.err();
+    assertTrue(output.contains("private name server fe80:"), output);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ip, --dns " + DNS, "transparent, --except 192.0.2.1"})
+  void aPrivateNameServerIsRefused(String mode, String remedy) throws Exception {
+    useNameServer("192.0.2.1");
+    var _ = lab.startProxy(PROXY, 99);
+    String initialState = networkState(lab.laptop);
+    VexorProcess refused = lab.spawnTunnel(mode);
+    assertEquals(2, refused.awaitExit());
+    assertTrue(refused.err().toString().contains("name server 192.0.2.1"), refused.err()::toString);
+    assertEquals(initialState, networkState(lab.laptop));
+
+    kill(lab.startTunnel(mode + " --route 203.0.113.0/24"));
+    assertFalse(sh(lab.laptop, "nft list tables").contains("kill_switch"));
+    var _ = lab.startTunnel(mode + " " + remedy);
+    awaitTunneled();
+  }
+}
