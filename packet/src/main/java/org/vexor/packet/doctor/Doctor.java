@@ -56,9 +56,9 @@ public final class Doctor {
                 MemoryBudget.HEAP_BYTES,
                 privilegeFindings.remedies())
             .all());
-    int port = selection.bind().port();
-    if (port != 0) {
-      findings.add(FirewallFindings.of(port, FirewallRules.read()));
+    if (selection.bind().port() != 0) {
+      PacketEngines.inputInterface(selection)
+          .ifPresent(link -> findings.add(FirewallFindings.of(link, selection.bind())));
     }
     findings.addAll(checkInterfaces(selection.networkInterface()));
     engines.stream()

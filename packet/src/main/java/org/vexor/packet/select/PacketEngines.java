@@ -3,12 +3,16 @@ package org.vexor.packet.select;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.Link;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.XdpOptions;
 
@@ -101,6 +105,16 @@ public final class PacketEngines {
   @API(status = API.Status.INTERNAL)
   public static List<XdpOptions> xdpOptions(Selection selection, int threads) {
     return XdpCandidate.plan(selection, threads);
+  }
+
+  /// Returns the Ethernet interface on which the selection's datagrams arrive, if there is one.
+  @API(status = API.Status.INTERNAL)
+  public static Optional<Link> inputInterface(Selection selection) {
+    try {
+      return Optional.of(XdpTarget.of(selection).link());
+    } catch (PortException | KernelException _) {
+      return Optional.empty(); // availability() reports the cause
+    }
   }
 
   /// Returns whether nothing requests AF_XDP, and sockets are the intended default for the

@@ -18,7 +18,11 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.doctor.Doctor;
+import org.vexor.packet.doctor.Finding;
+import org.vexor.packet.doctor.State;
 import org.vexor.packet.internal.SendOnly;
+import org.vexor.packet.probe.Surroundings;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
@@ -104,6 +108,19 @@ final class FirewallSelectionTest {
       }
       assertProspect(named);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"udp dport 9004 accept, OK", "udp dport 9005 accept, WARN"})
+  void doctorWarnsOnlyIfThePortIsNotAdmitted(String rule, State expected) {
+    load("drop", rule);
+    assertEquals(
+        List.of(expected),
+        new Doctor(Surroundings.here())
+            .examine(AUTOMATIC).findings().stream()
+                .filter(finding -> finding.topic().equals("firewall"))
+                .map(Finding::state)
+                .toList());
   }
 
   @Test
