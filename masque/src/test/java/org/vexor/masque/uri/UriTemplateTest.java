@@ -153,7 +153,8 @@ final class UriTemplateTest {
         String.valueOf(
             assertThrows(IllegalArgumentException.class, () -> UriTemplate.parse(template))
                 .getMessage());
-    assertTrue(message.contains(template), message);
+    String origin = template.substring(0, template.indexOf('/', template.indexOf("://") + 3));
+    assertTrue(message.startsWith("'" + origin + "/***' is not a valid"), message);
   }
 
   @Property
