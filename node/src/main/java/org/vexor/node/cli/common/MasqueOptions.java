@@ -189,15 +189,6 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Applies [RequiredProxy] to this command.
-  public void requireNoBypass() throws UserException {
-    try {
-      RequiredProxy.check(command);
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
   /// Checks that a sending command may join gossip, which it does not tunnel.
   ///
   /// @param cause what makes the command join gossip, for the error message

@@ -4,11 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.vexor.gateway.config.TomlTable;
-import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.settings.Settings;
-import org.vexor.node.settings.VexorToml;
-import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Finds the options of a command that are set but would have no effect. Such an option is refused
@@ -74,27 +70,6 @@ public final class OptionEffects {
   /// Adds a warning that is not about a single option.
   public void warn(String message) {
     warnings.add(message);
-  }
-
-  /// Warns if the MASQUE policy is `require` and the command has no MASQUE client. It is not
-  /// refused, because all commands share the table `[masque]`.
-  public void warnIfRequiredProxyIsBypassed() {
-    if (command.findOption("--masque-policy") != null) {
-      return;
-    }
-    try {
-      String variable = Settings.environment(command).get("VEXOR_MASQUE_POLICY");
-      TomlTable file = Settings.current(command).map(Settings::file).orElse(TomlTable.EMPTY);
-      String policy =
-          variable != null ? variable : file.table(VexorToml.MASQUE).text("policy").orElse("");
-      if (policy.equalsIgnoreCase(MasqueConfig.Policy.REQUIRE.word())) {
-        warn(
-            "the MASQUE policy 'require' has no effect on '%s': its traffic bypasses that proxy"
-                .formatted(command.qualifiedName()));
-      }
-    } catch (ConfigException e) {
-      warn(String.valueOf(e.getMessage()));
-    }
   }
 
   /// Refuses the first of `options` that is set, unless `hasEffect`.

@@ -146,7 +146,6 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
   @Override
   public void checkEffects(OptionEffects effects) {
     resourceWarnings().forEach(effects::warn);
-    effects.warnIfRequiredProxyIsBypassed();
   }
 
   @Override

@@ -173,7 +173,6 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
     landingOptions.applyCluster(
         alpenglowVote.isPresent() || quicEnabled || gossipEnabled, masqueOptions);
     if (alpenglowVote.isPresent()) {
-      masqueOptions.requireNoBypass();
       masqueOptions.printWarnings(messages);
       if (masqueOptions.enabledConfig().isPresent()) {
         messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
