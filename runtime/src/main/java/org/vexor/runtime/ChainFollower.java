@@ -76,7 +76,7 @@ final class ChainFollower {
     this.ledger = ledger;
     this.consumers = consumers;
     this.clockNs = clockNs;
-    reader = new ChainReader(ledger, clockNs);
+    reader = new ChainReader(ledger, /* isAuthentic= */ _ -> false, clockNs);
     hasNamedSlot = firstSlot >= 0;
     nextSlot = new AtomicLong(firstSlot);
   }

@@ -53,7 +53,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
   private final long storedSlotAtStart;
-  private final long highestSlotAtStart;
+  final long highestSlotAtStart;
   private volatile Optional<LedgerRepair> repair = Optional.empty();
   private final Supervisor standalone = new Supervisor(System::nanoTime, LOG::log);
 

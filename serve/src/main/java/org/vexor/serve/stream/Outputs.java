@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.base.internal.Metrics;
@@ -51,11 +52,23 @@ final class Outputs implements ComponentSource {
   /// @param contacts supplies the gossip table; empty if the node does not join gossip
   record Inputs(
       Optional<StoreContent> ledger,
+      Predicate<List<byte[]>> isStoredBlockAuthentic,
       Optional<ClusterRpc> rpc,
       LookupTableResolver tables,
       FinalitySource finality,
       LongSupplier clusterSlot,
-      Optional<Supplier<List<KnownContact>>> contacts) {}
+      Optional<Supplier<List<KnownContact>>> contacts) {
+    /// Creates inputs whose ledger holds only verified blocks.
+    Inputs(
+        Optional<StoreContent> ledger,
+        Optional<ClusterRpc> rpc,
+        LookupTableResolver tables,
+        FinalitySource finality,
+        LongSupplier clusterSlot,
+        Optional<Supplier<List<KnownContact>>> contacts) {
+      this(ledger, _ -> true, rpc, tables, finality, clusterSlot, contacts);
+    }
+  }
 
   /// The executors on which the outputs run.
   ///
@@ -100,6 +113,7 @@ final class Outputs implements ComponentSource {
             : Optional.of(
                 new StoredBlocks(
                     inputs.ledger().get(),
+                    inputs.isStoredBlockAuthentic(),
                     config.buffers().blockBytes(),
                     threads.stream(),
                     threads.replay(),

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
@@ -12,6 +13,7 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.finality.RankSource;
 import org.vexor.runtime.ledger.Ledger;
+import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
@@ -80,12 +82,20 @@ public final class StreamService implements Service {
     }
   }
 
+  private static Predicate<List<byte[]>> storedBlockCheck(NodeContext node) {
+    return node.ledger().isPresent() && node.leaders().isPresent()
+        ? new StoredBlockVerifier(
+            node.ledger().get(), node.leaders().get(), node.environment().verifier())
+        : _ -> true;
+  }
+
   /// Collects the parts of the node that the outputs read from, and creates the address lookup
   /// table cache.
   static Outputs.Inputs inputs(NodeContext node, long lookupTableBytes, BooleanSupplier isStarted) {
     Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
     return new Outputs.Inputs(
         node.ledger().map(Ledger::content),
+        storedBlockCheck(node),
         rpc,
         new LookupTableResolver(
             rpc.map(client -> client::addressTablesAt),

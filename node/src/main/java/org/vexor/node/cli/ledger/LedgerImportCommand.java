@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
+import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.solana.Signature;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Spec;
       "Import capture files into a ledger, creating it if necessary.",
       "Example: vexor ledger import ledger blocks.pcap",
       "Stop the node that uses the ledger first.",
-      "Shreds that are already stored are skipped. Signatures are not verified.",
+      "Shreds that are already stored are skipped. A node streams only blocks that it can verify.",
       "Nothing is imported if a shred has another shred version or an inconsistent Merkle proof."
     },
     mixinStandardHelpOptions = true)
@@ -127,6 +128,7 @@ final class LedgerImportCommand implements Callable<Integer> {
           spec.commandLine().getErr());
     }
     var repeatedWarnings = new PrintWriter(Writer.nullWriter());
+    StoredBlockVerifier.markUnverified(directory);
     for (int i = 0; i < files.size(); i++) {
       read(
           files.get(i),

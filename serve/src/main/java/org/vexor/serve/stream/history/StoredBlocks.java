@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.certificate.BlockRef;
@@ -62,12 +63,14 @@ public final class StoredBlocks implements EntryStream.Store {
 
   /// Creates a reader for `ledger`.
   ///
+  /// @param isAuthentic verifies the shreds of a block that is not finalized
   /// @param maxBytes the memory limit for the blocks that consumers hold
   /// @param loadExecutor reads blocks for consumers
   /// @param refillExecutor runs refills and index lookups, which must not wait behind those blocks
   /// @throws IOException if the ledger is unreadable
   public StoredBlocks(
       StoreContent ledger,
+      Predicate<List<byte[]>> isAuthentic,
       long maxBytes,
       Executor streamThread,
       Executor loadExecutor,
@@ -76,7 +79,7 @@ public final class StoredBlocks implements EntryStream.Store {
     this.loadExecutor = loadExecutor;
     this.refillExecutor = refillExecutor;
     this.ledger = ledger;
-    reader = new ChainReader(ledger, clockNs::get);
+    reader = new ChainReader(ledger, isAuthentic, clockNs::get);
     consumerReads =
         new LedgerReads(
             reader,

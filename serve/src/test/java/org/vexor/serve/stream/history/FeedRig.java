@@ -72,7 +72,12 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
         });
     var stored =
         new StoredBlocks(
-            store.content(), blockBytes, streamTasks::add, diskTasks::add, diskTasks::add);
+            store.content(),
+            _ -> true,
+            blockBytes,
+            streamTasks::add,
+            diskTasks::add,
+            diskTasks::add);
     history =
         new History(
             Optional.of(stored).filter(_ -> usesLedger),

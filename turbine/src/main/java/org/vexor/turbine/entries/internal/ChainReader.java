@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
@@ -64,19 +65,25 @@ public final class ChainReader {
   }
 
   private final StoreContent ledger;
+  private final Predicate<List<byte[]>> isAuthentic;
   private final LongSupplier clockNs;
   private final AtomicLong blockReads = new AtomicLong();
   private final Map<BlockRef, Damage> damaged =
       Collections.synchronizedMap(BoundedMaps.lru(MAX_REMEMBERED_SLOTS));
 
-  /// For each unfinalized slot that held no complete block, its number of stored shreds then.
+  /// For each unfinalized slot that held no complete, authentic block, its number of stored shreds
+  /// then.
   private final Map<Long, Integer> incomplete =
       Collections.synchronizedMap(BoundedMaps.lru(MAX_REMEMBERED_SLOTS));
 
   /// Creates a reader.
   ///
+  /// @param isAuthentic verifies the shreds of a block that is read without an ID; a block that
+  ///   fails is absent
   /// @param clockNs a monotonic clock in nanoseconds
-  public ChainReader(StoreContent ledger, LongSupplier clockNs) {
+  public ChainReader(
+      StoreContent ledger, Predicate<List<byte[]>> isAuthentic, LongSupplier clockNs) {
+    this.isAuthentic = isAuthentic;
     this.ledger = ledger;
     this.clockNs = clockNs;
   }
@@ -184,7 +191,7 @@ public final class ChainReader {
     }
     blockReads.incrementAndGet();
     List<byte[]> shreds = StoredEntries.shreds(ledger, slot);
-    if (shreds.isEmpty()) {
+    if (shreds.isEmpty() || !isAuthentic.test(shreds)) {
       incomplete.put(slot, shredCount);
       return ABSENT;
     }

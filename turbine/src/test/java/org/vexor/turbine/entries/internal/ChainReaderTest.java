@@ -77,7 +77,7 @@ final class ChainReaderTest {
     store = ShredStore.open(disk.wrap(directory), StoreOptions.ofBytes(1 << 30));
     recorder = new StoreRecorder(store, () -> nowNs, () -> 1);
     ledger = store.content();
-    reader = new ChainReader(ledger, () -> nowNs);
+    reader = new ChainReader(ledger, _ -> true, () -> nowNs);
   }
 
   @AfterEach
