@@ -3,175 +3,257 @@ package org.vexor.turbine.store;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.TreeMap;
 import org.vexor.base.DurableFile;
 import org.vexor.base.internal.StoredFiles;
 
-/// Manages the subdirectory `other-cluster`, to which a ledger's files are moved when they turn out
-/// to belong to another cluster. These files count towards the ledger's size limit, and are the
-/// first to be deleted. Not thread-safe.
+/// Sets aside the ledgers of other clusters, and restores them. The newest is in the subdirectory
+/// `other-cluster`, and older ones are in `other-cluster-N`. Not thread-safe.
 final class OtherClusterLedger {
   private static final System.Logger LOG = System.getLogger(OtherClusterLedger.class.getName());
 
   static final String DIRECTORY_NAME = "other-cluster";
+  private static final String OLDER_PREFIX = DIRECTORY_NAME + "-";
+
+  /// Exists in a subdirectory while its files are being moved back.
+  private static final String RESTORE_MARKER = "restoring";
 
   /// The index files that describe a ledger's content, and so move with it.
   private static final List<String> INDEX_FILES =
-      List.of(Checkpoint.FILE_NAME, ClusterIdentity.FILE_NAME);
+      List.of(Checkpoint.FILE_NAME, ClusterIdentity.FILE_NAME, "segments", "repair");
 
-  private final Path directory;
-  private final NavigableMap<Path, Long> segmentSizes;
+  /// The files in which the stream outputs keep their state for the ledger's cluster.
+  private static final List<String> STREAM_FILES =
+      List.of("nats.checkpoint", "lookup-tables.cache");
+
+  private final Path ledger;
   private long bytes;
-  private boolean mayHaveFinalityLog = true;
+  private long olderBytes;
 
   /// Whether a move has begun and not finished. The marker cannot show this, because a failed call
   /// may have deleted it.
   private boolean isMoving;
 
-  OtherClusterLedger(Path store) throws IOException {
-    directory = store.resolve(DIRECTORY_NAME);
-    segmentSizes = segmentSizes(directory);
-    bytes = segmentSizes.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  /// Returns the size in bytes of a ledger's segments, including those in the subdirectory.
-  static long totalBytes(Path ledger) throws IOException {
-    var sizes = segmentSizes(ledger);
-    sizes.putAll(segmentSizes(ledger.resolve(DIRECTORY_NAME)));
-    return sizes.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  private static NavigableMap<Path, Long> segmentSizes(Path directory) throws IOException {
-    NavigableMap<Path, Long> sizes = new TreeMap<>();
-    if (StoredFiles.isDirectory(directory)) {
-      for (Path file : StoredFiles.list(directory, each -> Segment.sequenceOf(each) >= 0)) {
-        sizes.put(file, Files.size(file));
+  /// Finishes a move or a restore that a crash or an I/O error has interrupted.
+  OtherClusterLedger(Path ledger) throws IOException {
+    this.ledger = ledger;
+    long[] marker = moveMarker().read().orElse(new long[0]);
+    if (marker.length > 0) {
+      isMoving = true;
+      moveHere(StoreContent.open(ledger), marker[0], "was partly moved aside");
+    }
+    for (Path directory : directories(ledger)) {
+      if (StoredFiles.exists(directory.resolve(RESTORE_MARKER))) {
+        finishRestore(directory);
       }
+    }
+    measure();
+  }
+
+  /// Returns the subdirectories that hold the ledgers of other clusters, oldest first.
+  private static List<Path> directories(Path ledger) throws IOException {
+    List<Path> all = StoredFiles.list(ledger, each -> numberOf(each) >= 0);
+    all.sort(Comparator.comparingLong(OtherClusterLedger::numberOf));
+    if (StoredFiles.isDirectory(ledger.resolve(DIRECTORY_NAME))) {
+      all.add(ledger.resolve(DIRECTORY_NAME));
+    }
+    return all;
+  }
+
+  private static long numberOf(Path directory) {
+    return FileNames.number(directory, OLDER_PREFIX, "");
+  }
+
+  private static List<Path> segments(Path directory) throws IOException {
+    return StoredFiles.list(directory, each -> Segment.sequenceOf(each) >= 0);
+  }
+
+  private static long segmentBytes(Path directory) throws IOException {
+    long sum = 0;
+    for (Path file : segments(directory)) {
+      try {
+        sum += Files.size(file);
+      } catch (NoSuchFileException _) {
+        // A running node has purged the segment since the directory was listed.
+      }
+    }
+    return sum;
+  }
+
+  /// Returns the size in bytes of each ledger that is set aside, oldest first, and then that of the
+  /// current one. Returns an empty list if the directory does not exist.
+  static List<Long> sizes(Path ledger) throws IOException {
+    List<Long> sizes = new ArrayList<>();
+    if (StoredFiles.isDirectory(ledger)) {
+      for (Path directory : directories(ledger)) {
+        sizes.add(segmentBytes(directory));
+      }
+      sizes.add(segmentBytes(ledger));
     }
     return sizes;
   }
 
+  private void measure() throws IOException {
+    bytes = 0;
+    olderBytes = 0;
+    for (Path directory : directories(ledger)) {
+      long size = segmentBytes(directory);
+      olderBytes = size > 0 ? bytes : olderBytes;
+      bytes += size;
+    }
+  }
+
   /// Returns the marker that exists while a ledger is being moved aside. It holds the sequence
   /// number of the first segment that stays.
-  private static IndexFile moveMarker(Path ledger) {
+  private IndexFile moveMarker() {
     return new IndexFile(ledger, "moving");
   }
 
-  /// Finishes a move that a crash or an I/O error has interrupted.
-  static void finishInterruptedMove(Path ledger) throws IOException {
-    long[] marker = moveMarker(ledger).read().orElse(new long[0]);
-    if (marker.length > 0) {
-      var otherCluster = new OtherClusterLedger(ledger);
-      otherCluster.isMoving = true;
-      otherCluster.moveHere(StoreContent.open(ledger), marker[0], "was partly moved aside");
+  /// Opens the cluster's ledger. Sets aside that of another cluster, and, if no shreds remain,
+  /// restores the newest ledger that matches.
+  StoreContent open(ClusterIdentity cluster) throws IOException {
+    StoreContent content = StoreContent.open(ledger);
+    String mismatch = cluster.findMismatch(content).orElse(null);
+    if (mismatch != null) {
+      moveHere(content, Long.MAX_VALUE, mismatch);
     }
+    if (cluster.shredVersion().isEmpty() || content.highestSlot().isPresent()) {
+      return content;
+    }
+    for (Path directory : directories(ledger).reversed()) {
+      StoreContent other = StoreContent.open(directory);
+      if (other.highestSlot().isPresent() && cluster.findMismatch(other).isEmpty()) {
+        for (Path file : segments(ledger)) {
+          Files.delete(file);
+        }
+        for (Path file : FinalityFiles.list(ledger)) {
+          Files.delete(file);
+        }
+        for (String name : INDEX_FILES) {
+          new IndexFile(ledger, name).delete();
+        }
+        DurableFile.syncDirectory(ledger);
+        DurableFile.replace(directory.resolve(RESTORE_MARKER), new byte[0]);
+        finishRestore(directory);
+        measure();
+        return StoreContent.open(ledger);
+      }
+    }
+    return content;
   }
 
-  /// Moves the subdirectory's files back if they match the cluster and the ledger has no shreds,
-  /// which undoes a start with a wrong shred version or RPC node.
-  static void restoreIfUnused(Path ledger, ClusterIdentity cluster) throws IOException {
-    Path directory = ledger.resolve(DIRECTORY_NAME);
-    Set<Path> segments = segmentSizes(directory).keySet();
-    // The marker lets the next start finish a move that a crash has interrupted.
-    Path marker = directory.resolve("restoring");
-    if (!StoredFiles.exists(marker)) {
-      NavigableMap<Path, Long> current = segmentSizes(ledger);
-      if (segments.isEmpty()
-          || cluster.shredVersion().isEmpty()
-          || current.values().stream().anyMatch(size -> size > SegmentFormat.HEADER_BYTES)
-          || cluster.findMismatch(StoreContent.open(directory)).isPresent()) {
-        return;
-      }
-      for (Path empty : current.keySet()) {
-        Files.delete(empty);
-      }
-      deleteMetadata(ledger);
-      DurableFile.replace(marker, new byte[0]);
-    }
+  private void finishRestore(Path directory) throws IOException {
     for (Path file : FinalityFiles.list(directory)) {
       DurableFile.move(file, ledger.resolve(file.getFileName()));
     }
-    for (String name : INDEX_FILES) {
-      new IndexFile(directory, name).moveTo(ledger);
-    }
-    for (Path file : segments) {
+    moveMetadata(directory, ledger);
+    for (Path file : segments(directory)) {
       Files.move(file, ledger.resolve(file.getFileName()));
     }
     DurableFile.syncDirectory(ledger);
-    Files.delete(marker);
+    deleteTree(directory);
     LOG.log(Level.INFO, "restored this cluster's ledger from " + directory);
   }
 
-  private static void deleteMetadata(Path ledger) throws IOException {
-    for (Path file : FinalityFiles.list(ledger)) {
-      Files.delete(file);
-    }
+  private static void moveMetadata(Path source, Path target) throws IOException {
     for (String name : INDEX_FILES) {
-      new IndexFile(ledger, name).delete();
+      new IndexFile(source, name).moveTo(target);
+    }
+    for (String name : STREAM_FILES) {
+      if (StoredFiles.exists(source.resolve(name))) {
+        DurableFile.move(source.resolve(name), target.resolve(name));
+      }
     }
   }
 
-  /// Moves segments and the finality log to the subdirectory, replacing its previous contents.
-  /// After a failure, the next call continues the same move.
+  private static void deleteTree(Path path) throws IOException {
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path entry : StoredFiles.list(path, _ -> true)) {
+        deleteTree(entry);
+      }
+    }
+    Files.delete(path);
+  }
+
+  /// Moves segments and the finality log to `other-cluster`, after renaming any ledger that is
+  /// already there. After a failure, the next call continues the same move.
   ///
   /// @param firstKept the sequence number of the first segment that stays
   /// @param reason completes the warning that starts with "the ledger"
   void moveHere(StoreContent content, long firstKept, String reason) throws IOException {
-    IndexFile marker = moveMarker(content.directory());
-    DurableFile.createDirectories(directory);
+    Path directory = ledger.resolve(DIRECTORY_NAME);
     if (!isMoving) {
-      while (purgeOldest()) {}
-      deleteMetadata(directory);
-      DurableFile.syncDirectory(directory);
-      marker.write(firstKept);
+      long lastNumber = 0;
+      for (Path each : directories(ledger)) {
+        lastNumber = Math.max(lastNumber, numberOf(each));
+        if (segments(each).isEmpty()) {
+          deleteTree(each);
+        } else if (numberOf(each) < 0) {
+          Files.move(each, ledger.resolve(FileNames.of(OLDER_PREFIX, lastNumber + 1, "")));
+        }
+      }
+      DurableFile.syncDirectory(ledger);
+      moveMarker().write(firstKept);
       isMoving = true;
     }
-    mayHaveFinalityLog = true;
+    DurableFile.createDirectories(directory);
     content.finality().moveTo(directory);
-    for (String name : INDEX_FILES) {
-      new IndexFile(content.directory(), name).moveTo(directory);
-    }
+    moveMetadata(ledger, directory);
     content.checkpoint().reset();
     for (Segment segment : content.table().all()) {
       if (segment.sequence < firstKept) {
-        Path target = directory.resolve(segment.path().getFileName());
         if (StoredFiles.exists(segment.path())) {
-          segmentSizes.put(Files.move(segment.path(), target), segment.length);
-          bytes += segment.length;
+          Files.move(segment.path(), directory.resolve(segment.path().getFileName()));
         }
         content.table().remove(segment);
       }
     }
     content.nextGeneration();
+    measure();
     DurableFile.syncDirectory(directory);
-    DurableFile.syncDirectory(content.directory());
-    marker.delete();
+    DurableFile.syncDirectory(ledger);
+    moveMarker().delete();
     isMoving = false;
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
   }
 
-  /// Deletes the oldest segment in the subdirectory, and any finality log there. Returns false if
-  /// no segment is left.
-  boolean purgeOldest() throws IOException {
-    if (segmentSizes.isEmpty()) {
+  /// Purges the oldest segments of the oldest ledger, until `wantedBytes` are freed or that ledger
+  /// is gone. Returns false if there was nothing to purge.
+  ///
+  /// @param sparesNewest whether the ledger that was set aside last is exempt
+  boolean purge(long wantedBytes, boolean sparesNewest) throws IOException {
+    if (wantedBytes <= 0 || (sparesNewest ? olderBytes : bytes) == 0) {
       return false;
     }
-    if (mayHaveFinalityLog && StoredFiles.isDirectory(directory)) {
-      for (Path file : FinalityFiles.list(directory)) {
-        Files.deleteIfExists(file);
+    measure(); // the operator may have deleted a subdirectory
+    if ((sparesNewest ? olderBytes : bytes) > 0) {
+      StoreContent oldest = StoreContent.open(directories(ledger).getFirst());
+      long remainingBytes = Math.max(0, oldest.bytes() - wantedBytes);
+      while (oldest.bytes() > remainingBytes) {
+        oldest.purge(oldest.table().oldest().orElseThrow());
       }
-      mayHaveFinalityLog = false;
+      if (oldest.files() == 0) {
+        deleteTree(oldest.directory());
+      } else {
+        oldest.checkpoint().save(oldest.checkpoint().unverifiedSlot());
+      }
+      measure();
     }
-    Files.deleteIfExists(segmentSizes.firstKey());
-    bytes -= segmentSizes.pollFirstEntry().getValue();
     return true;
   }
 
+  /// Returns the size of the ledgers that are set aside.
   long bytes() {
     return bytes;
+  }
+
+  /// Like [#bytes], without the ledger that was set aside last.
+  long olderBytes() {
+    return olderBytes;
   }
 }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -63,15 +64,9 @@ public final class ShredStore implements Closeable {
     this.options = options;
     this.lock = lock;
     this.cluster = cluster;
-    OtherClusterLedger.finishInterruptedMove(directory);
-    OtherClusterLedger.restoreIfUnused(directory, cluster);
     otherCluster = new OtherClusterLedger(directory);
-    content = StoreContent.open(directory);
+    content = otherCluster.open(cluster);
     table = content.table();
-    Optional<String> mismatch = cluster.findMismatch(content);
-    if (mismatch.isPresent()) {
-      otherCluster.moveHere(content, Long.MAX_VALUE, mismatch.get());
-    }
     List<Segment> segments = table.all();
     for (Segment each : segments) {
       each.repairHeader();
@@ -151,8 +146,9 @@ public final class ShredStore implements Closeable {
   }
 
   /// Opens the store of a cluster. Contents with another shred version are moved to the
-  /// subdirectory `other-cluster`, which counts towards the size limit and is purged first. They
-  /// are moved back if their version is opened again before anything else was stored.
+  /// subdirectory `other-cluster`, and moved back when their version is opened again. The ledger
+  /// that was moved aside last is purged only if the disk is nearly full. Older ones count towards
+  /// the size limit, and are purged first.
   ///
   /// @param shredVersion empty to accept any contents
   public static ShredStore open(Path directory, StoreOptions options, OptionalInt shredVersion)
@@ -181,7 +177,13 @@ public final class ShredStore implements Closeable {
 
   /// Returns the size in bytes of a ledger's segments, including those in `other-cluster`.
   public static long sizeOf(Path directory) throws IOException {
-    return OtherClusterLedger.totalBytes(directory);
+    return sizesOf(directory).stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// Returns the size in bytes of each cluster's ledger in a directory, which need not exist.
+  @API(status = API.Status.INTERNAL)
+  public static List<Long> sizesOf(Path directory) throws IOException {
+    return OtherClusterLedger.sizes(directory);
   }
 
   private FileChannel openSegment() throws IOException {
@@ -248,8 +250,20 @@ public final class ShredStore implements Closeable {
     }
     if (segment.length >= options.segmentBytes()) {
       seal();
+      keepDiskReserve();
     }
     enforceLimits();
+  }
+
+  /// Purges the ledgers of other clusters while all ledgers together take more than nine tenths of
+  /// the space available to them.
+  private void keepDiskReserve() throws IOException {
+    if (otherCluster.bytes() > 0) {
+      FileStore disk = Files.getFileStore(directory);
+      long reserveBytes = (table.bytes() + otherCluster.bytes() + disk.getUsableSpace()) / 10;
+      while (disk.getTotalSpace() > 0
+          && otherCluster.purge(reserveBytes - disk.getUsableSpace(), false)) {}
+    }
   }
 
   private void publish() throws IOException {
@@ -311,13 +325,13 @@ public final class ShredStore implements Closeable {
 
   private void enforceLimits() throws IOException {
     long limitBytes = options.maxBytes() - options.segmentBytes();
-    while (table.bytes() + otherCluster.bytes() > limitBytes && otherCluster.purgeOldest()) {}
+    while (otherCluster.purge(table.bytes() + otherCluster.olderBytes() - limitBytes, true)) {}
     long oldestNs = nowNs() - options.maxAge().toNanos();
     boolean hasPurged = false;
     for (Segment oldest = table.oldest().orElse(segment);
         oldest != segment && (table.bytes() > limitBytes || oldest.newestNs < oldestNs);
         oldest = table.oldest().orElse(segment)) {
-      purge(oldest);
+      content.purge(oldest);
       hasPurged = true;
     }
     if (hasPurged) {
@@ -325,36 +339,17 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// Deletes a segment, and the finalized chain entries up to the last block with shreds in it.
-  private void purge(Segment oldest) throws IOException {
-    FinalityLog log = content.finality();
-    try {
-      for (SlotRange range : table.index(oldest).all().reversed()) {
-        if (log.blockAt(range.slot()).isPresent()) {
-          log.purge(range.slot());
-          break;
-        }
-      }
-    } catch (IOException e) {
-      // Delete the segment anyway. The next purge also removes its finalized chain entries.
-      content.readFailed(e);
-    }
-    table.remove(oldest);
-    Files.deleteIfExists(oldest.path());
-    log.deletePurgedFiles();
-  }
-
   /// Purges the oldest segment if the disk is full, and returns whether it did.
   private boolean freeSpace() throws IOException {
     if (Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       return false;
     }
-    if (!otherCluster.purgeOldest()) {
+    if (!otherCluster.purge(BUFFER_BYTES, false)) {
       Segment oldest = table.oldest().orElse(segment);
       if (oldest == segment) {
         return false;
       }
-      purge(oldest);
+      content.purge(oldest);
     }
     purgedForSpace.incrementAndGet();
     return true;

@@ -2,6 +2,7 @@ package org.vexor.turbine.store;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -90,6 +91,24 @@ public final class StoreContent {
 
   Checkpoint checkpoint() {
     return checkpoint;
+  }
+
+  /// Deletes a segment, and the finalized chain entries up to the last block with shreds in it.
+  void purge(Segment oldest) throws IOException {
+    try {
+      for (SlotRange range : table.index(oldest).all().reversed()) {
+        if (finality.blockAt(range.slot()).isPresent()) {
+          finality.purge(range.slot());
+          break;
+        }
+      }
+    } catch (IOException e) {
+      // Delete the segment anyway. The next purge also removes its finalized chain entries.
+      readFailed(e);
+    }
+    table.remove(oldest);
+    Files.deleteIfExists(oldest.path());
+    finality.deletePurgedFiles();
   }
 
   /// Returns how often the content has been moved aside as another cluster's. Anything cached from

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,115 @@ final class OtherClusterLedgerTest {
     assertEquals(SLOTS, slotsAfterStart(7, Optional.empty()));
     assertWhole(directory);
     assertEquals(Set.of(), slotsAfterStart(9, Optional.empty()));
+  }
+
+  /// Stores one shred of `version` in each of `count` slots from 1,000 on.
+  private void storeShreds(int version, StoreOptions options, int count) throws IOException {
+    try (var store = ShredStore.open(disk.wrap(directory), options, OptionalInt.of(version))) {
+      for (int i = 0; i < count; i++) {
+        byte[] shred = EndlessWriter.shred(1_000 + i, 0);
+        shred[ShredLayout.VERSION_OFFSET] = (byte) version;
+        shred[ShredLayout.VERSION_OFFSET + 1] = 0;
+        store.append(1L << 60, shred, 0, shred.length);
+        store.commit();
+      }
+    }
+  }
+
+  private Set<Long> shredSlotsAfterStart(int version) throws IOException {
+    try (ShredStore store = open(version, Optional.empty())) {
+      return store.content().shredCounts(1_000, 2_000).keySet();
+    }
+  }
+
+  /// Each digit is the shred version of a start that stores a shred.
+  @ParameterizedTest
+  @ValueSource(strings = {"8", "88", "878", "8787878", "89", "898", "89798"})
+  void everyClusterGetsItsLedgerBack(String starts) throws IOException {
+    write(GENESIS);
+    Files.writeString(directory.resolve("nats.checkpoint"), "7");
+    for (String version : starts.split("", 0)) {
+      storeShreds(Integer.parseInt(version), OPTIONS, 1);
+      if (!version.equals("7")) {
+        Files.writeString(directory.resolve("nats.checkpoint"), version);
+      }
+    }
+    assertEquals(SLOTS, slotsAfterStart(7, GENESIS));
+    assertWhole(directory);
+    assertEquals("7", Files.readString(directory.resolve("nats.checkpoint")));
+    assertEquals(Set.of(1_000L), shredSlotsAfterStart(8));
+    assertEquals("8", Files.readString(directory.resolve("nats.checkpoint")));
+    assertEquals(starts.contains("9") ? 3 : 2, ShredStore.sizesOf(directory).size());
+  }
+
+  @Test
+  void theSizeLimitOfAMistakenStartDoesNotPurgeTheLedger() throws IOException {
+    write(GENESIS);
+    storeShreds(8, StoreOptions.ofBytes(32 << 10), 100);
+    assertEquals(SLOTS, slotsAfterStart(7, GENESIS));
+    assertWhole(directory);
+  }
+
+  @Test
+  void aTornWriteOfAMistakenStartDoesNotPreventTheRestore() throws IOException {
+    write(GENESIS);
+    assertEquals(Set.of(), slotsAfterStart(8, Optional.empty()));
+    Files.write(new Segment(directory, 1).path(), new byte[100], StandardOpenOption.APPEND);
+    assertEquals(SLOTS, slotsAfterStart(7, GENESIS));
+    assertWhole(directory);
+  }
+
+  @Test
+  void aNearlyFullDiskPurgesTheLedgerThatIsSetAside() throws IOException {
+    write(GENESIS);
+    disk.limitUsableSpace(1 << 10);
+    storeShreds(8, StoreOptions.ofBytes(32 << 10), 10);
+    assertEquals(Set.of(), slotsAfterStart(7, GENESIS));
+  }
+
+  @Test
+  void aPartlyPurgedLedgerKeepsTheChainOfItsRemainingBlocks() throws IOException {
+    write(GENESIS);
+    long bytes = ShredStore.sizeOf(directory);
+    storeShreds(8, OPTIONS, 1);
+    storeShreds(9, new StoreOptions(bytes, OPTIONS.maxAge(), 4 << 10), 1);
+    assertEquals(Set.of(101L), slotsAfterStart(7, GENESIS));
+    StoreContent content = StoreContent.open(directory);
+    assertEquals(List.of(BLOCKS.getLast().entry()), content.finality().between(0, 200));
+    assertEquals(List.of(), content.verify().faults());
+  }
+
+  /// Fails each file access of an exchange in turn, and all that follow it, as a crash does.
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8})
+  void aCrashDuringAnExchangeLosesNeitherLedger(int nextVersion) throws IOException {
+    Path root = directory;
+    int crashes = 0;
+    for (boolean hasCrashed = true; hasCrashed; crashes++) {
+      directory = root.resolve("ledger-" + crashes);
+      write(GENESIS);
+      storeShreds(8, OPTIONS, 1);
+      var remainingAccesses = new AtomicInteger(crashes);
+      disk.inject(
+          (operation, _) -> {
+            if (operation == FaultyFileSystem.Operation.WRITE
+                && remainingAccesses.getAndDecrement() <= 0) {
+              throw new IOException("Input/output error");
+            }
+          });
+      try {
+        open(7, GENESIS).close();
+      } catch (IOException e) {
+        assertTrue(remainingAccesses.get() < 0, e::toString);
+      }
+      disk.inject(FaultyFileSystem.Fault.NONE);
+      hasCrashed = remainingAccesses.get() < 0;
+      open(nextVersion, Optional.empty()).close();
+      assertEquals(SLOTS, slotsAfterStart(7, GENESIS), "crash " + crashes);
+      assertWhole(directory);
+      assertEquals(Set.of(1_000L), shredSlotsAfterStart(8), "crash " + crashes);
+    }
+    assertTrue(crashes > 20);
   }
 
   @Test

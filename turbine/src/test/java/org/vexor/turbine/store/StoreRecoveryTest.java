@@ -45,7 +45,7 @@ final class StoreRecoveryTest {
   }
 
   @Test
-  void anotherClustersLedgerIsSetAsideWithinTheSizeLimit() throws IOException {
+  void olderLedgersOfOtherClustersCountTowardsTheSizeLimit() throws IOException {
     Path otherClusterDirectory = directory.resolve(OtherClusterLedger.DIRECTORY_NAME);
     write(1, 1_000, 5);
     write(1, 1_005, 5);
@@ -67,9 +67,13 @@ final class StoreRecoveryTest {
         StoreContent.open(otherClusterDirectory)
             .shredCounts(Long.MIN_VALUE, Long.MAX_VALUE)
             .keySet());
+    Path older = directory.resolve("other-cluster-0000000000000001");
+    assertEquals(10, StoreContent.open(older).shredCounts(0, 2_000).size());
+    long newestBytes = StoreContent.open(otherClusterDirectory).bytes();
     write(3, 201, 100);
-    assertEquals(0, StoreContent.open(otherClusterDirectory).files());
-    assertTrue(ShredStore.sizeOf(directory) <= SMALL.maxBytes());
+    long currentBytes = StoreContent.open(directory).bytes();
+    assertEquals(List.of(newestBytes, currentBytes), ShredStore.sizesOf(directory));
+    assertTrue(currentBytes <= SMALL.maxBytes());
   }
 
   static Stream<byte[]> seeds() {

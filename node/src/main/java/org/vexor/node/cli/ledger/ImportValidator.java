@@ -5,7 +5,9 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.vexor.node.cli.common.UserException;
 import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.internal.SignedRoots;
 
@@ -17,9 +19,16 @@ final class ImportValidator {
   private final SignedRoots roots = new SignedRoots();
   private final Set<Long> loadedSlots = new HashSet<>();
 
-  ImportValidator(StoreContent content) throws IOException {
+  /// @throws UserException if imported shreds would keep a node from restoring its ledger
+  ImportValidator(StoreContent content) throws IOException, UserException {
     this.content = content;
     versions = new TreeSet<>(content.shredVersions());
+    if (versions.isEmpty() && ShredStore.sizeOf(content.directory()) > content.bytes()) {
+      throw new UserException(
+          content.directory()
+              + ": nothing was imported: the ledger is set aside in other-cluster; start the node"
+              + " on its cluster to restore it, or import into another directory");
+    }
   }
 
   /// Returns why the import must be refused because of this shred, or empty if it is consistent.

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,6 +292,18 @@ final class LedgerCommandTest {
     assertTrue(StoreContent.open(copy).isIntact(block));
     assertEquals(shreds.size() - 1, StoreContent.open(copy).shredCount(100));
     assertTrue(out.endsWith(", 1 altered copies omitted\n"), out);
+  }
+
+  @Test
+  void refusesAnImportWhileTheOnlyLedgerIsSetAside() throws IOException {
+    String capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString();
+    Path ledger = directory.resolve("ledger");
+    var _ = runSuccessfully("ledger", "import", ledger.toString(), capture);
+    ShredStore.open(ledger, StoreOptions.ofBytes(1 << 30), OptionalInt.of(1)).close();
+
+    CliRun run = CliRun.of("ledger", "import", ledger.toString(), capture);
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("set aside in other-cluster"), run.err());
   }
 
   @ParameterizedTest
