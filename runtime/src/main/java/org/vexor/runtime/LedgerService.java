@@ -1,6 +1,7 @@
 package org.vexor.runtime;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,6 +14,7 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Stores data shreds and the finalized chain.
@@ -27,6 +29,29 @@ final class LedgerService extends ReportingService {
     node.supervisor().addDiskWorker(ledger.repairWorker(repair));
     node.supervisor().everySecond(ledger::check);
     node.supervisor().everySecond(() -> ledger.sampleHealth(receiver.finishedBlocks()));
+  }
+
+  /// Refuses to purge a ledger that is more than a tenth above the default size. That includes one
+  /// that is set aside, which the start may restore.
+  static void requireSizeOfLargeLedger(NodeConfig config) throws ConfigException {
+    Path directory = config.ledger.filter(Files::isReadable).orElse(null);
+    if (directory == null || config.isLedgerSizeSet) {
+      return;
+    }
+    long bytes;
+    try {
+      bytes = ShredStore.sizesOf(directory).stream().reduce(0L, Math::max);
+    } catch (IOException e) {
+      throw new ConfigException("--ledger " + StoredFiles.describe(directory, e), e);
+    }
+    if (bytes > config.ledgerBytes + config.ledgerBytes / 10) {
+      long gib = Math.ceilDiv(bytes, 1L << 30);
+      long defaultGib = config.ledgerBytes >> 30;
+      throw new ConfigException(
+          ("--ledger %s holds %d GiB, far above the default size; set --ledger-size to more than"
+                  + " %d to keep it, or to %d to purge it")
+              .formatted(directory, gib, gib, defaultGib));
+    }
   }
 
   /// Opens the configured ledger, if there is one. The supervisor closes it.

@@ -47,6 +47,7 @@ public final class NodeConfig {
   final boolean checkPoh;
   final Optional<Path> ledger;
   final long ledgerBytes;
+  final boolean isLedgerSizeSet;
   final ChainLimits repair;
   final boolean serveRepair;
   final Optional<Integer> serveRepairPort;
@@ -79,7 +80,8 @@ public final class NodeConfig {
     checkTransactions = builder.checkTransactions;
     checkPoh = builder.checkPoh;
     ledger = builder.ledger;
-    ledgerBytes = builder.ledgerBytes;
+    ledgerBytes = builder.ledgerBytes.orElse(20L << 30);
+    isLedgerSizeSet = builder.ledgerBytes.isPresent();
     repair = builder.repair;
     serveRepair = builder.serveRepair;
     serveRepairPort = builder.serveRepairPort;
@@ -152,7 +154,7 @@ public final class NodeConfig {
     private boolean checkTransactions;
     private boolean checkPoh;
     private Optional<Path> ledger = Optional.empty();
-    private long ledgerBytes = 20L << 30;
+    private Optional<Long> ledgerBytes = Optional.empty();
     private ChainLimits repair = ChainLimits.DEFAULT;
     private boolean serveRepair = true;
     private Optional<Integer> serveRepairPort = Optional.empty();
@@ -307,9 +309,10 @@ public final class NodeConfig {
       return this;
     }
 
-    /// The maximum size of the ledger. Default: 20 GiB.
+    /// The maximum size of the ledger. Default: 20 GiB; [#build] then refuses a ledger above 22
+    /// GiB, instead of purging it.
     public Builder ledgerBytes(long value) {
-      ledgerBytes = value;
+      ledgerBytes = Optional.of(value);
       return this;
     }
 

@@ -47,6 +47,7 @@ final class NodeConfigValidator {
         config.hasRpc() || config.leaders.isPresent() || config.allowUnverifiedShreds,
         "cannot verify shreds without a leader schedule: set --rpc, --leader-schedule or --leader,"
             + " or accept blocks from anyone with --allow-unverified-shreds");
+    LedgerService.requireSizeOfLargeLedger(config);
   }
 
   private static void require(boolean condition, String message) throws ConfigException {

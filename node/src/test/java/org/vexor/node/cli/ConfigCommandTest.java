@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,29 @@ final class ConfigCommandTest {
     CliRun secondInit = CliRun.of("config", "init", file.toString());
     assertEquals(2, secondInit.exitCode());
     assertTrue(secondInit.err().contains("file exists"), secondInit.err());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ledger, 21, '', 0",
+    "ledger, 30, '', 2",
+    "ledger/other-cluster, 30, '', 2",
+    "ledger, 30, ledger_size = 20, 0"
+  })
+  void aLedgerFarAboveTheDefaultSizeNeedsTheOption(
+      String path, long gib, String setting, int exitCode) throws Exception {
+    Path segment =
+        Files.createDirectories(directory.resolve(path)).resolve("segment-0000000000000001.shreds");
+    try (var sparse = new RandomAccessFile(segment.toFile(), "rw")) {
+      sparse.setLength(gib << 30);
+    }
+    Path file =
+        writeConfig(
+            "[run]\nshred_version = 1\nallow_unverified_shreds = true\nledger = '%s'\n%s"
+                .formatted(directory.resolve("ledger"), setting));
+    CliRun check = CliRun.of("config", "check", file.toString());
+    assertEquals(exitCode, check.exitCode(), check.err());
+    assertEquals(exitCode == 2, check.err().contains("holds 30 GiB"), check.err());
   }
 
   @Test

@@ -5,10 +5,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The options of the node's ledger, the directory in which it stores blocks.
 final class LedgerOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
   @Option(
       names = "--ledger",
       paramLabel = "DIR",
@@ -33,7 +38,10 @@ final class LedgerOptions {
     if (maxSizeGib < 1) {
       throw new UserException("--ledger-size " + maxSizeGib + ": must be at least 1 GiB");
     }
-    node.ledger(directory).ledgerBytes((long) maxSizeGib << 30);
+    node.ledger(directory);
+    if (spec.commandLine().getParseResult().hasMatchedOption("--ledger-size")) {
+      node.ledgerBytes((long) maxSizeGib << 30);
+    }
   }
 
   Optional<Path> directory() {
