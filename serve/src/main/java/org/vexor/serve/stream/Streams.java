@@ -99,7 +99,7 @@ final class Streams implements ComponentSource, AutoCloseable {
                   task -> submit(replayExecutor, task),
                   task -> submit(refillExecutor, task)),
               config.nats().isPresent()
-                  ? Optional.of(new NatsSession(config.nats().get()))
+                  ? Optional.of(new NatsSession(config.nats().get(), shredVersion, inputs.rpc()))
                   : Optional.empty());
       bind(config, outputs);
     } catch (IOException | RuntimeException e) {

@@ -144,8 +144,9 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
       onFlushed();
       return true;
     } catch (IOException e) {
+      boolean isNewKind = failure.filter(last -> last.getClass() != e.getClass()).isPresent();
       failure = Optional.of(e);
-      if (!hasWarned) {
+      if (!hasWarned || isNewKind) {
         LOG.log(Level.WARNING, "NATS %s: %s; retrying".formatted(config, e.getMessage()));
         hasWarned = true;
       }

@@ -27,6 +27,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.vexor.serve.stream.nats.StreamOwner.OtherClusterException;
+import org.vexor.solana.rpc.ClusterRpc;
 
 /// A [Broker] that is backed by a connection to a NATS JetStream server. Not thread-safe.
 public final class NatsSession implements Broker {
@@ -37,6 +39,10 @@ public final class NatsSession implements Broker {
 
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DUPLICATE_RETRY_DELAY = Duration.ofMillis(10);
+
+  /// How long a node waits before it reads back the description that it has written. JetStream has
+  /// no conditional update, so of two nodes that adopt a stream at once, the last writer owns it.
+  private static final Duration CLAIM_DELAY = Duration.ofSeconds(1);
 
   /// The part of the server's maximum payload that is reserved for a message's headers.
   private static final int HEADER_BYTES = 512;
@@ -55,6 +61,7 @@ public final class NatsSession implements Broker {
   private static final String PERMISSIONS_VIOLATION = "Permissions Violation";
 
   private final NatsConfig config;
+  private final StreamOwner owner;
   private final NatsConnector connector;
   private final JetStreamOptions jetStreamOptions;
   private @Nullable Connection connection;
@@ -68,9 +75,12 @@ public final class NatsSession implements Broker {
 
   /// Validates the configuration, without connecting.
   ///
+  /// @param rpc supplies the cluster's genesis hash
   /// @throws IOException if a URL or a file is invalid
-  public NatsSession(NatsConfig config) throws IOException {
+  public NatsSession(NatsConfig config, int shredVersion, Optional<ClusterRpc> rpc)
+      throws IOException {
     this.config = config;
+    owner = new StreamOwner(shredVersion, rpc);
     connector = new NatsConnector(config.servers(), config.certificate());
     var options = JetStreamOptions.builder().requestTimeout(ACK_TIMEOUT);
     config.domain().ifPresent(options::domain);
@@ -100,6 +110,7 @@ public final class NatsSession implements Broker {
     serverError = "";
     try {
       connection = connector.connect(this::options);
+      owner.fetchGenesisHash();
       headerReader =
           new HeaderReader(
               connection,
@@ -117,17 +128,21 @@ public final class NatsSession implements Broker {
     return Objects.requireNonNull(connection).jetStreamManagement(jetStreamOptions);
   }
 
-  private void openStream() throws IOException, JetStreamApiException {
+  /// Creates the stream, or records the cluster in the description of an existing one.
+  private void openStream() throws IOException, JetStreamApiException, InterruptedException {
+    StreamConfiguration stream;
     try {
-      checkDuplicateWindow(management().getStreamInfo(config.stream()).getConfiguration());
+      stream = management().getStreamInfo(config.stream()).getConfiguration();
     } catch (JetStreamApiException e) {
       if (e.getErrorCode() != NOT_FOUND) {
         throw e;
       }
+      // Fails if a node of another cluster has just created the stream.
       management()
           .addStream(
               StreamConfiguration.builder()
                   .name(config.stream())
+                  .description(owner.claim(config.stream(), ""))
                   .subjects(config.stream() + ".>")
                   .storageType(StorageType.File)
                   .replicas(config.replicas())
@@ -135,7 +150,20 @@ public final class NatsSession implements Broker {
                   .maxAge(MAX_AGE)
                   .duplicateWindow(MAX_AGE)
                   .build());
+      return;
     }
+    String description = claim(stream);
+    if (!description.equals(stream.getDescription())) {
+      management()
+          .updateStream(StreamConfiguration.builder(stream).description(description).build());
+      Thread.sleep(CLAIM_DELAY);
+      var _ = streamInfo();
+    }
+    checkDuplicateWindow(stream);
+  }
+
+  private String claim(StreamConfiguration stream) throws OtherClusterException {
+    return owner.claim(config.stream(), Objects.requireNonNullElse(stream.getDescription(), ""));
   }
 
   /// Warns, on the first call only, if the stream's duplicate window is shorter than both its
@@ -218,6 +246,7 @@ public final class NatsSession implements Broker {
       var info = management().getStreamInfo(config.stream());
       StreamState state = info.getStreamState();
       StreamConfiguration limits = info.getConfiguration();
+      var _ = claim(limits);
       return new StreamInfo(
           state.getFirstSequence(),
           state.getLastSequence(),
@@ -270,6 +299,9 @@ public final class NatsSession implements Broker {
   /// Converts a failure to an exception whose message includes the server's last error, and omits
   /// the user name and password of any URL.
   private IOException toIoException(Exception e) {
+    if (e instanceof OtherClusterException refusal) {
+      return refusal;
+    }
     String reason =
         e instanceof TimeoutException
             ? "timeout waiting for an acknowledgement"
@@ -296,6 +328,9 @@ public final class NatsSession implements Broker {
   static String advice(IOException e) {
     if (String.valueOf(e.getMessage()).contains(PERMISSIONS_VIOLATION)) {
       return "grant the NATS user the permissions listed in docs/nats.md";
+    }
+    if (e instanceof OtherClusterException) {
+      return "if it is the same cluster, remove the label from the stream's description";
     }
     if (e instanceof ReadDeniedException) {
       return "let the NATS user create a consumer on the stream; see docs/nats.md";
