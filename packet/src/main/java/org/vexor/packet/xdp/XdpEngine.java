@@ -209,7 +209,7 @@ public final class XdpEngine implements PacketEngine {
     var port = new XdpPort(this, socket, portOptions, handler, portCounters, queue);
     adapter.setPort(port);
     ports.add(port);
-    if (handler == SendOnly.HANDLER) {
+    if (handler.equals(SendOnly.HANDLER)) {
       return port;
     }
     try {
@@ -244,7 +244,7 @@ public final class XdpEngine implements PacketEngine {
   /// Stops redirecting datagrams to a port that is being closed, and removes it.
   void onPortClosed(XdpPort port) {
     for (EngineDevice each : devices) {
-      if (port.handler() != SendOnly.HANDLER) {
+      if (!port.handler().equals(SendOnly.HANDLER)) {
         each.device.spare(port.localEndpoint(), each.queues);
       }
     }
