@@ -63,7 +63,7 @@ public final class FinalityEvents implements NodeListener {
     event.put("slot", block.block().slot());
     event.put("block_id", block.block().id().toString());
     if (isVerified) {
-      event.put("finality", block.evidence().label());
+      event.put("finality", block.evidence().label()).put("verified", true);
     }
     // The total stake is 0 if the block has no verified certificate of its own.
     if (block.totalStake() > 0) {

@@ -48,7 +48,7 @@ final class FinalityEventsTest {
   void printsJsonEvents() {
     assertEquals(
         List.of(
-            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
+            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
             "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable'}",
             "{'event':'unverified','slot':11,'block_id':'ID'}"),
         printSampleEvents(true));
