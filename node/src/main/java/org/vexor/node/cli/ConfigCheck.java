@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /// Implements `vexor config check`: parses each table of a configuration file as its command would,
-/// and runs the command's [Validation]. No command is started.
+/// with the environment variables, and runs the command's [Validation]. No command is started.
 final class ConfigCheck {
   /// The names of the TOML tables of the long-running services. Each of these tables must be a
   /// complete, valid set of options for its command. Other commands may receive their required
@@ -88,7 +88,8 @@ final class ConfigCheck {
   private void validateTable(String table) throws ConfigException, InterruptedException {
     TomlTable file = table.equals("aggregate") ? withoutPendingCertificate() : rootTable;
     // A table is named after its command: `tpu.serve` holds the settings of `vexor tpu serve`.
-    ParseResult parsed = commandLine.resolve(file, Map.of(), List.of(table.split("\\.", -1)));
+    ParseResult parsed =
+        commandLine.resolve(file, commandLine.environment(), List.of(table.split("\\.", -1)));
     try {
       Validation result = Validation.of(parsed, SERVICE_TABLES.contains(table));
       parsedValues.addAll(result.values());

@@ -46,6 +46,14 @@ final class ConfigCommandTest {
   }
 
   @Test
+  void checkTakesTheRpcNodeFromTheEnvironment() throws Exception {
+    String file = writeConfig("[run]\nentrypoint = '127.0.0.1:8001'").toString();
+    assertTrue(run(Map.of(), "config", "check", file).err().contains("leader schedule"));
+    CliRun check = run(Map.of("VEXOR_RUN_RPC", "http://127.0.0.1:8899"), "config", "check", file);
+    assertEquals(0, check.exitCode(), check.err());
+  }
+
+  @Test
   void initWritesAValidFileAndNeverOverwrites() {
     Path file = directory.resolve("new.toml");
     assertEquals(0, CliRun.of("config", "init", file.toString()).exitCode());
