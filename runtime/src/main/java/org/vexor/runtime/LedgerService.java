@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import org.vexor.base.internal.StoredFiles;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.ledger.Ledger;
+import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -60,9 +61,8 @@ final class LedgerService extends ReportingService {
       return Optional.empty();
     }
     Path directory = node.config.ledger.get();
-    Ledger ledger;
     try {
-      ledger =
+      var ledger =
           new Ledger(
               directory,
               node.config.ledgerBytes,
@@ -70,13 +70,16 @@ final class LedgerService extends ReportingService {
               node.rpcClient().flatMap(rpc -> genesisHash(rpc, node)),
               node.environment()::nanoTime,
               node.environment()::currentTimeMillis);
+      node.supervisor().addDiskWorker(ledger.worker());
+      if (node.leaders().isEmpty()) {
+        StoredBlockVerifier.markUnverified(directory);
+      }
+      return Optional.of(ledger);
     } catch (IOException e) {
       throw new ConfigException("--ledger " + StoredFiles.describe(directory, e), e);
     } catch (IllegalArgumentException e) {
       throw new ConfigException("--ledger " + directory + ": " + e.getMessage(), e);
     }
-    node.supervisor().addDiskWorker(ledger.worker());
-    return Optional.of(ledger);
   }
 
   private static Optional<Hash> genesisHash(RpcClient rpc, NodeContext node) {

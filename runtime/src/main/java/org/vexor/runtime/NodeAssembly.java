@@ -1,16 +1,12 @@
 package org.vexor.runtime;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.vexor.base.internal.StoredFiles;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.finality.ChainListener;
 import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.ledger.Ledger;
-import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.repair.RepairClient;
@@ -61,9 +57,6 @@ final class NodeAssembly {
 
     Optional<Ledger> ledger = LedgerService.open(node);
     node.setLedger(ledger);
-    if (ledger.isPresent() && node.leaders().isEmpty()) {
-      markUnverified(ledger.get().content().directory());
-    }
     ledger.ifPresent(opened -> subscriptions.backPressure(opened::isCongested));
     repairDesk.ifPresent(desk -> desk.pauseBacklogWhile(subscriptions::isCongested));
     config.listeners.forEach(subscriptions::decodedBlocks);
@@ -109,14 +102,6 @@ final class NodeAssembly {
     node.setParts(new NodeContext.Parts(receiver, tvu.watch(), finality, gossip, repairClient));
     for (Service service : added) {
       service.start(node);
-    }
-  }
-
-  private static void markUnverified(Path ledger) throws ConfigException {
-    try {
-      StoredBlockVerifier.markUnverified(ledger);
-    } catch (IOException e) {
-      throw new ConfigException("--ledger " + StoredFiles.describe(ledger, e), e);
     }
   }
 

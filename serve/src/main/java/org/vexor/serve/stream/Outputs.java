@@ -57,18 +57,7 @@ final class Outputs implements ComponentSource {
       LookupTableResolver tables,
       FinalitySource finality,
       LongSupplier clusterSlot,
-      Optional<Supplier<List<KnownContact>>> contacts) {
-    /// Creates inputs whose ledger holds only verified blocks.
-    Inputs(
-        Optional<StoreContent> ledger,
-        Optional<ClusterRpc> rpc,
-        LookupTableResolver tables,
-        FinalitySource finality,
-        LongSupplier clusterSlot,
-        Optional<Supplier<List<KnownContact>>> contacts) {
-      this(ledger, _ -> true, rpc, tables, finality, clusterSlot, contacts);
-    }
-  }
+      Optional<Supplier<List<KnownContact>>> contacts) {}
 
   /// The executors on which the outputs run.
   ///

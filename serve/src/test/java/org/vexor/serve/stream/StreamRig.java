@@ -166,6 +166,7 @@ final class StreamRig implements AutoCloseable {
             config,
             new Outputs.Inputs(
                 Optional.of(ledger.content()).filter(_ -> usesLedger),
+                _ -> true,
                 rpc,
                 tables,
                 new FinalitySource(true, _ -> finalityFailure),

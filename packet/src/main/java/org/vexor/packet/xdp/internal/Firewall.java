@@ -77,7 +77,7 @@ public record Firewall(Ruleset rules, String failure) {
   }
 
   /// Runs a firewall tool, and returns its standard output.
-  public static String output(String... command) throws IOException {
+  private static String output(String... command) throws IOException {
     String tool = command[0];
     command[0] = find(tool).orElseThrow(() -> new IOException(tool + " is missing")).toString();
     Process process = new ProcessBuilder(command).start();
