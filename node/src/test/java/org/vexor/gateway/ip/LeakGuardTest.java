@@ -51,7 +51,7 @@ final class LeakGuardTest {
       VexorProcess tunnel = lab.startTunnel("ip --dns " + TUNNEL_DNS);
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53));
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.container, LAN_DNS, 53));
-      assertTrue(lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853).contains("Timeout"));
+      assertTrue(lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 853).contains("refused"));
 
       sh(lab.laptop, "ip rule add pref 100 from 172.17.0.2 lookup main");
       assertTrue(lab.sourceSeenOverTcp(lab.container, TUNNEL_DNS, 53).contains("Timeout"));
@@ -189,6 +189,7 @@ final class LeakGuardTest {
           """);
       var _ = lab.startProxy(PROXY, 99);
       VexorProcess tunnel = lab.startTunnel("transparent");
+      await("a tunnel", () -> tunnel.out().toString().contains("proxy ready"));
       assertEquals("172.17.0.1", lab.sourceSeenOverTcp(lab.laptop, "10.96.0.2", 80));
       assertEquals(PROXY, lab.sourceSeenOverTcp(lab.laptop, "10.96.0.3", PORT));
       Supplier<String> output = () -> tunnel.out() + " " + tunnel.err();
