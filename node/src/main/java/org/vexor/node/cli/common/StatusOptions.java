@@ -94,7 +94,7 @@ public final class StatusOptions implements Validated {
   }
 
   @Override
-  public List<String> resourceWarnings() {
+  public List<String> validationWarnings() {
     CommandSpec command = spec.commandLine().getCommandSpec();
     // The systemd units override the file's socket on their command lines.
     if (socketPath == null

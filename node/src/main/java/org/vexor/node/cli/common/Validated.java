@@ -17,7 +17,7 @@ public interface Validated {
 
   /// Returns warnings about this host's resources, or about settings of a table that need not be
   /// complete. Call it after [#validate].
-  default List<String> resourceWarnings() {
+  default List<String> validationWarnings() {
     return List.of();
   }
 }

@@ -47,7 +47,7 @@ public record Validation(List<Object> values, List<String> warnings) {
 
   private static void addResourceWarnings(CommandSpec commandOrMixin, List<String> warnings) {
     if (commandOrMixin.userObject() instanceof Validated validated) {
-      warnings.addAll(validated.resourceWarnings());
+      warnings.addAll(validated.validationWarnings());
     }
     commandOrMixin.mixins().values().forEach(mixin -> addResourceWarnings(mixin, warnings));
   }

@@ -136,7 +136,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
   SpyCommand() {}
 
   @Override
-  public List<String> resourceWarnings() {
+  public List<String> validationWarnings() {
     return ignoredIdentity == null
         ? List.of()
         : List.of(
@@ -145,7 +145,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
 
   @Override
   public void checkEffects(OptionEffects effects) {
-    resourceWarnings().forEach(effects::warn);
+    validationWarnings().forEach(effects::warn);
   }
 
   @Override

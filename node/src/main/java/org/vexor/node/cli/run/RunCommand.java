@@ -148,7 +148,7 @@ public final class RunCommand
   }
 
   @Override
-  public List<String> resourceWarnings() {
+  public List<String> validationWarnings() {
     return nodeOptions.memory.warning().stream().toList();
   }
 

@@ -86,7 +86,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
   }
 
   @Override
-  public List<String> resourceWarnings() {
+  public List<String> validationWarnings() {
     return landingOptions.hasEntrypoints() && !landingOptions.hasRpc()
         ? List.of(
             "--entrypoint is set without an RPC node, so 'vexor send' cannot learn whether a transaction succeeded, and exits with 1; set --rpc")

@@ -134,7 +134,7 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
 
   /// Only a warning, since the proxy's routes decide whether the tunnel is full.
   @Override
-  public List<String> resourceWarnings() {
+  public List<String> validationWarnings() {
     return killSwitchRules().flatMap(KillSwitchRules::dnsProblem).stream().toList();
   }
 }
