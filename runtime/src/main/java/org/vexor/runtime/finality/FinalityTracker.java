@@ -160,10 +160,14 @@ public final class FinalityTracker implements Agent, BlockListener {
     long slot = block.slot();
     if (block.chained()) {
       long parent = block.parentSlot().orElse(-1);
+      var roots =
+          hasMarker
+              ? TowerGaps.Roots.NONE
+              : new TowerGaps.Roots(block.blockId(), block.parentBlockId());
       submit(
           () ->
               towerGaps.ifPresent(
-                  gaps -> gaps.complete(slot, parent, !hasMarker, clockNs.getAsLong())));
+                  gaps -> gaps.complete(slot, parent, roots, !hasMarker, clockNs.getAsLong())));
     }
     if (components.stream().allMatch(BlockComponent.Entries.class::isInstance)) {
       metrics.towerBlocks.increment();

@@ -4,18 +4,29 @@ import static org.vexor.turbine.entries.internal.MissingAncestors.MAX_FORK_SLOTS
 
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
 import org.vexor.turbine.entries.internal.MissingAncestors;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Finds lost blocks under Tower consensus, which has no certificates, from the first complete
 /// block on. A missing block is a gap once repair has timed out and the cluster still builds on it
-/// [MissingAncestors#MAX_FORK_SLOTS] slots later. Not thread-safe.
+/// [MissingAncestors#MAX_FORK_SLOTS] slots later. A parent is also missing if the node has a
+/// different block of its slot. Not thread-safe.
 final class TowerGaps {
+  /// The Merkle root of a block's last FEC set, and the chained Merkle root of its first. The
+  /// latter is empty if the leader did not know its parent's root.
+  record Roots(Optional<Hash> last, Optional<Hash> chained) {
+    static final Roots NONE = new Roots(Optional.empty(), Optional.empty());
+  }
+
   /// @param progressNs the value of `onlineNs` when this block or an older one last completed
-  private record Block(long parentSlot, long progressNs) {}
+  private record Block(long parentSlot, Roots roots, long progressNs) {}
 
   private final ChainLimits limits;
   private final LongSupplier head;
@@ -26,6 +37,9 @@ final class TowerGaps {
 
   /// The lowest slot that is neither rooted, skipped nor in a gap.
   private long nextSlot = Long.MAX_VALUE;
+
+  /// Whether any block has chained to its parent's root. A test cluster may use arbitrary roots.
+  private boolean leadersChainBlocks;
 
   private long lastNs;
 
@@ -43,7 +57,7 @@ final class TowerGaps {
   /// Records a complete block, and reports the oldest gap among its ancestors if that is due.
   ///
   /// @param isTower false for an Alpenglow block, whose ancestors the finalized chain checks
-  void complete(long slot, long parentSlot, boolean isTower, long nowNs) {
+  void complete(long slot, long parentSlot, Roots roots, boolean isTower, long nowNs) {
     onlineNs += Math.min(nowNs - lastNs, FinalizedChain.OFFLINE_AFTER_NS);
     lastNs = nowNs;
     long headSlot = head.getAsLong();
@@ -54,12 +68,14 @@ final class TowerGaps {
     if (slot < nextSlot) {
       return;
     }
-    blocks.put(slot, new Block(isTower ? parentSlot : previousBlock(slot), onlineNs));
+    blocks.put(slot, new Block(isTower ? parentSlot : previousBlock(slot), roots, onlineNs));
     if (blocks.size() > limits.maxLagSlots()) {
       blocks.pollLastEntry();
     }
     if (isTower) {
-      blocks.tailMap(slot, false).replaceAll((_, each) -> new Block(each.parentSlot(), onlineNs));
+      blocks
+          .tailMap(slot, false)
+          .replaceAll((_, each) -> new Block(each.parentSlot(), each.roots(), onlineNs));
     }
     if (slot <= headSlot) {
       checkAncestors(slot);
@@ -73,7 +89,7 @@ final class TowerGaps {
       Block block = Objects.requireNonNull(blocks.get(slot));
       rootSlot = slot <= tipSlot - MAX_FORK_SLOTS ? Math.max(rootSlot, slot) : rootSlot;
       slot = Math.min(block.parentSlot(), slot - 1);
-      if (slot >= nextSlot && !blocks.containsKey(slot)) {
+      if (slot >= nextSlot && !isParent(blocks.get(slot), block)) {
         oldestOrphan = block;
         slot = previousBlock(slot);
       }
@@ -84,9 +100,25 @@ final class TowerGaps {
         && onlineNs - oldestOrphan.progressNs() >= limits.timeout().toNanos()) {
       long lastSlot = oldestOrphan.parentSlot();
       long firstSlot = MissingAncestors.firstSlot(blocks.navigableKeySet(), nextSlot, lastSlot);
+      if (blocks.containsKey(lastSlot)) {
+        // The leader's earlier blocks in the same leader window may be duplicates too.
+        firstSlot =
+            Math.clamp(lastSlot - lastSlot % Epochs.LEADER_WINDOW_SLOTS, nextSlot, firstSlot);
+      }
       advanceTo(lastSlot + 1);
       output.accept(new ChainEntry.Gap(firstSlot, lastSlot, limits.timeoutReason()));
     }
+  }
+
+  private boolean isParent(@Nullable Block candidate, Block child) {
+    if (candidate == null
+        || candidate.roots().last().isEmpty()
+        || child.roots().chained().isEmpty()) {
+      return candidate != null;
+    }
+    boolean matches = candidate.roots().last().equals(child.roots().chained());
+    leadersChainBlocks |= matches;
+    return matches || !leadersChainBlocks;
   }
 
   private long previousBlock(long slot) {

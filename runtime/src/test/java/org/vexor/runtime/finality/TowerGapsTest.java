@@ -2,10 +2,14 @@ package org.vexor.runtime.finality;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.vexor.runtime.finality.TowerGaps.Roots;
+import org.vexor.solana.Hash;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tests which missing Tower blocks are gaps. The default timeout of repair lasts 50 slots.
@@ -17,8 +21,16 @@ final class TowerGapsTest {
   private final TowerGaps gaps = new TowerGaps(ChainLimits.DEFAULT, () -> head, reported::add, 0);
 
   private void receive(long slot, long parentSlot) {
+    receive(slot, parentSlot, new Roots(root(slot), root(parentSlot)));
+  }
+
+  private static Optional<Hash> root(long seed) {
+    return Optional.of(Hash.of(ByteBuffer.allocate(Hash.LENGTH).putLong(seed).array()));
+  }
+
+  private void receive(long slot, long parentSlot, Roots roots) {
     head = Math.max(head, slot);
-    gaps.complete(slot, parentSlot, true, head * SLOT_NS);
+    gaps.complete(slot, parentSlot, roots, true, head * SLOT_NS);
   }
 
   private void receiveRange(long firstSlot, long lastSlot) {
@@ -50,6 +62,33 @@ final class TowerGapsTest {
     receiveRange(111, 113);
     receive(116, 109);
     receiveRange(117, 300);
+    assertEquals(List.of(), reported);
+  }
+
+  @Test
+  void duplicateBlocksThatTheClusterDoesNotBuildOnAreAGap() {
+    receiveRange(100, 107);
+    receive(108, 107, new Roots(root(-108), root(107)));
+    receive(109, 108, new Roots(root(-109), root(-108)));
+    receiveRange(110, 300);
+    assertEquals(List.of(gap(108, 109)), reported);
+  }
+
+  @Test
+  void aClusterThatUsesArbitraryRootsHasNoGaps() {
+    for (long slot = 100; slot < 200; slot++) {
+      receive(slot, slot - 1, new Roots(root(slot), root(-slot)));
+    }
+    assertEquals(List.of(), reported);
+  }
+
+  @Test
+  void anUnknownParentRootAndADeadForkOnADuplicateBlockAreNoGaps() {
+    receiveRange(200, 209);
+    receive(210, 209, new Roots(root(210), Optional.empty()));
+    receive(211, 210, new Roots(root(211), root(-210)));
+    receive(212, 210);
+    receiveRange(213, 400);
     assertEquals(List.of(), reported);
   }
 
@@ -87,7 +126,7 @@ final class TowerGapsTest {
     receiveRange(100, 109);
     receiveRange(111, 112);
     for (head = 114; head < 300; head += 2) {
-      gaps.complete(head, head - 1, false, head * SLOT_NS);
+      gaps.complete(head, head - 1, Roots.NONE, false, head * SLOT_NS);
     }
     assertEquals(List.of(gap(110, 110)), reported);
   }
