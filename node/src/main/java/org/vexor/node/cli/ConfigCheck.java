@@ -71,12 +71,12 @@ final class ConfigCheck {
   /// Validates the `[masque]` table, which configures the MASQUE client that several commands
   /// share.
   private void validateMasque() throws ConfigException {
-    MasqueConfig masque = MasqueConfig.of(VexorToml.masque(rootTable));
-    if (masque.equals(MasqueConfig.DEFAULT)) {
+    if (MasqueConfig.of(VexorToml.masque(rootTable)).equals(MasqueConfig.DEFAULT)) {
       return;
     }
     // The options of `run` supply the keys for the messages.
-    CommandSpec run = commandLine.resolve(rootTable, Map.of(), List.of("run")).commandSpec();
+    CommandSpec run = commandLine.resolve(rootTable, List.of("run")).commandSpec();
+    MasqueConfig masque = Settings.of(run).masque();
     try {
       parsedValues.add(masque.validate());
     } catch (ConfigException e) {
@@ -88,8 +88,7 @@ final class ConfigCheck {
   private void validateTable(String table) throws ConfigException, InterruptedException {
     TomlTable file = table.equals("aggregate") ? withoutPendingCertificate() : rootTable;
     // A table is named after its command: `tpu.serve` holds the settings of `vexor tpu serve`.
-    ParseResult parsed =
-        commandLine.resolve(file, commandLine.environment(), List.of(table.split("\\.", -1)));
+    ParseResult parsed = commandLine.resolve(file, List.of(table.split("\\.", -1)));
     try {
       Validation result = Validation.of(parsed, SERVICE_TABLES.contains(table));
       parsedValues.addAll(result.values());

@@ -87,16 +87,15 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
 
   @Override
   public ParseResult resolve(List<String> arguments) throws ConfigException {
-    return resolve(currentFile(), environment, arguments);
+    return resolve(currentFile(), arguments);
   }
 
-  /// Parses a command with the settings of `file` and `variables`, and collects the errors.
-  ParseResult resolve(TomlTable file, Map<String, String> variables, List<String> arguments)
-      throws ConfigException {
-    ConfiguredCommandLine other = VexorCommand.commandLine(arguments.getFirst(), variables);
+  /// Parses a command with the settings of `file` and the environment, and collects the errors.
+  ParseResult resolve(TomlTable file, List<String> arguments) throws ConfigException {
+    ConfiguredCommandLine other = VexorCommand.commandLine(arguments.getFirst(), environment);
     other.service = service;
     var invocation = other.new Invocation(arguments);
-    Settings settings = Settings.of(OptionTable.of(invocation.command), file, variables);
+    Settings settings = Settings.of(OptionTable.of(invocation.command), file, environment);
     return parseLeniently(other, invocation.withSettings(settings, invocation.parse(), true));
   }
 

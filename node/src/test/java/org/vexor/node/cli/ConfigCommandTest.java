@@ -54,6 +54,14 @@ final class ConfigCommandTest {
   }
 
   @Test
+  void checkTakesTheProxyFromTheEnvironment() throws Exception {
+    String file = writeConfig("[masque]\nenabled = true\npolicy = 'require'").toString();
+    assertEquals(2, run(Map.of(), "config", "check", file).exitCode());
+    CliRun check = run(Map.of("VEXOR_MASQUE_PROXY_HOST", "127.0.0.1"), "config", "check", file);
+    assertEquals(0, check.exitCode(), check.err());
+  }
+
+  @Test
   void initWritesAValidFileAndNeverOverwrites() {
     Path file = directory.resolve("new.toml");
     assertEquals(0, CliRun.of("config", "init", file.toString()).exitCode());
