@@ -286,7 +286,8 @@ public final class LocalAuthority {
         throw new FileAlreadyExistsException(
             file.toString(),
             null,
-            "was not generated here, and would be replaced; use another directory, or move the file");
+            "would be replaced, and may not have been generated here; use another directory, or move %s and %s away to get new ones"
+                .formatted(certificate.getFileName(), key.getFileName()));
       }
     }
   }
