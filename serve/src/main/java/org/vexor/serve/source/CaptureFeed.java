@@ -14,6 +14,7 @@ import org.vexor.turbine.source.ShredSource;
 /// Replays the shreds of a capture file at their original pace. If the file has no timestamps, they
 /// are replayed as fast as the receiver consumes them.
 final class CaptureFeed implements Feed, DatagramSink {
+  private static final System.Logger LOG = System.getLogger(CaptureFeed.class.getName());
   private static final long FULL_QUEUE_PAUSE_NS = 200_000;
 
   private final Path file;
@@ -89,6 +90,7 @@ final class CaptureFeed implements Feed, DatagramSink {
 
   @Override
   public void warning(String message) {
+    LOG.log(System.Logger.Level.WARNING, file + ": " + message);
     warnings.append("; ").append(message);
   }
 
