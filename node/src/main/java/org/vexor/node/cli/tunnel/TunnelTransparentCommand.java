@@ -88,12 +88,16 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
 
   @Override
   public List<?> validate() throws UserException {
-    Optional<String> problem =
-        killSwitchRules(parse(excludedDestinations)).flatMap(KillSwitchRules::dnsProblem);
-    if (problem.isPresent()) {
-      throw new UserException(problem.get());
-    }
-    return List.of();
+    return parse(excludedDestinations);
+  }
+
+  /// Only a warning, since the command line may add `--except`.
+  @Override
+  public List<String> validationWarnings() {
+    return killSwitchRules(excludedDestinations.stream().map(Network::parse).toList())
+        .flatMap(KillSwitchRules::dnsProblem)
+        .stream()
+        .toList();
   }
 
   private static List<Network> parse(List<String> networks) throws UserException {
