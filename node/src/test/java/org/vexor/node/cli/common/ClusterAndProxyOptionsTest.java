@@ -58,7 +58,7 @@ final class ClusterAndProxyOptionsTest {
     transfer = "transfer --identity=%s --to=%s --lamports=1".formatted(identity, Pubkey.ZERO);
     send = "send " + Base64.getEncoder().encodeToString(signed);
     vote =
-        "vote send --identity=%s --vote-account=%s --guard=%s --skip=1"
+        "vote send --identity=%s --vote-account=%s --guard=%s --create-guard --skip=1"
             .formatted(identity, Pubkey.ZERO, directory.resolve("guard"));
   }
 
