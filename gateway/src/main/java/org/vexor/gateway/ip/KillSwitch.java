@@ -47,6 +47,12 @@ public final class KillSwitch implements AutoCloseable {
     return routes.isEmpty() || routes.contains("0.0.0.0/0");
   }
 
+  /// Whether a crashed tunnel has left its table, and no running one has taken it over.
+  public static boolean isAbandoned() {
+    return Nft.listRules("table " + TABLE).succeeded()
+        && !Nft.listRules("table " + OWNED_TABLE).succeeded();
+  }
+
   /// Declares that the tunnel is full, so that the next check installs the rules. Thread-safe.
   ///
   /// @return false if the tunnel must not start; see [#throwIfRefused]

@@ -18,8 +18,12 @@ import org.vexor.packet.Endpoint;
 /// @param excluded the networks that the user has excluded from the tunnel
 /// @param forwarded matches the forwarded packets that belong in the tunnel; empty for none
 /// @param dnsRemedy what to do about a private name server; empty if queries are redirected
+/// @param tunnelsMarks whether the tunnel carries packets that have a firewall mark
 public record KillSwitchRules(
-    List<Network> excluded, Optional<String> forwarded, Optional<String> dnsRemedy) {
+    List<Network> excluded,
+    Optional<String> forwarded,
+    Optional<String> dnsRemedy,
+    boolean tunnelsMarks) {
   private static final List<Network> PRIVATE =
       Stream.of(
               "10.0.0.0/8 100.64.0.0/10 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 fc00::/7 fe80::/10"
@@ -35,7 +39,8 @@ public record KillSwitchRules(
         List.of(),
         Optional.of("iif != 0"),
         Optional.of("set --dns to a name server that the proxy reaches")
-            .filter(_ -> !hasNameServers));
+            .filter(_ -> !hasNameServers),
+        true);
   }
 
   /// The rules for a transparent tunnel.
@@ -45,7 +50,8 @@ public record KillSwitchRules(
         excluded,
         Optional.of("meta iifkind \"bridge\"").filter(_ -> capturesBridges),
         Optional.of(
-            "give the host only public name servers, or query that one directly with --except"));
+            "give the host only public name servers, or query that one directly with --except"),
+        false);
   }
 
   /// Why the host could not resolve names under these rules; empty if it could.
@@ -95,9 +101,17 @@ public record KillSwitchRules(
     TunnelRouting.HostRoutes routes = TunnelRouting.hostRoutes();
     var rules = new ArrayList<String>();
     rules.add("oif lo accept");
-    rules.add(LeakGuard.TO_TUNNEL + " accept");
+    rules.add(LeakGuard.toTunnel(routes.uplinks()) + " accept");
     rules.add("ct direction reply accept");
-    rules.add("meta mark != 0 meta mark != " + RedirectRules.MARK + " accept");
+    // An IP tunnel carries marked packets, such as WireGuard's, unless a policy rule routes them.
+    List<String> marks =
+        new ArrayList<>(List.of(tunnelsMarks ? "== " + BypassResolver.MARK : "!= 0"));
+    routes
+        .marks()
+        .forEach((mark, mask) -> marks.add("& 0x%x == 0x%x".formatted(mask, mark & mask)));
+    marks.forEach(
+        match ->
+            rules.add("meta mark " + match + " meta mark != " + RedirectRules.MARK + " accept"));
     rules.addAll(accept(excluded));
     // Queries may go only to containers, and to a service address that is translated to one.
     rules.add(

@@ -14,9 +14,6 @@ import org.vexor.gateway.host.Nft;
 /// The nftables rules that keep an IP tunnel's connections and DNS queries off the other
 /// interfaces, whatever the host's routing and resolver are changed to.
 final class LeakGuard {
-  /// Matches this tunnel and other VPNs; 65534 is ARPHRD_NONE.
-  static final String TO_TUNNEL = "meta oiftype 65534";
-
   private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
 
   /// Matches this host's queries, also over TLS, and records them.
@@ -83,7 +80,11 @@ final class LeakGuard {
         String toServers = family + " daddr " + servers.get() + " " + TO_PORT + "53";
         rules.add("add rule %s queries " + redirect);
         rules.add(
-            "add rule %s sources " + TO_TUNNEL + " " + toServers + " ct status dnat masquerade");
+            "add rule %s sources "
+                + toTunnel(List.of())
+                + " "
+                + toServers
+                + " ct status dnat masquerade");
         // A bound socket or another program's policy rule avoids our routes. Frames that are only
         // bridged have neither a local source nor an input interface.
         rules.add("add rule %s leave " + toServers + " fib saddr type local drop");
@@ -128,7 +129,7 @@ final class LeakGuard {
 
   private static void addExemptions(
       List<String> rules, String chain, Collection<Integer> uplinks, List<InetAddress> dns) {
-    var matches = new ArrayList<>(List.of(TO_TUNNEL, "oif lo", "meta mark != 0"));
+    var matches = new ArrayList<>(List.of(toTunnel(uplinks), "oif lo", "meta mark != 0"));
     for (String family : FAMILIES) {
       // Containers. The LAN may be on a bridge too, so uplinks and name servers stay guarded.
       matches.add(
@@ -138,6 +139,11 @@ final class LeakGuard {
               + set(family, dns).map(set -> " " + family + " daddr != " + set).orElse(""));
     }
     matches.forEach(match -> rules.add("add rule %s " + chain + " " + match + " return"));
+  }
+
+  /// Matches this tunnel and other VPNs. A raw-IP modem also has the type 65534, ARPHRD_NONE.
+  static String toTunnel(Collection<Integer> uplinks) {
+    return notUplink(uplinks) + "meta oiftype 65534 meta oifkind { \"tun\", \"wireguard\" }";
   }
 
   static String notUplink(Collection<Integer> uplinks) {

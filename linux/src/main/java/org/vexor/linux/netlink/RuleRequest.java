@@ -2,6 +2,8 @@ package org.vexor.linux.netlink;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
@@ -36,6 +38,8 @@ final class RuleRequest {
   static final int RT_TABLE_MAIN = 254;
   private static final int HEADER_BYTES = 12;
   private static final int ACTION = 7;
+  private static final int FLAGS = 8;
+  private static final int FIB_RULE_INVERT = 2;
 
   /// fib_rule_hdr: family 0, dst_len 1, src_len 2, tos 3, table 4, action 7, flags 8:4.
   private final byte[] header = new byte[HEADER_BYTES];
@@ -52,10 +56,7 @@ final class RuleRequest {
   /// and their priority.
   static List<RuleRequest> installed(NetlinkSocket socket) {
     var rules = new ArrayList<RuleRequest>();
-    for (Message message :
-        socket.dump(
-            new Request("dump of policy rules", RTM_GETRULE, NetlinkSocket.NLM_F_DUMP)
-                .header(new byte[HEADER_BYTES]))) {
+    for (Message message : dump(socket)) {
       Bytes found = message.body().after(HEADER_BYTES);
       int protocol = found.attribute(FRA_PROTOCOL).map(value -> value.u8(0)).orElse(0);
       if (protocol == PROTOCOL || protocol == FORMER_PROTOCOL) {
@@ -68,6 +69,27 @@ final class RuleRequest {
       }
     }
     return rules;
+  }
+
+  /// The firewall marks, with their masks, that rules ahead of `priority` select.
+  static Map<Integer, Integer> selectedMarks(NetlinkSocket socket, int priority) {
+    var masks = new TreeMap<Integer, Integer>();
+    for (Message message : dump(socket)) {
+      Bytes found = message.body().after(HEADER_BYTES);
+      int mark = found.s32Attribute(FRA_FWMARK, 0);
+      if (mark != 0
+          && (message.body().s32(FLAGS) & FIB_RULE_INVERT) == 0
+          && found.s32Attribute(FRA_PRIORITY, 0) < priority) {
+        masks.put(mark, found.s32Attribute(FRA_FWMASK, -1));
+      }
+    }
+    return masks;
+  }
+
+  private static List<Message> dump(NetlinkSocket socket) {
+    return socket.dump(
+        new Request("dump of policy rules", RTM_GETRULE, NetlinkSocket.NLM_F_DUMP)
+            .header(new byte[HEADER_BYTES]));
   }
 
   int priority() {

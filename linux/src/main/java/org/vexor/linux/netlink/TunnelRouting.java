@@ -2,6 +2,7 @@ package org.vexor.linux.netlink;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -183,8 +184,10 @@ public final class TunnelRouting implements AutoCloseable {
   ///
   /// @param uplinks as [TunnelRouting#uplinks()] returns them
   /// @param destinations those of all routes except the default routes
+  /// @param marks the firewall marks, with their masks, that policy rules route ahead of any tunnel
   @API(status = API.Status.INTERNAL)
-  public record HostRoutes(Set<Integer> uplinks, List<IpPrefix> destinations) {}
+  public record HostRoutes(
+      Set<Integer> uplinks, List<IpPrefix> destinations, Map<Integer, Integer> marks) {}
 
   /// Reads the routes of the calling thread's network namespace.
   ///
@@ -200,7 +203,8 @@ public final class TunnelRouting implements AutoCloseable {
               .map(each -> new IpPrefix(each.high(), each.low(), each.prefix()))
               .filter(each -> each.length() > 0)
               .distinct()
-              .toList());
+              .toList(),
+          RuleRequest.selectedMarks(socket, FIRST_PRIORITY));
     }
   }
 

@@ -126,6 +126,39 @@ final class KillSwitchTest {
   }
 
   @Test
+  void aRawIpUplinkIsNotTakenForATunnel() throws Exception {
+    sh(
+        lab.laptop,
+        "ip tuntap add wwan0 mode tun; ip link set wwan0 up; ip -6 route add default dev wwan0 metric 1");
+    var _ = lab.startIpv4Proxy();
+    var _ = lab.startTunnel("ip");
+    awaitTunneled();
+    String seen = lab.sourceSeenOverTcp(lab.laptop, SERVER_V6, PORT);
+    assertTrue(seen.contains("refused"), seen);
+  }
+
+  /// The rules are those of wg-quick and of Tailscale.
+  @Test
+  void aMarkedPacketGoesDirectOnlyIfAPolicyRuleSelectsIt() throws Exception {
+    sh(
+        lab.laptop,
+        """
+        ip rule add not fwmark 51820 lookup 51820 priority 5000
+        ip rule add fwmark 0x80000/0xff0000 lookup main priority 5210
+        nft 'add table ip m; add chain ip m c { type route hook output priority mangle; }
+          add rule ip m c tcp dport 8001 meta mark set 51820'
+        """);
+    var _ = lab.startIpv4Proxy();
+    VexorProcess tunnel = lab.startTunnel("ip");
+    awaitTunneled();
+    kill(tunnel);
+    await("the end of the owners", () -> !sh(lab.laptop, "nft list ruleset").contains("owner"));
+    assertBlocked(lab.laptop, SERVER, PORT);
+    sh(lab.laptop, "nft add rule ip m c tcp dport 8001 meta mark set 0x80001");
+    assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
+  }
+
+  @Test
   void ipv6IsRefusedWithoutAnIpv6AddressUntilTheCleanupCommand() throws Exception {
     var _ = lab.startIpv4Proxy();
     VexorProcess tunnel = lab.startTunnel("ip");
@@ -137,19 +170,21 @@ final class KillSwitchTest {
     tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("restored nftables table"));
     kill(tunnel);
     assertBlocked(lab.laptop, SERVER, PORT);
+    VexorProcess split = lab.startTunnel("ip --route 203.0.113.53/32");
+    var _ = split.awaitErr(line -> line.endsWith(KillSwitch.CLEANUP_COMMAND));
     sh(lab.laptop, KillSwitch.CLEANUP_COMMAND);
     await("IPv4", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(LAPTOP));
     assertTrue(lab.sourceSeenOverTcp(lab.laptop, SERVER_V6, PORT).startsWith("2001:db8:1:"));
   }
 
   @ParameterizedTest
-  @CsvSource({"ip, 0", "transparent, 2"})
-  void configCheckReportsAPrivateNameServer(String mode, int status) throws Exception {
+  @ValueSource(strings = {"ip", "transparent"})
+  void configCheckReportsAPrivateNameServer(String mode) throws Exception {
     useNameServer("fe80::1%eth0");
     Path file =
         Files.writeString(directory.resolve("vexor.toml"), "[tunnel." + mode + "]\nseconds = 9\n");
     VexorProcess check = lab.spawnCommand(lab.laptop, "config check " + file);
-    assertEquals(status, check.awaitExit(), check.err()::toString);
+    assertEquals(0, check.awaitExit(), check.err()::toString);
     String output = check.out() + " " + check.err();
     assertTrue(output.contains("private name server fe80:"), output);
   }

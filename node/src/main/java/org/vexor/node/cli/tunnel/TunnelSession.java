@@ -56,7 +56,7 @@ final class TunnelSession {
           Level.INFO,
           "cleanup",
           Map.of("command", KillSwitch.CLEANUP_COMMAND),
-          "if a full tunnel crashes, direct traffic stays blocked until the next start, or until you run: sudo "
+          "if a full tunnel crashes, direct traffic stays blocked until the next full tunnel starts, or until you run: sudo "
               + KillSwitch.CLEANUP_COMMAND);
 
   @Spec(Spec.Target.MIXEE)
@@ -100,6 +100,14 @@ final class TunnelSession {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
       var resolver = new BypassResolver(sockets, nameServers);
       Optional<KillSwitch> killSwitch = rules.map(each -> new KillSwitch(resolver, each));
+      if (killSwitch.isEmpty() && KillSwitch.isAbandoned()) {
+        command
+            .commandLine()
+            .getErr()
+            .println(
+                "warning: a full tunnel has crashed, so traffic outside this tunnel is blocked; to allow it, run: sudo "
+                    + KillSwitch.CLEANUP_COMMAND);
+      }
       return run(
           modeFactory.apply(resolver, killSwitch),
           options -> ProxyClient.start(options, sockets, resolver),
