@@ -124,7 +124,7 @@ public record Firewall(Ruleset rules, String failure) {
   private static PortException refusal(String rule, int port) {
     String target = port == 0 ? "an ephemeral port" : "UDP port " + port;
     String accept =
-        "accept it ahead of that rule (`ufw prepend allow %d/udp`, `firewall-cmd --add-port=%<d/udp`)"
+        "accept it ahead of that rule (`ufw prepend allow %d/udp`, `firewall-cmd --permanent --add-port=%<d/udp && firewall-cmd --reload`)"
             .formatted(port);
     return new PortException(
         "the firewall can drop datagrams to " + target + ": " + rule,
