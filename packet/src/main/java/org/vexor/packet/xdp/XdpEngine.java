@@ -59,11 +59,6 @@ public final class XdpEngine implements PacketEngine {
   /// The longest wait while datagrams are unsent, because no event signals TX ring progress.
   private static final long SEND_RETRY_NS = 1_000_000;
 
-  private static final Note FIREWALL_BYPASS_NOTE =
-      new Note(
-          "AF_XDP bypasses the host's firewall: XDP runs before netfilter",
-          "restrict senders with --tvu-allow CIDR");
-
   private final EngineOptions engineOptions;
   private final SocketEngine socketEngine;
 
@@ -95,7 +90,6 @@ public final class XdpEngine implements PacketEngine {
   private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
   private boolean hasWaitedSinceSocketPoll;
   private boolean wereSocketsDrained;
-  private volatile boolean obeysFirewall;
   private volatile boolean closed;
 
   private XdpEngine(
@@ -226,10 +220,7 @@ public final class XdpEngine implements PacketEngine {
   /// Uses sockets whenever the host's firewall can drop datagrams to one of the ports.
   @API(status = API.Status.INTERNAL)
   public void obeyFirewall() {
-    obeysFirewall = true;
-    for (EngineDevice each : devices) {
-      each.device.obeyFirewall();
-    }
+    Arrays.stream(devices).forEach(each -> each.device.obeyFirewall());
   }
 
   void setShredFilter(XdpPort port, int shredVersion) {
@@ -405,8 +396,8 @@ public final class XdpEngine implements PacketEngine {
         .forEach(notes::add);
     trafficMonitor.note().ifPresent(notes::add);
     trafficMonitor.overflowNote().ifPresent(notes::add);
-    if (!obeysFirewall && Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
-      notes.add(FIREWALL_BYPASS_NOTE);
+    if (!device.obeysFirewall() && Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
+      notes.add(XdpReport.FIREWALL_BYPASS);
     }
     return XdpReport.of(List.of(devices), bond, socketEngine, notes);
   }

@@ -18,6 +18,11 @@ import org.vexor.packet.xdp.device.XdpQueue;
 /// Builds the [BackendReport] of an AF_XDP engine. It describes AF_XDP while that is active, and
 /// the underlying socket engine during a fallback.
 final class XdpReport {
+  static final Note FIREWALL_BYPASS =
+      new Note(
+          "AF_XDP bypasses the host's firewall: XDP runs before netfilter",
+          "restrict senders with --tvu-allow CIDR");
+
   private XdpReport() {}
 
   /// Returns the report of an engine that uses these devices.

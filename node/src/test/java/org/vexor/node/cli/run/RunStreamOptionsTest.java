@@ -235,16 +235,17 @@ final class RunStreamOptionsTest {
     }
   }
 
-  /// Writes version 1 of the cache file, with tables of 8 KiB.
+  /// Writes a cache file with finalized tables of 8 KiB.
   private void writeSavedTables(int count) throws IOException {
     var crc = new CRC32C();
     var bytes = new ByteArrayOutputStream();
     var out = new DataOutputStream(new CheckedOutputStream(bytes, crc));
-    out.writeBytes("VEXALT01");
+    out.writeBytes("VEXALT02");
     out.writeInt(RunningNode.SHRED_VERSION);
     out.writeInt(count);
     for (int table = 0; table < count; table++) {
       out.write(ByteBuffer.allocate(Pubkey.LENGTH).putInt(table).array());
+      out.writeBoolean(true);
       out.writeShort(8192);
       out.write(new byte[8192]);
       out.writeInt((int) crc.getValue());

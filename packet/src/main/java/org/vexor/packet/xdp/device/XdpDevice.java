@@ -172,6 +172,10 @@ public final class XdpDevice {
     supervisor.redirectRules().obey(Firewall.read());
   }
 
+  public boolean obeysFirewall() {
+    return supervisor.redirectRules().obeysFirewall();
+  }
+
   /// Stops redirecting the datagrams that are addressed to `local` on these queues. This reverts
   /// [#take(Endpoint, List)].
   public void spare(Endpoint local, List<XdpQueue> queues) {
