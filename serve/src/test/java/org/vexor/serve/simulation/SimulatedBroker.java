@@ -176,6 +176,9 @@ public final class SimulatedBroker {
 
     private Connection() {}
 
+    @Override
+    public void claim(boolean hasLiveBlock) {} // a simulation has only one cluster
+
     public void setDown(boolean down) {
       isDown = down;
       isConnected &= !down;

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -40,6 +41,7 @@ import org.vexor.examples.nats.FinalizedBlockReader;
 import org.vexor.examples.nats.NatsConsumer;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.nats.NatsCredentials;
 import org.vexor.serve.stream.nats.NatsSession;
@@ -283,10 +285,18 @@ final class NatsTest {
     }
   }
 
-  /// Connects as the user `node` of a cluster, and disconnects.
+  private void connectAs(int shredVersion, int genesis) throws Exception {
+    connectAs(shredVersion, genesis, session -> session.claim(true));
+  }
+
+  private interface SessionCall {
+    void call(NatsSession session) throws Exception;
+  }
+
+  /// Connects as the user `node` of a cluster, makes a call, and disconnects.
   ///
   /// @param genesis the first byte of the genesis hash; 0 for a node without an RPC node
-  private void connectAs(int shredVersion, int genesis) throws Exception {
+  private void connectAs(int shredVersion, int genesis, SessionCall call) throws Exception {
     try (var rpc = new StubRpc(Pubkey.ZERO.toString());
         var client = new RpcClient(rpc.url(), Duration.ofSeconds(30))) {
       rpc.stub("getGenesisHash", _ -> "\"" + genesisHash(genesis) + "\"");
@@ -297,6 +307,7 @@ final class NatsTest {
               Optional.of(new ClusterRpc(client)).filter(_ -> genesis > 0));
       try {
         session.connect();
+        call.call(session);
       } finally {
         session.disconnect();
       }
@@ -309,8 +320,9 @@ final class NatsTest {
 
   private void assertRefused(int shredVersion, int genesis) {
     String message =
-        assertThrows(IOException.class, () -> connectAs(shredVersion, genesis)).getMessage();
-    assertTrue(message.endsWith("set another --nats-stream"), message);
+        assertThrows(IOException.class, () -> connectAs(shredVersion, genesis, _ -> {}))
+            .getMessage();
+    assertTrue(message.endsWith("set another --nats-stream, or delete the stream"), message);
   }
 
   private interface AdminCall<T> {
@@ -339,6 +351,37 @@ final class NatsTest {
     connectAs(2, 1);
     connectAs(2, 0);
     assertRefused(1, 0);
+  }
+
+  @Test
+  void aStartWithWrongSettingsDoesNotKeepTheCorrectedOneOut() throws Exception {
+    startServerWithUsers(documentedPermissions("node"));
+    connectAs(2, 2, _ -> {});
+    boolean _ = asAdmin(streams -> streams.deleteStream("vexor"));
+    connectAs(2, 2, _ -> {});
+    connectAs(1, 2, session -> session.claim(false));
+    assertRefused(2, 0);
+    connectAs(1, 1);
+    connectAs(2, 1, _ -> {});
+    connectAs(1, 0);
+  }
+
+  @Test
+  void aNodeThatConnectedBeforeAnotherClusterLabeledTheStreamPublishesNothing() throws Exception {
+    startServerWithUsers(documentedPermissions("node"));
+    connectAs(
+        65_000,
+        0,
+        session -> {
+          try (var node = startNode("node", config("node:n@", Optional.empty()), false)) {
+            node.receiveAndFinalize(TestBlock.of(10, 9));
+            awaitStream("final:10");
+          }
+          var gap = new Broker.Message("vexor.slots", "gap", Map.of(), new byte[1]);
+          assertThrows(IOException.class, () -> session.publish(List.of(gap)));
+          assertThrows(IOException.class, () -> session.claim(true));
+        });
+    assertTrue(streamContents().endsWith("final:10"), streamContents());
   }
 
   @Test

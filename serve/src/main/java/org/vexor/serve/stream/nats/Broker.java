@@ -54,6 +54,11 @@ public interface Broker {
   /// Connects, and creates the stream if it is absent.
   void connect() throws IOException, InterruptedException;
 
+  /// Labels the stream with the node's cluster, if necessary. Call before publishing a block.
+  ///
+  /// @param hasLiveBlock whether the node has received a block since it started
+  void claim(boolean hasLiveBlock) throws IOException, InterruptedException;
+
   /// Sends messages in order, and then waits for the server's response to each.
   List<Ack> publish(List<Message> messages) throws IOException, InterruptedException;
 

@@ -133,6 +133,9 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
               : currentEvent;
       for (; event != null; event = queue.poll(0)) {
         currentEvent = event;
+        if (event.sizeInBytes() > 0) {
+          broker.claim(history.live().newestSlot() >= 0);
+        }
         long flushes = publisher.writer.flushes();
         publisher.publish(event);
         currentEvent = null;

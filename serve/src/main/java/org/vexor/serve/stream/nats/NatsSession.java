@@ -124,11 +124,22 @@ public final class NatsSession implements Broker {
     }
   }
 
+  @Override
+  public void claim(boolean hasLiveBlock) throws IOException, InterruptedException {
+    try {
+      if (owner.onBlock(hasLiveBlock)) {
+        openStream();
+      }
+    } catch (IOException | JetStreamApiException | RuntimeException e) {
+      throw toIoException(e);
+    }
+  }
+
   private JetStreamManagement management() throws IOException {
     return Objects.requireNonNull(connection).jetStreamManagement(jetStreamOptions);
   }
 
-  /// Creates the stream, or records the cluster in the description of an existing one.
+  /// Creates the stream, or checks and updates the label of an existing one.
   private void openStream() throws IOException, JetStreamApiException, InterruptedException {
     StreamConfiguration stream;
     try {
@@ -152,8 +163,8 @@ public final class NatsSession implements Broker {
                   .build());
       return;
     }
-    String description = claim(stream);
-    if (!description.equals(stream.getDescription())) {
+    String description = labeledDescription(stream);
+    if (!description.equals(Objects.requireNonNullElse(stream.getDescription(), ""))) {
       management()
           .updateStream(StreamConfiguration.builder(stream).description(description).build());
       Thread.sleep(CLAIM_DELAY);
@@ -162,7 +173,7 @@ public final class NatsSession implements Broker {
     checkDuplicateWindow(stream);
   }
 
-  private String claim(StreamConfiguration stream) throws OtherClusterException {
+  private String labeledDescription(StreamConfiguration stream) throws OtherClusterException {
     return owner.claim(config.stream(), Objects.requireNonNullElse(stream.getDescription(), ""));
   }
 
@@ -184,6 +195,9 @@ public final class NatsSession implements Broker {
 
   @Override
   public List<Ack> publish(List<Message> messages) throws IOException, InterruptedException {
+    if (!owner.hasBlock()) {
+      var _ = streamInfo(); // another cluster may have labeled the stream since the node connected
+    }
     try {
       Connection currentConnection = Objects.requireNonNull(connection);
       JetStream stream = currentConnection.jetStream(jetStreamOptions);
@@ -246,7 +260,7 @@ public final class NatsSession implements Broker {
       var info = management().getStreamInfo(config.stream());
       StreamState state = info.getStreamState();
       StreamConfiguration limits = info.getConfiguration();
-      var _ = claim(limits);
+      var _ = labeledDescription(limits);
       return new StreamInfo(
           state.getFirstSequence(),
           state.getLastSequence(),

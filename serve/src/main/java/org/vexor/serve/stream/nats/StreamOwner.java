@@ -25,6 +25,8 @@ final class StreamOwner {
   private final String shredVersion;
   private final Optional<ClusterRpc> rpc;
   private Optional<String> genesisHash = Optional.empty();
+  private boolean hasBlock;
+  private boolean hasLiveBlock;
 
   StreamOwner(int shredVersion, Optional<ClusterRpc> rpc) {
     this.shredVersion = Integer.toString(shredVersion);
@@ -42,23 +44,40 @@ final class StreamOwner {
     }
   }
 
-  /// Returns a stream's description with the label of this cluster. Any other text is kept.
+  /// Records that the node has a block to publish, and returns whether the label may change.
+  boolean onBlock(boolean isLive) {
+    boolean isNew = !hasBlock || (isLive && !hasLiveBlock);
+    hasBlock = true;
+    hasLiveBlock |= isLive;
+    return isNew;
+  }
+
+  boolean hasBlock() {
+    return hasBlock;
+  }
+
+  /// Returns a stream's description with the label of this cluster, as far as blocks confirm the
+  /// node's settings. Stored blocks confirm only the shred version, and do not replace a label.
   ///
   /// @throws OtherClusterException if the description names another cluster
   String claim(String stream, String description) throws OtherClusterException {
     Matcher recorded = LABEL.matcher(description);
     if (!recorded.find()) {
-      return (description + " " + label(genesisHash)).strip();
+      return hasBlock
+          ? (description + " " + label(genesisHash.filter(_ -> hasLiveBlock))).strip()
+          : description;
     }
     Optional<String> recordedHash = Optional.ofNullable(recorded.group(2));
     if (genesisHash.isPresent() && recordedHash.isPresent()
         ? !genesisHash.equals(recordedHash)
         : !shredVersion.equals(recorded.group(1))) {
       throw new OtherClusterException(
-          "stream %s belongs to %s, but this node to %s; set another --nats-stream"
+          "stream %s belongs to %s, but this node to %s; set another --nats-stream, or delete the stream"
               .formatted(stream, recorded.group(), label(genesisHash)));
     }
-    return recorded.replaceFirst(label(genesisHash.or(() -> recordedHash)));
+    return hasLiveBlock
+        ? recorded.replaceFirst(label(genesisHash.or(() -> recordedHash)))
+        : description;
   }
 
   private String label(Optional<String> hash) {
