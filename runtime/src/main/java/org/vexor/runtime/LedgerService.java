@@ -8,7 +8,6 @@ import java.util.OptionalInt;
 import org.vexor.base.internal.StoredFiles;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.ledger.Ledger;
-import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -72,7 +71,7 @@ final class LedgerService extends ReportingService {
               node.environment()::currentTimeMillis);
       node.supervisor().addDiskWorker(ledger.worker());
       if (node.leaders().isEmpty()) {
-        StoredBlockVerifier.markUnverified(directory);
+        ledger.markUnverified();
       }
       return Optional.of(ledger);
     } catch (IOException e) {

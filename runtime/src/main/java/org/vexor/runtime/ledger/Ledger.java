@@ -48,7 +48,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final Path directory;
   private final FileStore disk;
   private final long maxBytes;
-  private final ShredStore store;
+  final ShredStore store;
   private final JobHealth health;
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
@@ -306,6 +306,11 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   /// Thread-safe.
   public void unverified(long slot) {
     recorder.unverified(slot);
+  }
+
+  /// Declares that the shreds of this run are unverified. Call it before storing any.
+  public void markUnverified() {
+    store.markUnverified();
   }
 
   /// Whether the disk is falling behind.

@@ -27,9 +27,9 @@ final class OtherClusterLedger {
   private static final List<String> INDEX_FILES =
       List.of(Checkpoint.FILE_NAME, ClusterIdentity.FILE_NAME, "segments", "repair");
 
-  /// The files in which the stream outputs keep their state for the ledger's cluster.
-  private static final List<String> STREAM_FILES =
-      List.of("nats.checkpoint", "lookup-tables.cache");
+  /// The other files that move with a ledger, including the state of the stream outputs.
+  private static final List<String> STATE_FILES =
+      List.of(UnverifiedSlots.FILE_NAME, "nats.checkpoint", "lookup-tables.cache");
 
   private final Path ledger;
   private long bytes;
@@ -137,6 +137,7 @@ final class OtherClusterLedger {
         for (String name : INDEX_FILES) {
           new IndexFile(ledger, name).delete();
         }
+        Files.deleteIfExists(ledger.resolve(UnverifiedSlots.FILE_NAME));
         DurableFile.syncDirectory(ledger);
         DurableFile.replace(directory.resolve(RESTORE_MARKER), new byte[0]);
         finishRestore(directory);
@@ -164,7 +165,7 @@ final class OtherClusterLedger {
     for (String name : INDEX_FILES) {
       new IndexFile(source, name).moveTo(target);
     }
-    for (String name : STREAM_FILES) {
+    for (String name : STATE_FILES) {
       if (StoredFiles.exists(source.resolve(name))) {
         DurableFile.move(source.resolve(name), target.resolve(name));
       }

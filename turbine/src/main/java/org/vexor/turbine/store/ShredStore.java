@@ -52,6 +52,9 @@ public final class ShredStore implements Closeable {
   private FileChannel file;
   private long committed;
   private boolean hasSyncFailed;
+  private volatile boolean isUnverified;
+  private volatile UnverifiedSlots unverified;
+  private UnverifiedSlots savedUnverified;
   private final SegmentTable table;
   private final OtherClusterLedger otherCluster;
   private final ClusterIdentity cluster;
@@ -66,6 +69,8 @@ public final class ShredStore implements Closeable {
     this.cluster = cluster;
     otherCluster = new OtherClusterLedger(directory);
     content = otherCluster.open(cluster);
+    unverified = UnverifiedSlots.read(directory);
+    savedUnverified = unverified;
     table = content.table();
     List<Segment> segments = table.all();
     for (Segment each : segments) {
@@ -95,7 +100,35 @@ public final class ShredStore implements Closeable {
   /// @param reason completes the warning that starts with "the ledger"
   void moveAside(String reason) throws IOException {
     otherCluster.moveHere(content, firstSequence, reason);
+    savedUnverified = UnverifiedSlots.NONE;
+    unverified = isUnverified ? unverified : UnverifiedSlots.NONE; // this run's segments stay
     saveIndexFiles();
+  }
+
+  /// Declares that the shreds that this instance stores are unverified. Call it before [#append].
+  @API(status = API.Status.INTERNAL)
+  public void markUnverified() {
+    isUnverified = true;
+  }
+
+  /// Returns whether a slot may hold unverified shreds. Thread-safe.
+  @API(status = API.Status.INTERNAL)
+  public boolean mayBeUnverified(long slot) {
+    return unverified.contains(slot);
+  }
+
+  /// Writes the range in place if it has changed, so that a full disk does not prevent an update.
+  private void saveUnverified() throws IOException {
+    if (!unverified.equals(savedUnverified)) {
+      Path path = directory.resolve(UnverifiedSlots.FILE_NAME);
+      try (var out = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        ByteBuffer bytes = unverified.encode();
+        write(out, bytes, 0);
+        out.truncate(bytes.limit()).force(false);
+      }
+      DurableFile.syncDirectory(directory);
+      savedUnverified = unverified;
+    }
   }
 
   /// Rebuilds damaged records of the finalized chain from the stored blocks that follow them. Call
@@ -222,6 +255,9 @@ public final class ShredStore implements Closeable {
     putRecord(buffer, crc, KIND_SHRED, timeNs, bytes, offset, length);
     long slot = buffer.getLong(buffer.position() - length + ShredLayout.SLOT_OFFSET);
     pending.add(new Pending(slot, fileOffset, length, timeNs));
+    if (isUnverified) {
+      unverified = unverified.including(slot);
+    }
   }
 
   /// Writes the buffered shreds, and purges the oldest segments to stay within the limits.
@@ -234,6 +270,7 @@ public final class ShredStore implements Closeable {
     }
     if (!pending.isEmpty()) {
       try {
+        Shutdown.deferInterrupt(this::saveUnverified);
         writeBuffer();
         publish();
         committed += pending.size();
@@ -248,6 +285,7 @@ public final class ShredStore implements Closeable {
         buffer.clear();
       }
     }
+    saveUnverified(); // after moveAside
     if (segment.length >= options.segmentBytes()) {
       seal();
       keepDiskReserve();

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -126,6 +127,33 @@ final class OtherClusterLedgerTest {
     assertEquals(Set.of(1_000L), shredSlotsAfterStart(8));
     assertEquals("8", Files.readString(directory.resolve("nats.checkpoint")));
     assertEquals(starts.contains("9") ? 3 : 2, ShredStore.sizesOf(directory).size());
+  }
+
+  @Test
+  void theRangeOfUnverifiedSlotsMovesWithTheLedger() throws IOException {
+    Path marker = directory.resolve("unverified");
+    try (ShredStore store = open(7, GENESIS)) {
+      store.markUnverified();
+      store.commit();
+      assertFalse(Files.exists(marker));
+      for (TestBlock block : BLOCKS) {
+        byte[] shred = block.shreds().getFirst();
+        store.append(1L << 60, shred, 0, shred.length);
+      }
+    }
+    assertEquals(
+        "0100000064000000000000006500000000000000",
+        HexFormat.of().formatHex(Files.readAllBytes(marker)));
+    assertEquals(List.of(), unverifiedAfterStart(8));
+    assertEquals(List.of(100L, 101L), unverifiedAfterStart(7));
+    Files.write(marker, new byte[0]);
+    assertEquals(List.of(99L, 100L, 101L, 102L), unverifiedAfterStart(7));
+  }
+
+  private List<Long> unverifiedAfterStart(int version) throws IOException {
+    try (ShredStore store = open(version, GENESIS)) {
+      return List.of(99L, 100L, 101L, 102L).stream().filter(store::mayBeUnverified).toList();
+    }
   }
 
   @Test

@@ -19,7 +19,6 @@ import java.util.concurrent.Callable;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
-import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.solana.Signature;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -128,7 +127,7 @@ final class LedgerImportCommand implements Callable<Integer> {
           spec.commandLine().getErr());
     }
     var repeatedWarnings = new PrintWriter(Writer.nullWriter());
-    StoredBlockVerifier.markUnverified(directory);
+    store.markUnverified();
     for (int i = 0; i < files.size(); i++) {
       read(
           files.get(i),

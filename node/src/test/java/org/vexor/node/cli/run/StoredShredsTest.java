@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -117,6 +118,17 @@ final class StoredShredsTest {
       receive(shreds, "--allow-unverified-shreds");
     }
     assertEquals(expected, isLeaderKnown ? replay(LEADER) : replay(laterSchedule()));
+  }
+
+  @Test
+  void unverifiedShredsDoNotAffectOtherSlots() throws Exception {
+    List<byte[]> verified = blocks(TowerBlocks.LEADER);
+    receive(verified, LEADER);
+    importShreds(verified); // adds nothing
+    importShreds(TowerBlocks.valid(103));
+    receive(List.of(), "--allow-unverified-shreds");
+    String replayed = replay(laterSchedule());
+    assertTrue(replayed.startsWith("[100, 101, 102"), replayed);
   }
 
   @Test
