@@ -3,6 +3,7 @@ package org.vexor.runtime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.vexor.base.internal.StoredFiles;
@@ -38,19 +39,23 @@ final class LedgerService extends ReportingService {
     if (directory == null || config.isLedgerSizeSet) {
       return;
     }
-    long bytes;
+    List<Long> sizes;
     try {
-      bytes = ShredStore.sizesOf(directory).stream().reduce(0L, Math::max);
+      sizes = ShredStore.sizesOf(directory);
     } catch (IOException e) {
       throw new ConfigException("--ledger " + StoredFiles.describe(directory, e), e);
     }
+    long bytes = sizes.stream().reduce(0L, Math::max);
     if (bytes > config.ledgerBytes + config.ledgerBytes / 10) {
       long gib = Math.ceilDiv(bytes, 1L << 30);
-      long defaultGib = config.ledgerBytes >> 30;
+      String alternative =
+          bytes == sizes.getLast()
+              ? "to %d to purge it".formatted(config.ledgerBytes >> 30)
+              : "delete the other-cluster directory that holds it";
       throw new ConfigException(
           ("--ledger %s holds %d GiB, far above the default size; set --ledger-size to more than"
-                  + " %d to keep it, or to %d to purge it")
-              .formatted(directory, gib, gib, defaultGib));
+                  + " %d to keep it, or %s")
+              .formatted(directory, gib, gib, alternative));
     }
   }
 

@@ -92,6 +92,8 @@ final class ConfigCommandTest {
     CliRun check = CliRun.of("config", "check", file.toString());
     assertEquals(exitCode, check.exitCode(), check.err());
     assertEquals(exitCode == 2, check.err().contains("holds 30 GiB"), check.err());
+    String advice = path.equals("ledger") ? "to 20 to purge it" : "delete the other-cluster";
+    assertEquals(exitCode == 2, check.err().contains(advice), check.err());
   }
 
   @Test
