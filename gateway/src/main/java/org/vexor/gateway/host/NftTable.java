@@ -97,7 +97,7 @@ public final class NftTable implements HostState.Setting {
   public static NftTable openPersistent(HostState host, String name, List<String> rules) {
     var table = new NftTable(host, name, rules, Lifetime.PERSISTENT);
     table.recreate();
-    host.keep("nftables table " + name, POLL_INTERVAL, table::restore);
+    host.keep("nftables table " + name, POLL_INTERVAL, table);
     return table;
   }
 

@@ -67,8 +67,7 @@ final class NatsClusterTest extends NatsServerFixture {
 
   private void assertRefused(int shredVersion, int genesis) {
     String message =
-        assertThrows(IOException.class, () -> connectAs(shredVersion, genesis, _ -> {}))
-            .getMessage();
+        assertThrows(IOException.class, () -> connectAs(shredVersion, genesis, _ -> {})).toString();
     assertTrue(message.endsWith("set another --nats-stream, or delete the stream"), message);
   }
 

@@ -117,17 +117,16 @@ public final class ShredStore implements Closeable {
     return unverified.contains(slot);
   }
 
-  /// Writes the range in place if it has changed, so that a full disk does not prevent an update.
   private void saveUnverified() throws IOException {
-    if (!unverified.equals(savedUnverified)) {
-      Path path = directory.resolve(UnverifiedSlots.FILE_NAME);
-      try (var out = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-        ByteBuffer bytes = unverified.encode();
-        write(out, bytes, 0);
-        out.truncate(bytes.limit()).force(false);
+    while (!unverified.equals(savedUnverified)) {
+      try {
+        unverified.write(directory);
+        savedUnverified = unverified;
+      } catch (IOException e) {
+        if (!freeSpace()) {
+          throw e;
+        }
       }
-      DurableFile.syncDirectory(directory);
-      savedUnverified = unverified;
     }
   }
 

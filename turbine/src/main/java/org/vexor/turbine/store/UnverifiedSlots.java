@@ -3,8 +3,11 @@ package org.vexor.turbine.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.vexor.base.DurableFile;
 import org.vexor.base.internal.StoredFiles;
 
 /// The inclusive range of the slots in which a ledger may hold unverified shreds.
@@ -27,7 +30,7 @@ record UnverifiedSlots(long first, long last) {
         : new UnverifiedSlots(0, Long.MAX_VALUE);
   }
 
-  ByteBuffer encode() {
+  private ByteBuffer encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
     return out.putInt(VERSION).putLong(first).putLong(last).flip();
   }
@@ -38,5 +41,18 @@ record UnverifiedSlots(long first, long last) {
 
   UnverifiedSlots including(long slot) {
     return contains(slot) ? this : new UnverifiedSlots(Math.min(first, slot), Math.max(last, slot));
+  }
+
+  /// Writes the file in place, so that a full disk does not prevent an update.
+  void write(Path ledger) throws IOException {
+    Path path = ledger.resolve(FILE_NAME);
+    try (var out = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      ByteBuffer bytes = encode();
+      while (bytes.hasRemaining()) {
+        out.write(bytes);
+      }
+      out.truncate(bytes.limit()).force(false);
+    }
+    DurableFile.syncDirectory(ledger);
   }
 }

@@ -116,7 +116,7 @@ public final class RequiredProxy {
   private static boolean isRequired(CommandSpec command) throws ConfigException {
     // Settings reads this variable only for a command that has the option.
     String policy = Settings.environment(command).get(POLICY_VARIABLE);
-    return policy == null || command.findOption("--masque-policy") != null
+    return (policy == null || command.findOption("--masque-policy") != null)
         ? Settings.of(command).masque().isRequired()
         : MasqueConfig.of(TomlTable.EMPTY.with("policy", policy, POLICY_VARIABLE)).isRequired();
   }

@@ -68,7 +68,7 @@ final class StreamOwner {
           : description;
     }
     Optional<String> recordedHash = Optional.ofNullable(recorded.group(2));
-    if (genesisHash.isPresent() && recordedHash.isPresent()
+    if ((genesisHash.isPresent() && recordedHash.isPresent())
         ? !genesisHash.equals(recordedHash)
         : !shredVersion.equals(recorded.group(1))) {
       throw new OtherClusterException(

@@ -130,7 +130,7 @@ final class LookupTableResolverTest {
     }
     deliverBatch(tables, 5, 0, tableInstruction(EXTEND, key(2), RECIPIENT));
     assertTrue(tables.isPending(transfer(), 6, false));
-    assertEquals(0, tables.status().getFirst().metrics().get("fetches_pending").intValue());
+    assertEquals("0", String.valueOf(tables.status().getFirst().metrics().get("fetches_pending")));
     tables.finished(5, Optional.empty());
     assertTrue(tables.isPending(transfer(), 6, false));
     assertEquals(1, tables.status().getFirst().metrics().get("fetches_pending").intValue());
