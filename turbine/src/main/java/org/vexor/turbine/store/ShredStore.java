@@ -53,8 +53,7 @@ public final class ShredStore implements Closeable {
   private long committed;
   private boolean hasSyncFailed;
   private volatile boolean isUnverified;
-  private volatile UnverifiedSlots unverified;
-  private UnverifiedSlots savedUnverified;
+  private final UnverifiedSlots unverified;
   private final SegmentTable table;
   private final OtherClusterLedger otherCluster;
   private final ClusterIdentity cluster;
@@ -69,8 +68,7 @@ public final class ShredStore implements Closeable {
     this.cluster = cluster;
     otherCluster = new OtherClusterLedger(directory);
     content = otherCluster.open(cluster);
-    unverified = UnverifiedSlots.read(directory);
-    savedUnverified = unverified;
+    unverified = new UnverifiedSlots(directory);
     table = content.table();
     List<Segment> segments = table.all();
     for (Segment each : segments) {
@@ -100,8 +98,7 @@ public final class ShredStore implements Closeable {
   /// @param reason completes the warning that starts with "the ledger"
   void moveAside(String reason) throws IOException {
     otherCluster.moveHere(content, firstSequence, reason);
-    savedUnverified = UnverifiedSlots.NONE;
-    unverified = isUnverified ? unverified : UnverifiedSlots.NONE; // this run's segments stay
+    unverified.onMoved(isUnverified); // this run's segments stay
     saveIndexFiles();
   }
 
@@ -118,15 +115,13 @@ public final class ShredStore implements Closeable {
   }
 
   private void saveUnverified() throws IOException {
-    while (!unverified.equals(savedUnverified)) {
-      try {
-        unverified.write(directory);
-        savedUnverified = unverified;
-      } catch (IOException e) {
-        if (!freeSpace()) {
-          throw e;
-        }
+    try {
+      unverified.save();
+    } catch (IOException e) {
+      if (!freeSpace()) {
+        throw e;
       }
+      unverified.save();
     }
   }
 
@@ -255,7 +250,7 @@ public final class ShredStore implements Closeable {
     long slot = buffer.getLong(buffer.position() - length + ShredLayout.SLOT_OFFSET);
     pending.add(new Pending(slot, fileOffset, length, timeNs));
     if (isUnverified) {
-      unverified = unverified.including(slot);
+      unverified.add(slot);
     }
   }
 

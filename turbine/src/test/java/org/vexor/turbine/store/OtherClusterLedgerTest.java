@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +149,23 @@ final class OtherClusterLedgerTest {
     assertEquals(List.of(100L, 101L), unverifiedAfterStart(7));
     Files.write(marker, new byte[0]);
     assertEquals(List.of(99L, 100L, 101L, 102L), unverifiedAfterStart(7));
+  }
+
+  @Test
+  void slotsBetweenUnverifiedOnesStayVerified() throws IOException {
+    var slots = new UnverifiedSlots(directory);
+    List.of(7L, 3L, 5L, 4L).forEach(slots::add);
+    slots.save();
+    var read = new UnverifiedSlots(directory);
+    assertEquals(
+        List.of(3L, 4L, 5L, 7L), LongStream.range(0, 10).filter(read::contains).boxed().toList());
+    assertEquals(4 + 2 * 16, Files.size(directory.resolve("unverified")));
+
+    LongStream.range(5, 1_000).forEach(i -> slots.add(2 * i));
+    slots.save();
+    assertEquals(4 + 250 * 16, Files.size(directory.resolve("unverified")));
+    assertTrue(LongStream.range(5, 1_000).allMatch(i -> slots.contains(2 * i)));
+    assertFalse(slots.contains(1_997));
   }
 
   private List<Long> unverifiedAfterStart(int version) throws IOException {
