@@ -1,6 +1,10 @@
 package org.vexor.gateway.ip;
 
+import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +22,8 @@ import org.vexor.packet.Endpoint;
 /// @param excluded the networks that the user has excluded from the tunnel
 /// @param forwarded matches the forwarded packets that belong in the tunnel; empty for none
 /// @param dnsRemedy what to do about a private name server; empty if queries are redirected
-/// @param tunnelsMarks whether the tunnel carries packets that have a firewall mark
 public record KillSwitchRules(
-    List<Network> excluded,
-    Optional<String> forwarded,
-    Optional<String> dnsRemedy,
-    boolean tunnelsMarks) {
+    List<Network> excluded, Optional<String> forwarded, Optional<String> dnsRemedy) {
   private static final List<Network> PRIVATE =
       Stream.of(
               "10.0.0.0/8 100.64.0.0/10 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 fc00::/7 fe80::/10"
@@ -39,8 +39,7 @@ public record KillSwitchRules(
         List.of(),
         Optional.of("iif != 0"),
         Optional.of("set --dns to a name server that the proxy reaches")
-            .filter(_ -> !hasNameServers),
-        true);
+            .filter(_ -> !hasNameServers));
   }
 
   /// The rules for a transparent tunnel.
@@ -50,15 +49,15 @@ public record KillSwitchRules(
         excluded,
         Optional.of("meta iifkind \"bridge\"").filter(_ -> capturesBridges),
         Optional.of(
-            "give the host only public name servers, or query that one directly with --except"),
-        false);
+            "give the host only public name servers, or query that one directly with --except"));
   }
 
   /// Why the host could not resolve names under these rules; empty if it could.
   public Optional<String> dnsProblem() {
-    List<Network> local =
-        Stream.concat(PRIVATE.stream(), networks(TunnelRouting.hostRoutes()).stream()).toList();
+    TunnelRouting.HostRoutes routes = TunnelRouting.hostRoutes();
+    List<Network> local = Stream.concat(PRIVATE.stream(), networks(routes).stream()).toList();
     return NameServers.ofHost().stream()
+        .filter(server -> !isInOtherVpn(server, routes))
         .map(KillSwitchRules::host)
         .filter(server -> covers(local, server) && !covers(excluded, server))
         .findFirst()
@@ -71,6 +70,20 @@ public record KillSwitchRules(
                             + server
                             + "; "
                             + remedy));
+  }
+
+  /// Whether the route to `server` takes another program's tunnel, which the rules let through.
+  private static boolean isInOtherVpn(InetAddress server, TunnelRouting.HostRoutes routes) {
+    try (var socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(server, 53)); // sends nothing
+      NetworkInterface link = NetworkInterface.getByInetAddress(socket.getLocalAddress());
+      return link != null
+          && link.isPointToPoint()
+          && !routes.uplinks().contains(link.getIndex())
+          && !routes.tunnels().contains(link.getIndex());
+    } catch (SocketException _) {
+      return false; // no route
+    }
   }
 
   /// Returns the rules for the host's current routes, each with `%s` for the table's name.
@@ -103,9 +116,8 @@ public record KillSwitchRules(
     rules.add("oif lo accept");
     rules.add(LeakGuard.toTunnel(routes.uplinks()) + " accept");
     rules.add("ct direction reply accept");
-    // An IP tunnel carries marked packets, such as WireGuard's, unless a policy rule routes them.
-    List<String> marks =
-        new ArrayList<>(List.of(tunnelsMarks ? "== " + BypassResolver.MARK : "!= 0"));
+    // A mark exempts a packet only if a policy rule routes by it.
+    List<String> marks = new ArrayList<>(List.of("== " + BypassResolver.MARK));
     routes
         .marks()
         .forEach((mark, mask) -> marks.add("& 0x%x == 0x%x".formatted(mask, mark & mask)));

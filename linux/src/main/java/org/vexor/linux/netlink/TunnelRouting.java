@@ -183,11 +183,15 @@ public final class TunnelRouting implements AutoCloseable {
   /// The routes that are not a tunnel's.
   ///
   /// @param uplinks as [TunnelRouting#uplinks()] returns them
+  /// @param tunnels the indexes of the interfaces in the tunnels' tables
   /// @param destinations those of all routes except the default routes
   /// @param marks the firewall marks, with their masks, that policy rules route ahead of any tunnel
   @API(status = API.Status.INTERNAL)
   public record HostRoutes(
-      Set<Integer> uplinks, List<IpPrefix> destinations, Map<Integer, Integer> marks) {}
+      Set<Integer> uplinks,
+      Set<Integer> tunnels,
+      List<IpPrefix> destinations,
+      Map<Integer, Integer> marks) {}
 
   /// Reads the routes of the calling thread's network namespace.
   ///
@@ -199,13 +203,21 @@ public final class TunnelRouting implements AutoCloseable {
       return new HostRoutes(
           uplinks(routes),
           routes.stream()
-              .filter(each -> each.table() < FIRST_PRIORITY || each.table() >= END_PRIORITY)
+              .filter(TunnelRouting::isOfTunnel)
+              .map(each -> each.route().interfaceIndex())
+              .collect(Collectors.toSet()),
+          routes.stream()
+              .filter(each -> !isOfTunnel(each))
               .map(each -> new IpPrefix(each.high(), each.low(), each.prefix()))
               .filter(each -> each.length() > 0)
               .distinct()
               .toList(),
           RuleRequest.selectedMarks(socket, FIRST_PRIORITY));
     }
+  }
+
+  private static boolean isOfTunnel(RouteEntry route) {
+    return route.table() >= FIRST_PRIORITY && route.table() < END_PRIORITY;
   }
 
   private static Set<Integer> uplinks(List<RouteEntry> routes) {

@@ -2,6 +2,7 @@ package org.vexor.gateway.ip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.DNS;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
@@ -137,20 +138,34 @@ final class KillSwitchTest {
     assertTrue(seen.contains("refused"), seen);
   }
 
-  /// The rules are those of wg-quick and of Tailscale.
   @Test
-  void aMarkedPacketGoesDirectOnlyIfAPolicyRuleSelectsIt() throws Exception {
+  void aPrivateNameServerInAnotherVpnIsAccepted() throws Exception {
+    sh(
+        lab.laptop,
+        "ip tuntap add wg0 mode tun; ip addr add 10.8.0.2/24 dev wg0; ip link set wg0 up");
+    useNameServer("10.8.0.1");
+    Path file = Files.writeString(directory.resolve("vexor.toml"), "[tunnel.ip]\nseconds = 9\n");
+    VexorProcess check = lab.spawnCommand(lab.laptop, "config check " + file);
+    assertEquals(0, check.awaitExit(), check.err()::toString);
+    assertFalse(check.err().toString().contains("name server"), check.err()::toString);
+  }
+
+  /// The rules are those of wg-quick and of Tailscale.
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void aMarkedPacketGoesDirectOnlyIfAPolicyRuleSelectsIt(String mode) throws Exception {
     sh(
         lab.laptop,
         """
         ip rule add not fwmark 51820 lookup 51820 priority 5000
         ip rule add fwmark 0x80000/0xff0000 lookup main priority 5210
-        nft 'add table ip m; add chain ip m c { type route hook output priority mangle; }
-          add rule ip m c tcp dport 8001 meta mark set 51820'
+        nft 'add table ip m; add chain ip m c { type route hook output priority -200; }'
         """);
     var _ = lab.startIpv4Proxy();
-    VexorProcess tunnel = lab.startTunnel("ip");
+    VexorProcess tunnel = lab.startTunnel(mode);
     awaitTunneled();
+    sh(lab.laptop, "nft add rule ip m c tcp dport 8001 meta mark set 51820");
+    assertNotEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
     kill(tunnel);
     await("the end of the owners", () -> !sh(lab.laptop, "nft list ruleset").contains("owner"));
     assertBlocked(lab.laptop, SERVER, PORT);
