@@ -133,7 +133,7 @@ final class LookupTableResolverTest {
     assertEquals("0", String.valueOf(tables.status().getFirst().metrics().get("fetches_pending")));
     tables.finished(5, Optional.empty());
     assertTrue(tables.isPending(transfer(), 6, false));
-    assertEquals(1, tables.status().getFirst().metrics().get("fetches_pending").intValue());
+    assertEquals("1", String.valueOf(tables.status().getFirst().metrics().get("fetches_pending")));
   }
 
   @Test
