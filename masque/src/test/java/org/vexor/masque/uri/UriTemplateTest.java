@@ -153,8 +153,8 @@ final class UriTemplateTest {
         String.valueOf(
             assertThrows(IllegalArgumentException.class, () -> UriTemplate.parse(template))
                 .getMessage());
-    String origin = template.substring(0, template.indexOf('/', template.indexOf("://") + 3));
-    assertTrue(message.startsWith("'" + origin + "/***' is not a valid"), message);
+    String redacted = template.replaceFirst("(://[^/]*)/.+", "$1/***");
+    assertTrue(message.startsWith("'" + redacted + "' is not a valid"), message);
   }
 
   @Property
