@@ -55,7 +55,9 @@ final class ClusterAndProxyOptionsTest {
             .add(SystemProgram.transfer(keypair.publicKey(), Pubkey.ZERO, 1))
             .buildLegacy(Hash.ZERO);
     byte[] signed = Transaction.sign(message, List.of(TransactionSigner.of(keypair))).toByteArray();
-    transfer = "transfer --identity=%s --to=%s --lamports=1".formatted(identity, Pubkey.ZERO);
+    transfer =
+        "transfer --identity=%s --to=%s --lamports=1 --allow-unfunded-recipient"
+            .formatted(identity, Pubkey.ZERO);
     send = "send " + Base64.getEncoder().encodeToString(signed);
     vote =
         "vote send --identity=%s --vote-account=%s --guard=%s --create-guard --skip=1"
