@@ -58,7 +58,7 @@ public final class KillSwitch implements AutoCloseable {
   /// @return false if the tunnel must not start; see [#throwIfRefused]
   public boolean engage() {
     if (!isEngaged && refusal.isEmpty()) {
-      refusal = rules.dnsProblem();
+      refusal = rules.problem();
       isEngaged = refusal.isEmpty();
     }
     return isEngaged;
@@ -82,7 +82,7 @@ public final class KillSwitch implements AutoCloseable {
     host.keep(
         "the takeover of the kill switch", TAKEOVER_INTERVAL, () -> lock.isEmpty() && update(host));
     if (rules.dnsRemedy().isPresent()) {
-      host.keep("name resolution", POLL_INTERVAL, this::requireUsableNameServers);
+      host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
       host.keep(
           "the host's DNS queries",
           POLL_INTERVAL,
@@ -90,8 +90,8 @@ public final class KillSwitch implements AutoCloseable {
     }
   }
 
-  private boolean requireUsableNameServers() {
-    rules.dnsProblem().filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
+  private boolean requireNoProblem() {
+    rules.problem().filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
     return false;
   }
 

@@ -23,7 +23,10 @@ import org.vexor.packet.Endpoint;
 /// @param forwarded matches the forwarded packets that belong in the tunnel; empty for none
 /// @param dnsRemedy what to do about a private name server; empty if queries are redirected
 public record KillSwitchRules(
-    List<Network> excluded, Optional<String> forwarded, Optional<String> dnsRemedy) {
+    List<Network> excluded,
+    Optional<String> forwarded,
+    Optional<String> dnsRemedy,
+    boolean isTransparent) {
   private static final List<Network> PRIVATE =
       Stream.of(
               "10.0.0.0/8 100.64.0.0/10 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 fc00::/7 fe80::/10"
@@ -33,13 +36,17 @@ public record KillSwitchRules(
 
   private static final String QUERY = "meta l4proto { tcp, udp } th dport { 53, 853 } ";
 
+  /// A destination that takes the default route (RFC 5737).
+  private static final InetAddress REMOTE = InetAddress.ofLiteral("203.0.113.255");
+
   /// The rules for an IP tunnel, which carries all forwarded packets.
   public static KillSwitchRules ofIpTunnel(boolean hasNameServers) {
     return new KillSwitchRules(
         List.of(),
         Optional.of("iif != 0"),
         Optional.of("set --dns to a name server that the proxy reaches")
-            .filter(_ -> !hasNameServers));
+            .filter(_ -> !hasNameServers),
+        false);
   }
 
   /// The rules for a transparent tunnel.
@@ -49,15 +56,23 @@ public record KillSwitchRules(
         excluded,
         Optional.of("meta iifkind \"bridge\"").filter(_ -> capturesBridges),
         Optional.of(
-            "give the host only public name servers, or query that one directly with --except"));
+            "give the host only public name servers, or query that one directly with --except"),
+        true);
   }
 
-  /// Why the host could not resolve names under these rules; empty if it could.
-  public Optional<String> dnsProblem() {
+  /// Why the host could not connect or resolve names under these rules; empty if it could.
+  public Optional<String> problem() {
     TunnelRouting.HostRoutes routes = TunnelRouting.hostRoutes();
+    // Captured connections would have that VPN's address, for which wg-quick drops our replies.
+    if (isTransparent && !hasSpecificRoute(REMOTE, routes) && isInOtherVpn(REMOTE, routes)) {
+      return Optional.of("another VPN has the default route; stop it, or use 'vexor tunnel ip'");
+    }
     List<Network> local = Stream.concat(PRIVATE.stream(), networks(routes).stream()).toList();
     return NameServers.ofHost().stream()
-        .filter(server -> !isInOtherVpn(server, routes))
+        .filter(
+            server ->
+                !((routes.hasEarlierVpn() || hasSpecificRoute(server, routes))
+                    && isInOtherVpn(server, routes)))
         .map(KillSwitchRules::host)
         .filter(server -> covers(local, server) && !covers(excluded, server))
         .findFirst()
@@ -70,6 +85,10 @@ public record KillSwitchRules(
                             + server
                             + "; "
                             + remedy));
+  }
+
+  private static boolean hasSpecificRoute(InetAddress address, TunnelRouting.HostRoutes routes) {
+    return covers(networks(routes), host(address));
   }
 
   /// Whether the route to `server` takes another program's tunnel, which the rules let through.

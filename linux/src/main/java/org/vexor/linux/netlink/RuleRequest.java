@@ -86,6 +86,15 @@ final class RuleRequest {
     return masks;
   }
 
+  /// Whether a negated rule, such as the one with which wg-quick takes all traffic, is ahead of
+  /// `priority`.
+  static boolean hasNegatedRule(NetlinkSocket socket, int priority) {
+    return dump(socket).stream()
+        .map(Message::body)
+        .filter(rule -> (rule.s32(FLAGS) & FIB_RULE_INVERT) != 0)
+        .anyMatch(rule -> rule.after(HEADER_BYTES).s32Attribute(FRA_PRIORITY, 0) < priority);
+  }
+
   private static List<Message> dump(NetlinkSocket socket) {
     return socket.dump(
         new Request("dump of policy rules", RTM_GETRULE, NetlinkSocket.NLM_F_DUMP)

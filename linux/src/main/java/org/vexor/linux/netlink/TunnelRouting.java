@@ -186,12 +186,14 @@ public final class TunnelRouting implements AutoCloseable {
   /// @param tunnels the indexes of the interfaces in the tunnels' tables
   /// @param destinations those of all routes except the default routes
   /// @param marks the firewall marks, with their masks, that policy rules route ahead of any tunnel
+  /// @param hasEarlierVpn whether a rule like wg-quick's takes traffic ahead of any tunnel
   @API(status = API.Status.INTERNAL)
   public record HostRoutes(
       Set<Integer> uplinks,
       Set<Integer> tunnels,
       List<IpPrefix> destinations,
-      Map<Integer, Integer> marks) {}
+      Map<Integer, Integer> marks,
+      boolean hasEarlierVpn) {}
 
   /// Reads the routes of the calling thread's network namespace.
   ///
@@ -212,7 +214,8 @@ public final class TunnelRouting implements AutoCloseable {
               .filter(each -> each.length() > 0)
               .distinct()
               .toList(),
-          RuleRequest.selectedMarks(socket, FIRST_PRIORITY));
+          RuleRequest.selectedMarks(socket, FIRST_PRIORITY),
+          RuleRequest.hasNegatedRule(socket, FIRST_PRIORITY));
     }
   }
 

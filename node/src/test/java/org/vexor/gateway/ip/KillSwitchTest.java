@@ -150,6 +150,24 @@ final class KillSwitchTest {
     assertFalse(check.err().toString().contains("name server"), check.err()::toString);
   }
 
+  @ParameterizedTest
+  @CsvSource({"ip, private name server 10.8.0.1", "transparent, another VPN has the default route"})
+  void aVpnWhoseRuleComesLaterIsRefused(String mode, String reason) throws Exception {
+    sh(
+        lab.laptop,
+        """
+        ip tuntap add wg0 mode tun; ip addr add 10.8.0.2/32 dev wg0; ip link set wg0 up
+        ip route add default dev wg0 table 51820; ip rule add not fwmark 51820 table 51820
+        ip rule add to 198.51.100.2 lookup main
+        """);
+    useNameServer("10.8.0.1");
+    var _ = lab.startProxy(PROXY, 99);
+    Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
+    VexorProcess refused = lab.spawnTunnel(mode);
+    assertEquals(2, refused.awaitExit());
+    assertTrue(refused.err().toString().contains(reason), refused.err()::toString);
+  }
+
   /// The rules are those of wg-quick and of Tailscale.
   @ParameterizedTest
   @ValueSource(strings = {"ip", "transparent"})

@@ -95,7 +95,7 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   @Override
   public List<String> validationWarnings() {
     return killSwitchRules(excludedDestinations.stream().map(Network::parse).toList())
-        .flatMap(KillSwitchRules::dnsProblem)
+        .flatMap(KillSwitchRules::problem)
         .stream()
         .toList();
   }
