@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.netlink.TunnelRouting;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
@@ -95,9 +94,7 @@ final class TunnelRoutesTest {
   }
 
   @Test
-  void rulesHaveTheProtocolThatNetworkdSparesAndOlderOnesAreDeleted() {
-    sh("ip rule add pref 30430 lookup 30420 protocol 118");
-    inHost(() -> TunnelRouting.open(BypassResolver.MARK)).close();
+  void rulesHaveTheProtocolThatNetworkdSpares() {
     apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
     assertEquals(sh("ip rule"), sh("ip rule show protocol kernel"));
   }

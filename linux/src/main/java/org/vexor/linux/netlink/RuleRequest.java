@@ -15,9 +15,6 @@ final class RuleRequest {
   /// rules and routes except those with this protocol.
   static final byte PROTOCOL = 2;
 
-  /// The protocol of the rules that Vexor 0.3 and earlier leave behind when killed.
-  private static final byte FORMER_PROTOCOL = 118;
-
   private static final int RTM_DELRULE = NetworkReader.RTM_NEWRULE + 1;
   private static final int RTM_GETRULE = NetworkReader.RTM_NEWRULE + 2;
   private static final int NLM_F_EXCL = 0x200;
@@ -52,20 +49,20 @@ final class RuleRequest {
     this.priority = priority;
   }
 
-  /// The rules in this namespace that have one of Vexor's protocols, with only that, their family
-  /// and their priority.
+  /// The rules in this namespace that have Vexor's protocol, with only that, their family and their
+  /// priority.
   static List<RuleRequest> installed(NetlinkSocket socket) {
     var rules = new ArrayList<RuleRequest>();
     for (Message message : dump(socket)) {
       Bytes found = message.body().after(HEADER_BYTES);
       int protocol = found.attribute(FRA_PROTOCOL).map(value -> value.u8(0)).orElse(0);
-      if (protocol == PROTOCOL || protocol == FORMER_PROTOCOL) {
+      if (protocol == PROTOCOL) {
         boolean ipv4 = message.body().u8(0) == AddressFamily.INET.number();
         rules.add(
             new RuleRequest(
                     ipv4 ? AddressFamily.INET : AddressFamily.INET6,
                     found.s32Attribute(FRA_PRIORITY, 0))
-                .protocol((byte) protocol));
+                .protocol());
       }
     }
     return rules;
@@ -110,8 +107,8 @@ final class RuleRequest {
     return this;
   }
 
-  private RuleRequest protocol(byte protocol) {
-    return with(request -> request.attribute(FRA_PROTOCOL, new byte[] {protocol}));
+  private RuleRequest protocol() {
+    return with(request -> request.attribute(FRA_PROTOCOL, new byte[] {PROTOCOL}));
   }
 
   RuleRequest from(IpPrefix source) {
@@ -166,7 +163,7 @@ final class RuleRequest {
 
   /// Adds the rule with [#PROTOCOL], and returns false if it exists.
   boolean add(NetlinkSocket socket) {
-    return protocol(PROTOCOL)
+    return protocol()
         .send(
             socket,
             NetworkReader.RTM_NEWRULE,

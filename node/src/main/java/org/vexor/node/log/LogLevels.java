@@ -25,17 +25,6 @@ public record LogLevels(Level base, Map<String, Level> components) {
           votor"""
               .split(" ", -1));
 
-  /// Maps package names of earlier releases, without the prefix `org.vexor.`, to their current
-  /// names, so that existing `--log-level` values keep working.
-  private static final Map<String, String> RENAMED_PACKAGES =
-      Map.of(
-          "node.run",
-          "node.process",
-          "serve.front",
-          "serve.rpc.proxy",
-          "serve.page",
-          "serve.dashboard");
-
   /// Parses a comma-separated list. Each item is either `LEVEL`, which sets the base level (info by
   /// default), or `COMPONENT=LEVEL`. Case is ignored, and `-` in a component name is read as `_`.
   ///
@@ -59,19 +48,10 @@ public record LogLevels(Level base, Map<String, Level> components) {
         base = level;
       } else {
         String name = item.substring(0, equalsIndex).strip().replace('-', '_');
-        components.put(currentName(name), level);
+        components.put(name, level);
       }
     }
     return new LogLevels(base, Map.copyOf(components));
-  }
-
-  private static String currentName(String name) {
-    for (Map.Entry<String, String> renamed : RENAMED_PACKAGES.entrySet()) {
-      if ((name + ".").startsWith(renamed.getKey() + ".")) {
-        return renamed.getValue() + name.substring(renamed.getKey().length());
-      }
-    }
-    return name;
   }
 
   /// Returns the configured names that match no component, in alphabetical order.

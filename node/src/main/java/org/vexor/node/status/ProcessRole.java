@@ -11,12 +11,9 @@ import org.vexor.base.text.Printable;
 /// What a process is, and what distinguishes it from others on the host: the fields `command` and
 /// `options` of its status document.
 ///
-/// @param command such as `run` or `tunnel udp`; empty for a process of an earlier release
+/// @param command such as `run` or `tunnel udp`
 /// @param options the values of its identifying options by name, without secrets
 public record ProcessRole(String command, Map<String, String> options) {
-  /// The role of a process that does not state one.
-  public static final ProcessRole UNKNOWN = new ProcessRole("", Map.of());
-
   public ProcessRole {
     options = Collections.unmodifiableMap(new TreeMap<>(options));
   }
@@ -40,7 +37,7 @@ public record ProcessRole(String command, Map<String, String> options) {
 
   /// Returns a line such as `node, process 812, --cluster testnet`.
   String describe(long pid) {
-    String role = isNode() ? "node" : command.isEmpty() ? "unknown role" : command;
+    String role = isNode() ? "node" : command;
     String arguments =
         options.entrySet().stream()
             .map(each -> each.getKey() + " " + each.getValue())

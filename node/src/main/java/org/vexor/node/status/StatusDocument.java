@@ -31,10 +31,6 @@ public final class StatusDocument implements Supplier<String> {
   private final Instant startTime = Instant.now();
   private final long startNs = System.nanoTime();
 
-  public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {
-    this(version, ProcessRole.UNKNOWN, components, Optional.of(engine));
-  }
-
   /// Creates the document of a process that may have no packet engine yet.
   ///
   /// @param engine supplies the packet engine's status; empty while a node is starting

@@ -71,15 +71,14 @@ final class ProcessLogTest {
     assertTrue(lines.getFirst().endsWith("\"component\":\"gossip\",\"message\":\"shown\"}"));
   }
 
-  /// The packages `node.run`, `serve.front` and `serve.page` are now `node.process`,
-  /// `serve.rpc.proxy` and `serve.dashboard`. `node.cli` has kept its name.
   @Test
-  void formerPackageNamesSetTheLevelOfTheirClasses() {
-    LogLevels levels = LogLevels.parse("error,node.cli=debug,node.run=info,serve.front=warn");
+  void aPackageNameSetsTheLevelOfItsClasses() {
+    LogLevels levels =
+        LogLevels.parse("error,node.cli=debug,node.process=info,serve.rpc.proxy=warn");
     assertEquals(Level.FINE, levels.threshold(component(RunCommand.class)));
     assertEquals(Level.INFO, levels.threshold(component(SystemTrust.class)));
     assertEquals(Level.WARNING, levels.threshold(component(RpcProxyService.class)));
-    for (String name : List.of("serve.page", "serve.page.PageFeed")) {
+    for (String name : List.of("serve.dashboard", "serve.dashboard.PageFeed")) {
       assertEquals(
           Level.FINE, LogLevels.parse(name + "=debug").threshold(component(PageFeed.class)));
     }

@@ -26,6 +26,8 @@ import org.vexor.runtime.status.Components;
 /// per backend, fastest first: AF_XDP, io_uring and UDP. A row's `reason()` explains its state, its
 /// `action()` is the suggested fix, and `metrics()` has its measurements.
 final class BackendRowsTest {
+  private static final ProcessRole NODE = new ProcessRole("run", Map.of());
+
   /// Returns an engine status with fixed counters: 4 kernel drops (`rx_ring_full`), 3 drops for
   /// lack of a frame, and 10 packets and 8,000 bits received in the last second.
   ///
@@ -135,7 +137,8 @@ final class BackendRowsTest {
     components.add(
         () -> List.of(new ComponentStatus("gossip", State.DEGRADED, "few peers", "7 peers", "")));
     JsonNode json =
-        new ObjectMapper().readTree(new StatusDocument("1.2", components, () -> status).get());
+        new ObjectMapper()
+            .readTree(new StatusDocument("1.2", NODE, components, Optional.of(() -> status)).get());
     assertEquals(4, json.path("components").size());
     assertEquals("off", json.path("components").path(0).path("state").asText());
     assertEquals("io_uring", json.path("engine").path("backend").asText());
@@ -157,7 +160,9 @@ final class BackendRowsTest {
                     "x".repeat(50), State.READY, "a\n\033 ".repeat(99), "b".repeat(300), "")));
     // Long values and control characters must still give printable lines of at most 120 columns.
     StatusTable.of(
-            new ObjectMapper().readTree(new StatusDocument("1.2", components, () -> status).get()))
+            new ObjectMapper()
+                .readTree(
+                    new StatusDocument("1.2", NODE, components, Optional.of(() -> status)).get()))
         .lines()
         .forEach(line -> assertTrue(line.matches("[ -~]{0,120}"), line));
   }

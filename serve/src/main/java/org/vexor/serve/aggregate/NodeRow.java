@@ -62,9 +62,9 @@ final class NodeRow {
   }
 
   private void updateTraffic(JsonNode topicValue) {
-    // Older nodes report only the wall clock.
-    long sampledMs = topicValue.path("monotonicMs").asLong(topicValue.path("atMs").asLong());
+    long sampledMs = topicValue.path("monotonicMs").asLong();
     double seconds = (sampledMs - lastTrafficMs) / MS_PER_SECOND;
+    // A proxy has one engine, and reports no allIn.
     long totalReceived = topicValue.path("allIn").asLong(topicValue.path("in").asLong());
     if (lastTrafficMs != 0 && seconds > 0) {
       receivedPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);

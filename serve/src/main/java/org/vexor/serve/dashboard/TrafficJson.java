@@ -30,7 +30,6 @@ public final class TrafficJson {
       Map<String, TrafficCounters> countersByRole) {
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("atMs", System.currentTimeMillis());
     json.put("monotonicMs", System.nanoTime() / 1_000_000);
     json.put("in", engine.totals().received());
     json.put("inBytes", engine.totals().receivedBytes());
@@ -76,7 +75,6 @@ public final class TrafficJson {
   /// @param counters the command's counters by name
   public static ObjectNode of(Map<String, Number> counters) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("atMs", System.currentTimeMillis());
     json.put("monotonicMs", System.nanoTime() / 1_000_000);
     json.put("in", 0).put("inBytes", 0).put("out", 0).put("outBytes", 0);
     ObjectNode outcomes = json.putObject("became");

@@ -33,11 +33,11 @@ final class NodeRowTest {
   }
 
   @Test
-  void thePacketRateIgnoresStepsOfTheNodesWallClock() {
+  void thePacketRateUsesTheNodesMonotonicClock() {
     var row = new NodeRow();
     ObjectNode traffic = JsonNodeFactory.instance.objectNode();
-    row.update("traffic", traffic.put("atMs", 1_000).put("monotonicMs", 500).put("in", 0));
-    row.update("traffic", traffic.put("atMs", 3_603_000).put("monotonicMs", 2_500).put("in", 14));
+    row.update("traffic", traffic.put("monotonicMs", 500).put("in", 0));
+    row.update("traffic", traffic.put("monotonicMs", 2_500).put("in", 14));
     assertEquals(7, row.json().path("inPerSecond").asLong());
   }
 }

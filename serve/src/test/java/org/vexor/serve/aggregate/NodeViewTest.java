@@ -36,9 +36,9 @@ final class NodeViewTest {
   }
 
   @Test
-  void theGapsOfAnEarlierReleaseAreUnknown() throws IOException {
-    report("traffic", "{'atMs':1000,'in':0}");
-    report("traffic", "{'atMs':2000,'in':50}");
+  void theGapsAreUnknownUntilTheyAreReported() throws IOException {
+    report("traffic", "{'monotonicMs':1000,'in':0}");
+    report("traffic", "{'monotonicMs':2000,'in':50}");
     assertEquals(50, node.row().get("inPerSecond").asLong());
     assertEquals(-1, node.row().get("gapSlots").asLong());
   }

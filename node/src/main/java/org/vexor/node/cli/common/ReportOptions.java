@@ -124,7 +124,8 @@ public final class ReportOptions implements OptionEffects.Conditional {
 
   private static HttpProxy parseHttpProxy(String text) throws UserException {
     try {
-      // Earlier releases ignored this scheme. That is harmless unless a password would be exposed.
+      // A stored vexor.toml may have this scheme. Ignoring it is harmless unless that exposes a
+      // password.
       return HttpProxy.parse(text.contains("@") ? text : text.replaceFirst("^https://", ""));
     } catch (IllegalArgumentException e) {
       throw new UserException("--report-proxy " + e.getMessage(), e);

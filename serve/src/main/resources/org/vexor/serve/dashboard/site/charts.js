@@ -16,7 +16,7 @@ const plots = new Map();
 
 export function update(history) {
   const known = name => (history[name] || []).filter(value => value !== null);
-  // Proxies and nodes of earlier releases report one total only.
+  // Proxies and tunnels report one total only.
   if (!known('allIn').length) Object.assign(history, { allIn: history.in, allInBytes: history.inBytes });
   const latest = name => (history[name] || []).slice(-SMOOTHING).filter(value => value !== null);
   const mean = name => latest(name).reduce((sum, value, _, all) => sum + value / all.length, 0);

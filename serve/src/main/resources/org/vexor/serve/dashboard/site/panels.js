@@ -35,13 +35,13 @@ let program, startedMs, position = {}, components = [], outage = '', notReady = 
 export function about(it) {
   $('program').textContent = [it.program, it.name, it.version].filter(Boolean).join(' ');
   program = it.program;
-  // On the page's monotonic clock. This estimate remains only for older nodes, which report no uptime.
-  startedMs ??= performance.now() - (Date.now() - it.sinceMs);
   facts();
 }
 
 export function uptime(it) {
-  if (it.uptimeMs !== undefined) startedMs = performance.now() - it.uptimeMs;
+  // On the page's monotonic clock.
+  startedMs = performance.now() - it.uptimeMs;
+  facts();
 }
 
 export function chain(it) {
@@ -109,8 +109,8 @@ export function setAlerts(source, list) {
 }
 
 function alerts() {
-  // The start-up panel already says why the node is not ready. Nodes of earlier releases have no such panel.
-  const isStarting = !$('startup').hidden && components.some(part => part.name === 'startup');
+  // The start-up panel already says why the node is not ready.
+  const isStarting = components.some(part => part.name === 'startup');
   $('panels').classList.toggle('startup', isStarting);
   const own = withReadiness(components.filter(part => part.now && !(isStarting && part.name === 'startup')), !isStarting && notReady);
   const all = (outage ? [{ state: 'offline', why: outage + '. The values below are stale.' }] : [...own, ...Object.values(otherAlerts).flat()]).map(alert);
