@@ -91,8 +91,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         .orElseGet(() -> name + "." + key(option));
   }
 
-  /// Returns the end of the error message for an unknown key: its place in `[masque]`, or else the
-  /// closest documented key.
+  /// Returns the end of the error message for an unknown key: its place in `[masque]`, its upgrade
+  /// step, or else the closest documented key.
   String hint(String unknownKey) {
     for (OptionSpec option : command.options()) {
       if (isProxyShorthand(option) && key(option).equals(unknownKey)) {
@@ -105,7 +105,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     var documented =
         new TreeSet<>(name.equals(VexorToml.PROXY) ? ProxyConfig.KEYS : Set.<String>of());
     documented.addAll(options.keySet());
-    return SpellingHint.of(unknownKey, documented);
+    return FormerKeys.removalHint(unknownKey)
+        .orElseGet(() -> SpellingHint.of(unknownKey, documented));
   }
 
   /// Returns the key of a MASQUE client option in the `[masque]` table, which all commands share.

@@ -31,7 +31,7 @@ public final class Secrets {
   /// it has no scheme.
   private static final Pattern URL =
       Pattern.compile(
-          "(?i)(?:\\b(?!udp:|shredstream:|file:)(?<scheme>[a-z][a-z0-9]*+(?=://)|https?|wss?|nats|tls)://?+"
+          "(?i)(?:\\b(?!udp:|file:)(?<scheme>[a-z][a-z0-9]*+(?=://)|https?|wss?|nats|tls)://?+"
               + "|(?<![^\\s'\"=(])(?!\\S*://)(?=[\\w.-]++:[^\\s']+@|[^\\s']*@[\\w.-]++:\\d|[\\w.-]++(?::\\d++/|[^\\s']*\\?[\\w-]++=)))"
               + "(?<rest>\\S*[^\\s'\",;:)])");
 

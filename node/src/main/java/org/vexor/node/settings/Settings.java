@@ -137,7 +137,9 @@ public final class Settings {
         throw new ConfigException(
             entry.getKey()
                 + " is not a known variable"
-                + SpellingHint.of(entry.getKey(), variables.keySet()));
+                + FormerKeys.removalHint(
+                        entry.getKey().substring(optionTable.variablePrefix().length()))
+                    .orElseGet(() -> SpellingHint.of(entry.getKey(), variables.keySet())));
       }
     }
     return settings;

@@ -1,6 +1,11 @@
 package org.vexor.gateway.outbound;
 
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -11,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.vexor.base.net.Connector;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
@@ -24,10 +30,8 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
-import org.vexor.serve.source.ShredstreamProbe;
+import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.nats.NatsProbe;
-import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
@@ -43,7 +47,7 @@ final class OutboundClients {
   static final String WRONG_HOST = "other.example";
 
   static final String OK = "ok";
-  static final List<String> TLS_KINDS = List.of("https", "wss", "report", "nats", "shredstream");
+  static final List<String> TLS_KINDS = List.of("https", "wss", "report", "nats", "grpc");
   static final List<String> PLAIN_KINDS = List.of("http", "ws", "ip-echo");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -57,8 +61,8 @@ final class OutboundClients {
   }
 
   /// Runs the clients. The arguments are the test's directory, followed by the ports of the HTTP,
-  /// HTTPS, IP echo, NATS and gRPC (ShredStream) servers. The directory holds the MASQUE client's
-  /// settings in `client.toml`, and the keypair for the ShredStream login in `key.json`.
+  /// HTTPS, IP echo, NATS and gRPC servers. The directory holds the MASQUE client's settings in
+  /// `client.toml`.
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]);
     SystemTrust.install();
@@ -70,7 +74,6 @@ final class OutboundClients {
       var proxy = new ProxyUse(MasqueNode.start(masque, (_, _) -> {}), _ -> {});
       router.useTunnel(CompletableFuture.completedFuture(proxy), masque.isRequired());
     }
-    Keypair key = KeypairFile.read(directory.resolve("key.json"));
     Map<String, Client> clients = new LinkedHashMap<>();
     clients.put("http", rpcClient("http://" + HOST + ":" + arguments[1]));
     clients.put("ws", webSocketClient("ws://" + HOST + ":" + arguments[1]));
@@ -83,9 +86,7 @@ final class OutboundClients {
       clients.put(
           "nats" + suffix,
           () -> NatsProbe.ping(URI.create("tls://me:secret@" + host + ":" + arguments[4])));
-      clients.put(
-          "shredstream" + suffix,
-          () -> ShredstreamProbe.logIn(host, Integer.parseInt(arguments[5]), key));
+      clients.put("grpc" + suffix, grpcClient(host, Integer.parseInt(arguments[5])));
     }
     clients.forEach(
         (kind, client) -> Thread.ofPlatform().daemon().start(() -> repeatAndPrint(kind, client)));
@@ -132,6 +133,22 @@ final class OutboundClients {
                 http, URI.create(url), TIMEOUT, Optional.empty(), new WebSocket.Listener() {})
             .join()
             .abort();
+  }
+
+  private static Client grpcClient(String host, int port) {
+    var server = InetSocketAddress.createUnresolved(host, port);
+    return () -> {
+      try (var client = new GrpcClient(server, TlsChannelCredentials.create(), Optional.empty())) {
+        Status status =
+            client
+                .subscribe(
+                    HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance(), _ -> {})
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        if (!status.isOk()) {
+          throw new IOException(GrpcClient.describe(status));
+        }
+      }
+    };
   }
 
   /// Returns a client of Solana's IP echo service, which tells a node its public address. The

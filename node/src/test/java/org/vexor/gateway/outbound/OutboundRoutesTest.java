@@ -8,6 +8,10 @@ import static org.vexor.gateway.outbound.OutboundClients.PLAIN_KINDS;
 import static org.vexor.gateway.outbound.OutboundClients.TLS_KINDS;
 import static org.vexor.gateway.outbound.OutboundClients.WRONG_HOST;
 
+import io.grpc.Server;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,8 +50,6 @@ import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;
-import org.vexor.serve.source.ShredstreamProbe;
-import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.net.FreePorts;
 
 /// Tests every kind of outbound connection over every route. When a proxy is used, the clients
@@ -149,7 +151,6 @@ final class OutboundRoutesTest {
         TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(certificateAuthority.server()));
     Path certificate = directory.resolve("pki/cert.pem");
     Path key = directory.resolve("pki/key.pem");
-    var clientKeypair = KeypairFile.generate(directory.resolve("key.json"), /* overwrite= */ false);
     return List.of(
         closeAfterTest(HttpPort.start(site, ephemeralAddress)).address().getPort(),
         closeAfterTest(HttpPort.start(site, Optional.of(tls), ephemeralAddress))
@@ -159,7 +160,19 @@ final class OutboundRoutesTest {
             .localEndpoint()
             .port(),
         startNats(certificate, key),
-        closeAfterTest(new ShredstreamProbe(clientKeypair, certificate, key)).port());
+        startGrpc(certificate, key));
+  }
+
+  private int startGrpc(Path certificate, Path key) throws IOException {
+    Server server =
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(LOOPBACK, 0),
+                TlsServerCredentials.create(certificate.toFile(), key.toFile()))
+            .addService(new HealthStatusManager().getHealthService())
+            .build()
+            .start();
+    resources.push(server::shutdownNow);
+    return server.getPort();
   }
 
   private int startNats(Path certificate, Path key) throws IOException {

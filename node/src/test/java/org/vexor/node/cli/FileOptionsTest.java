@@ -70,7 +70,7 @@ final class FileOptionsTest {
           "run",
           """
           shred_version=1 allow_unverified_shreds=true grpc=9010 nats='127.0.0.1:1' report_to='http://127.0.0.1:1'
-          source=['shredstream://127.0.0.1:1/ny'] identity=@keypair shredstream_key=@keypair stakes=@stakes
+          identity=@keypair stakes=@stakes
           leader_schedule=@schedule rank_map=@ranks grpc_cert=@cert.pem grpc_key=@key.pem
           stream_tokens=@tokens nats_creds=@creds nats_cert=@cert.pem nats_key=@key.pem report_token=@token""",
           "proxy",

@@ -43,14 +43,14 @@ final class NoEffectTest {
         """
         [run];shred_version=1;ledger_size=1;serve_repair_port=1;retransmit_limit=1;gossip_port=2
         public_address='192.0.2.1';public_tvu_address='192.0.2.1:1';advertise_shared_tvu=true;contacts='c'
-        no_grpc_compression=true;grpc_legacy_status_codes=true;grpc_max_request=1;stream_max_filters=1
+        no_grpc_compression=true;grpc_max_request=1;stream_max_filters=1
         stream_max_accounts=1;stream_max_subscribers=1;lookup_table_cache=1;nats_stream='s';nats_replicas=1
         report_as='n';report_proxy='127.0.0.1:1';rpc='localhost';ws='ws://127.0.0.1:1';threads='shared'
         interface='lo';xdp_mode='generic';queues='all';xdp_confirm=1
         """;
     assertEquals(
         """
-        advertise_shared_tvu contacts gossip_port grpc_legacy_status_codes grpc_max_request interface \
+        advertise_shared_tvu contacts gossip_port grpc_max_request interface \
         ledger_size lookup_table_cache nats_replicas nats_stream no_grpc_compression public_address \
         public_tvu_address queues report_as report_proxy retransmit_limit serve_repair_port \
         stream_max_accounts stream_max_filters stream_max_subscribers threads ws xdp_confirm xdp_mode""",
@@ -62,10 +62,9 @@ final class NoEffectTest {
                 + "ledger='l';entrypoint='127.0.0.1:1';retransmit=true;grpc=1;nats='127.0.0.1:1'"
                 + ";report_to='http://127.0.0.1:1';rpc_bind=2"));
     assertEquals(
-        "epoch_start no_serve_repair queues shredstream_bind",
+        "epoch_start no_serve_repair queues",
         warnedKeys(
-            "[run];allow_unverified_shreds=true;entrypoint='127.0.0.1:1';queues='all';epoch_start=1;no_serve_repair=true"
-                + ";shredstream_bind='127.0.0.1:1'"));
+            "[run];allow_unverified_shreds=true;entrypoint='127.0.0.1:1';queues='all';epoch_start=1;no_serve_repair=true"));
   }
 
   @Test

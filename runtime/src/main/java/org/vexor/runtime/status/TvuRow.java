@@ -124,7 +124,6 @@ public final class TvuRow implements ComponentSource {
                     "Packets dropped by the shred filter, by signature verification or under load",
                     count));
     metrics.counter("blocks_complete", "Blocks completed", receiver.finishedBlocks());
-    metrics.counter("slots_shed", "Deprecated; always 0", 0);
     metrics.counter("slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
     return metrics;
   }

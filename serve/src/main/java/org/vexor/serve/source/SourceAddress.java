@@ -1,9 +1,6 @@
 package org.vexor.serve.source;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import org.vexor.base.text.PathResolver;
 import org.vexor.packet.Endpoint;
@@ -22,16 +19,6 @@ public sealed interface SourceAddress {
     }
   }
 
-  /// A Jito block engine, which sends shreds to authenticated subscribers.
-  ///
-  /// @param server the engine's gRPC address, with the host name unresolved
-  /// @param regions the regions to receive shreds from
-  record Shredstream(InetSocketAddress server, List<String> regions) implements SourceAddress {
-    public Shredstream {
-      regions = List.copyOf(regions);
-    }
-  }
-
   /// A capture file.
   record CaptureFile(Path file) implements SourceAddress {}
 
@@ -47,12 +34,9 @@ public sealed interface SourceAddress {
     return switch (scheme) {
       case "udp" -> parseUdp(text, stripLeadingSlashes(text, rest));
       case "file" -> parseFile(text, rest);
-      case "shredstream" -> parseShredstream(text, stripLeadingSlashes(text, rest));
       default ->
           throw new IllegalArgumentException(
-              ("'%s' is not a valid source; use udp://ADDR:PORT, file:PATH or"
-                      + " shredstream://HOST:PORT/REGION")
-                  .formatted(text));
+              "'%s' is not a valid source; use udp://ADDR:PORT or file:PATH".formatted(text));
     };
   }
 
@@ -80,27 +64,6 @@ public sealed interface SourceAddress {
       throw new IllegalArgumentException("'%s' has no // before the address".formatted(text));
     }
     return rest.substring(2);
-  }
-
-  private static SourceAddress parseShredstream(String text, String rest) {
-    int slash = rest.indexOf('/');
-    String server = slash < 0 ? rest : rest.substring(0, slash);
-    int colon = server.lastIndexOf(':');
-    List<String> regions =
-        Arrays.stream(rest.substring(slash + 1).split(",", -1))
-            .filter(region -> !region.isEmpty())
-            .toList();
-    if (slash < 0
-        || colon < 1
-        || regions.isEmpty()
-        || !server.substring(colon + 1).matches("\\d{1,5}")) {
-      throw new IllegalArgumentException(
-          "'%s' is not shredstream://HOST:PORT/REGION[,REGION]".formatted(text));
-    }
-    return new Shredstream(
-        InetSocketAddress.createUnresolved(
-            server.substring(0, colon), Integer.parseInt(server.substring(colon + 1))),
-        regions);
   }
 
   private static SourceAddress parseFile(String text, String rest) {

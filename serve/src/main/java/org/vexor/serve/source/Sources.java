@@ -20,7 +20,6 @@ import org.vexor.runtime.supervisor.Worker;
 import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.SourceText;
 import org.vexor.serve.source.Feed.Condition;
-import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.Standing;
 
@@ -34,16 +33,7 @@ public final class Sources implements Service {
   private Supplier<List<Standing>> statsSupplier = List::of;
   private final IdleMode idleMode;
   private final Optional<String> defaultInterface;
-  private final Subscription subscription;
   private final List<Feed> feeds = new ArrayList<>();
-
-  /// The settings of a subscription to the shreds of a Jito block engine.
-  ///
-  /// @param key the key to authenticate with
-  /// @param bind the local address that receives the shreds
-  /// @param publicAddress this host's public address, if known; [Sources#start] replaces it with
-  ///   that of the node
-  public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> publicAddress) {}
 
   /// Creates the service.
   ///
@@ -51,13 +41,7 @@ public final class Sources implements Service {
   /// @param idleMode how the receive threads wait when no packets arrive
   /// @param defaultInterface the interface for multicast sources that do not name one; empty to use
   ///   the interface of the route to the group
-  /// @param subscription the settings for `shredstream://` sources
-  public Sources(
-      List<String> urls,
-      IdleMode idleMode,
-      Optional<String> defaultInterface,
-      Subscription subscription) {
-    this.subscription = subscription;
+  public Sources(List<String> urls, IdleMode idleMode, Optional<String> defaultInterface) {
     this.urls = List.copyOf(urls);
     this.idleMode = idleMode;
     this.defaultInterface = defaultInterface;
@@ -74,19 +58,13 @@ public final class Sources implements Service {
     }
   }
 
-  /// The UDP address that `source` binds; empty for a file.
+  /// The local address that `source` binds.
   @API(status = API.Status.INTERNAL)
-  public static Optional<Endpoint> bindAddress(
-      SourceAddress source, Optional<String> defaultInterface, Endpoint shredstreamBind) {
-    return switch (source) {
-      case SourceAddress.Udp udp when udp.endpoint().isMulticast() ->
-          Optional.of(
-              MulticastMembership.bindAddress(
-                  udp.endpoint(), udp.interfaceName().or(() -> defaultInterface)));
-      case SourceAddress.Udp udp -> Optional.of(udp.endpoint());
-      case SourceAddress.Shredstream _ -> Optional.of(shredstreamBind);
-      case SourceAddress.CaptureFile _ -> Optional.empty();
-    };
+  public static Endpoint bindAddress(SourceAddress.Udp source, Optional<String> defaultInterface) {
+    return source.endpoint().isMulticast()
+        ? MulticastMembership.bindAddress(
+            source.endpoint(), source.interfaceName().or(() -> defaultInterface))
+        : source.endpoint();
   }
 
   @Override
@@ -95,8 +73,9 @@ public final class Sources implements Service {
     for (String url : urls) {
       sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
       node.subscriptions().source(sources.getLast());
-      bindAddress(SourceAddress.parse(url), defaultInterface, subscription.bind())
-          .ifPresent(node::reservePort);
+      if (SourceAddress.parse(url) instanceof SourceAddress.Udp udp) {
+        node.reservePort(bindAddress(udp, defaultInterface));
+      }
     }
   }
 
@@ -113,12 +92,6 @@ public final class Sources implements Service {
                       new SourceAddress.Udp(
                           udp.endpoint(), udp.interfaceName().or(() -> defaultInterface)),
                       source);
-              case SourceAddress.Shredstream blockEngine ->
-                  new ShredstreamFeed(
-                      blockEngine,
-                      new Subscription(
-                          subscription.key(), subscription.bind(), node.publicAddress()),
-                      startUdpFeed(node, new SourceAddress.Udp(subscription.bind()), source));
               case SourceAddress.CaptureFile capture ->
                   new CaptureFeed(capture.file(), source, node.receiver()::wakeup);
             });

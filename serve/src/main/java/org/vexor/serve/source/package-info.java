@@ -1,5 +1,5 @@
-/// Shred sources in addition to turbine and repair (`vexor run --source`): UDP, multicast,
-/// ShredStream and capture files. Entry type: [Sources].
+/// Shred sources in addition to turbine and repair (`vexor run --source`): UDP, multicast and
+/// capture files. Entry type: [Sources].
 ///
 /// A source that fails reports the failure in its status, and the other sources continue.
 /// `org.vexor.turbine.source` measures which source delivers first.

@@ -114,22 +114,6 @@ final class RecordedClientsTest {
   }
 
   @Test
-  void legacyStatusCodesAreNeverReplaced() throws Exception {
-    rig.close();
-    var grpc =
-        new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, false, true, true, false);
-    rig =
-        new StreamRig(
-            directory, grpc, Optional.empty(), new LookupTableResolver(), Optional.empty());
-    finalizeBlocks(10, 10);
-    var calls = replay(".*finalized.*");
-    rig.finalized(new ChainEntry.Gap(11, 12, ChainEntry.Reason.UNAVAILABLE));
-    for (var call : calls.values()) {
-      call.assertEnds(Status.Code.OUT_OF_RANGE, "from_slot 13");
-    }
-  }
-
-  @Test
   void aGapThatWouldBeDroppedAsADuplicateEndsTheCall() throws Exception {
     var call = replayOne(TYPESCRIPT + ",slots");
     rig.receive(TestBlock.aborted(10, 9));

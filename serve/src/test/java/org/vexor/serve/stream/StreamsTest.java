@@ -327,7 +327,7 @@ final class StreamsTest {
     try (var rig =
         new StreamRig(
             directory,
-            new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, true, true, false, false),
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, true, true, false),
             Optional.empty(),
             tables,
             Optional.empty())) {

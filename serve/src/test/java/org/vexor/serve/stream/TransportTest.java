@@ -155,8 +155,7 @@ final class TransportTest {
     try (var rig =
         new StreamRig(
             directory,
-            new GrpcConfig(
-                StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false, false),
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
             Optional.empty(),
             new LookupTableResolver(),
             Optional.empty())) {
@@ -177,8 +176,7 @@ final class TransportTest {
     var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try (var server =
         new GrpcServer(
-            new GrpcConfig(
-                StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false, false),
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
             loops,
             new AccessControl(Optional.empty(), StreamLimits.DEFAULT),
             1,

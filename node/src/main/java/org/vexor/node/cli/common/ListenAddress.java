@@ -33,7 +33,6 @@ record ListenAddress(String option, InetAddress address) {
           "--tvu-bind",
           "--gossip-bind",
           "--votor-bind",
-          "--shredstream-bind",
           "--rpc-bind",
           "--grpc",
           "--sse",
@@ -45,13 +44,7 @@ record ListenAddress(String option, InetAddress address) {
 
   /// Options that set only UDP ports of a node, which are native sockets on Linux.
   private static final Set<String> NATIVE_UDP =
-      Set.of(
-          "--tvu-bind",
-          "--bind-address",
-          "--gossip-bind",
-          "--votor-bind",
-          "--shredstream-bind",
-          "--source");
+      Set.of("--tvu-bind", "--bind-address", "--gossip-bind", "--votor-bind", "--source");
 
   /// A value whose host is a name, not an IP address: `[SCHEME://]NAME[:PORT][=PUBLIC|?QUERY]`.
   private static final Pattern WITH_HOST_NAME =

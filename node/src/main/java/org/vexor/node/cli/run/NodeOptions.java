@@ -61,7 +61,7 @@ final class NodeOptions {
     repair.configure(node);
     check.configure(node);
     retransmit.configure(node);
-    source.configure(node, threads.idle(), backend.networkInterface(), cluster.identity());
+    source.configure(node, threads.idle(), backend.networkInterface());
     return node;
   }
 

@@ -39,7 +39,6 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
     return switch (option) {
       case "--tvu-bind", "--bind-address", "--votor-bind" -> hasLocalPorts();
       case "--gossip-bind" -> hasLocalPorts() && node.cluster.hasEntrypoints();
-      case "--shredstream-bind" -> node.source.hasShredstream();
       default -> true;
     };
   }
@@ -128,11 +127,6 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
             && this.<Integer>value("--receive-threads") == 1,
         "with --verify-threads or --receive-threads",
         "--threads");
-    effects.warnUnless(
-        node.source.hasShredstream(),
-        "without a shredstream:// source",
-        "--shredstream-key",
-        "--shredstream-bind");
   }
 
   private void checkGossip(OptionEffects effects) throws UserException {
@@ -147,7 +141,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         "--advertise-shared-tvu",
         "--contacts",
         "--serve-repair-port");
-    effects.warnUnless(joins || node.source.hasShredstream(), withoutGossip, "--public-address");
+    effects.warnUnless(joins, withoutGossip, "--public-address");
     effects.warnUnless(
         effects.isSet("--ledger"), "without --ledger", "--ledger-size", "--serve-repair-port");
     if (this.<Boolean>value("--no-serve-repair")) {
@@ -183,7 +177,6 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         effects.isSet("--grpc"),
         "without --grpc",
         "--no-grpc-compression",
-        "--grpc-legacy-status-codes",
         "--grpc-entries-ignore-gaps",
         "--grpc-max-request",
         "--stream-max-filters",

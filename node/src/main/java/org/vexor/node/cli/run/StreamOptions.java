@@ -71,12 +71,6 @@ final class StreamOptions implements Validated {
   private boolean noGrpcCompression;
 
   @Option(
-      names = "--grpc-legacy-status-codes",
-      description =
-          "Never replace a retryable gRPC status code with FAILED_PRECONDITION. Yellowstone clients with automatic reconnection can then skip blocks without notice")
-  private boolean grpcLegacyStatusCodes;
-
-  @Option(
       names = "--grpc-entries-ignore-gaps",
       description =
           "Keep ShredStream calls open after a gap, for clients that never reconnect. The node counts and logs the gap, but the client is not told")
@@ -262,7 +256,6 @@ final class StreamOptions implements Validated {
                                 requestBytes,
                                 grpcPlaceholderMeta,
                                 !noGrpcCompression,
-                                grpcLegacyStatusCodes,
                                 grpcEntriesIgnoreGaps)),
                 parseListenAddress("--sse", sseAddress)
                     .map(listenAddress -> new SseConfig(listenAddress, sseOrigins)),

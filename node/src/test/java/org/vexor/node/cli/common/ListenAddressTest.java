@@ -71,7 +71,7 @@ final class ListenAddressTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "[run];shred_version = 1;rpc = 'localhost';gossip_bind = '192.0.2.9:9';shredstream_bind = '192.0.2.9:10'",
+        "[run];shred_version = 1;rpc = 'localhost';gossip_bind = '192.0.2.9:9'",
         "[run];shred_version = 1;rpc = 'localhost';tvu_bind = '192.0.2.9:9';votor_bind = '192.0.2.9:10'"
             + ";entrypoint = ['127.0.0.1:9'];gossip_bind = '192.0.2.9:11'"
             + ";[masque];enabled = true;proxy_host = '127.0.0.1';proxy_port = 9;bind = true",

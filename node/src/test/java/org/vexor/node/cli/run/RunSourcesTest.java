@@ -116,7 +116,7 @@ final class RunSourcesTest {
               .ledger(ledger)
               .warmUp(Optional.empty());
       CommandLine.populateCommand(new SourceOptions(), "--source", "private+udp://127.0.0.1:7733")
-          .configure(config, IdleMode.SLEEP, Optional.empty(), Optional.empty());
+          .configure(config, IdleMode.SLEEP, Optional.empty());
       NodeConfig configServingRepair = config.build();
       var error = assertThrows(ConfigException.class, () -> VexorNode.start(configServingRepair));
       assertTrue(String.valueOf(error.getMessage()).endsWith("add --no-serve-repair"));

@@ -134,7 +134,7 @@ final class RunStreamOptionsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @EffectOf({"run --grpc-meta", "run --no-grpc-compression", "run --grpc-legacy-status-codes"})
+  @EffectOf({"run --grpc-meta", "run --no-grpc-compression"})
   void theGrpcFlagsChangeTheResponses(boolean isSet) throws Exception {
     // The name of the block meta filter shows that the client reconnects automatically.
     SubscribeRequest request =
@@ -146,10 +146,7 @@ final class RunStreamOptionsTest {
     List<SubscribeUpdate> updates = new CopyOnWriteArrayList<>();
     try (var node =
             RunningNode.start(
-                "--grpc=0",
-                "--grpc-meta=" + isSet,
-                "--no-grpc-compression=" + isSet,
-                "--grpc-legacy-status-codes=" + isSet);
+                "--grpc=0", "--grpc-meta=" + isSet, "--no-grpc-compression=" + isSet);
         var client = new GrpcClient(grpcAddress(node))) {
       assertEquals(!isSet, compressesResponses(client));
 
@@ -163,9 +160,7 @@ final class RunStreamOptionsTest {
           updates.stream().anyMatch(each -> each.getTransaction().getTransaction().hasMeta()));
 
       node.stop();
-      assertEquals(
-          isSet ? Status.Code.UNAVAILABLE : Status.Code.FAILED_PRECONDITION,
-          end.get(30, TimeUnit.SECONDS).getCode());
+      assertEquals(Status.Code.FAILED_PRECONDITION, end.get(30, TimeUnit.SECONDS).getCode());
     }
   }
 

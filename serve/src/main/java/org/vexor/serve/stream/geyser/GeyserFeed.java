@@ -26,7 +26,6 @@ final class GeyserFeed extends SubscriberFeed {
   private final WholeBlocks wholeBlocks;
   private final BlockUpdates updates;
   private final FinalitySource finality;
-  private final boolean usesLegacyStatusCodes;
 
   GeyserFeed(History history, FinalitySource finality, BlockHeights heights, GrpcConfig config) {
     boolean withMeta = config.meta();
@@ -40,7 +39,6 @@ final class GeyserFeed extends SubscriberFeed {
             : TransactionRouter.LoadedAddresses.OMITTED);
     this.withMeta = withMeta;
     this.finality = finality;
-    usesLegacyStatusCodes = config.legacyStatusCodes();
     wholeBlocks = new WholeBlocks(history, feed, router, index, withMeta);
     updates = new BlockUpdates(router, wholeBlocks, heights);
   }
@@ -103,9 +101,7 @@ final class GeyserFeed extends SubscriberFeed {
     Call(Outbox outbox, AccessControl.Permit permit) {
       super(outbox, permit, index);
       autoReconnect.onHeaders(CallSetup::header);
-      if (!usesLegacyStatusCodes) {
-        outbox.mapFinalStatus(autoReconnect::finalStatus);
-      }
+      outbox.mapFinalStatus(autoReconnect::finalStatus);
     }
 
     @Override

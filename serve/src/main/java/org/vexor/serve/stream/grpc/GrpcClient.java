@@ -107,7 +107,7 @@ public final class GrpcClient implements AutoCloseable {
   }
 
   /// Returns an interceptor that adds a header to each call.
-  public static ClientInterceptor headerInterceptor(String name, String value) {
+  private static ClientInterceptor headerInterceptor(String name, String value) {
     var headers = new Metadata();
     headers.put(CallSetup.headerKey(name), value);
     return MetadataUtils.newAttachHeadersInterceptor(headers);

@@ -13,8 +13,6 @@ import org.vexor.base.MemoryBudget;
 ///   which is a placeholder because the node does not execute transactions
 /// @param compression whether responses are compressed for clients that accept zstd or send their
 ///   requests with gzip
-/// @param legacyStatusCodes whether `Subscribe` keeps a retryable status code even if a client's
-///   automatic reconnection may then skip data
 /// @param entriesIgnoreGaps whether `SubscribeEntries` continues after a gap, which its protocol
 ///   cannot report
 public record GrpcConfig(
@@ -23,7 +21,6 @@ public record GrpcConfig(
     int maxRequestBytes,
     boolean meta,
     boolean compression,
-    boolean legacyStatusCodes,
     boolean entriesIgnoreGaps) {
 
   /// The PEM files with the server's certificate chain and private key.
@@ -33,12 +30,6 @@ public record GrpcConfig(
   /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
     return new GrpcConfig(
-        address,
-        Optional.empty(),
-        (int) MemoryBudget.GRPC_REQUEST.bytes(),
-        false,
-        true,
-        false,
-        false);
+        address, Optional.empty(), (int) MemoryBudget.GRPC_REQUEST.bytes(), false, true, false);
   }
 }
