@@ -27,7 +27,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # build-tools/compatible compiles the earlier releases
+          fetch-depth: 0 # build-tools/compatible compiles the last release
           persist-credentials: false
       - uses: actions/setup-java@v4
         with:

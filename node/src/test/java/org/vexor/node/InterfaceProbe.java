@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,12 +23,14 @@ import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.FreePorts;
 
 /// Runs `vexor` as a process and lists the names that users depend on: flags, configuration keys,
-/// JSON fields, metrics and status rows. Each name has one of these forms:
+/// JSON fields, metrics, HTTP routes and status rows. Each name has one of these forms:
 ///
 /// - `flag COMMAND --NAME` or `flag COMMAND -LETTER`
 /// - `key TABLE.KEY`
 /// - `json COMMAND EVENT.PATH`, where `EVENT` is the document's `event` field, if it has one
 /// - `metric COMMAND NAME TYPE` or `metric COMMAND NAME{LABEL}`
+/// - `metric reference NAME`, for each metric in docs/metrics.md
+/// - `route PORT PATH`
 /// - `row NAME`
 ///
 /// To record the names of a release for [ReleasedInterfaceTest], run [#main] in that release's
@@ -51,6 +54,14 @@ final class InterfaceProbe {
   private static final Pattern STATUS_ROW =
       Pattern.compile("new ComponentStatus\\(\\s*\"([^\"]+)\",");
 
+  private static final Pattern METRIC_ROW = Pattern.compile("(?m)^\\| `(\\w+)");
+
+  /// The paths that the manual shows.
+  private static final List<String> PATHS =
+      List.of(
+          "/ /figures /metrics /livez /readyz /readyz/streams /readyz/rpc /readyz/websocket /health /entries"
+              .split(" ", -1));
+
   private final SortedSet<String> names = new TreeSet<>();
   private final Path directory;
 
@@ -69,6 +80,7 @@ final class InterfaceProbe {
     probe.collectFlags();
     probe.collectConfigurationKeys();
     probe.collectStatusRows();
+    probe.collectReferenceMetrics();
     probe.collectJsonFields("version", run("version", "--json"));
     probe.collectJsonFields(
         "decode",
@@ -129,10 +141,24 @@ final class InterfaceProbe {
     }
   }
 
+  /// Reads the generated reference, which includes the components that the probe does not start.
+  private void collectReferenceMetrics() throws IOException {
+    METRIC_ROW
+        .matcher(Files.readString(Path.of("../docs/metrics.md")))
+        .results()
+        .forEach(row -> names.add("metric reference " + row.group(1)));
+  }
+
   private void probeCluster() throws Exception {
     int rpcPort = FreePorts.reserve();
     try (var localnet =
-        start("localnet", "--json", "--nodes=2", "--tps=10", "--slot-ms=500", "--rpc=" + rpcPort)) {
+        start(
+            "localnet",
+            "--json",
+            "--nodes=2",
+            "--tps=10",
+            "--slot-ms=500",
+            "--rpc-port=" + rpcPort)) {
       String entrypointOption = "--entrypoint=" + awaitField(localnet, "gossip_entrypoint");
       probeNode(entrypointOption, "--rpc=" + awaitField(localnet, "http"));
       collectJsonFields("spy", run("spy", entrypointOption, "--json", "--until=2", "--seconds=60"));
@@ -147,20 +173,24 @@ final class InterfaceProbe {
   private void probeNode(String entrypointOption, String rpcOption) throws Exception {
     int httpPort = FreePorts.reserve();
     int grpcPort = FreePorts.reserve();
-    String socketOption = "--status-socket=" + directory.resolve("node.sock");
+    int ssePort = FreePorts.reserve();
+    int rpcPort = FreePorts.reserve();
+    Path socket = directory.resolve("node.sock");
     String ledger = directory.resolve("ledger").toString();
     try (var node =
         start(
             "run",
             entrypointOption,
             rpcOption,
-            socketOption,
+            "--status-socket=" + socket,
             "--tvu-bind=127.0.0.1:0",
             "--backend=udp",
             "--events=-",
             "--retransmit",
             "--metrics=" + httpPort,
             "--grpc=" + grpcPort,
+            "--sse=" + ssePort,
+            "--rpc-bind=" + rpcPort,
             "--ledger=" + ledger)) {
       node.await(
           () -> node.out().stream().filter(line -> line.contains("\"total_stake\"")).count() >= 8);
@@ -170,8 +200,11 @@ final class InterfaceProbe {
         stream.await(() -> stream.out().stream().anyMatch(isTransaction));
         collectJsonFields("stream", stream.out().stream().filter(isTransaction).limit(1).toList());
       }
-      collectJsonFields("status", run("status", "--json", socketOption));
+      collectJsonFields("status", run("status", "--json", "--socket=" + socket));
       collectMetrics("run", httpPort);
+      collectRoutes("metrics", httpPort);
+      collectRoutes("sse", ssePort);
+      collectRoutes("rpc", rpcPort);
       node.terminate();
       collectJsonFields("run", node.out().stream().filter(line -> line.startsWith("{")).toList());
     }
@@ -180,20 +213,40 @@ final class InterfaceProbe {
 
   private void probeProxy() throws Exception {
     int httpPort = FreePorts.reserve();
-    String socketOption = "--status-socket=" + directory.resolve("proxy.sock");
+    Path socket = directory.resolve("proxy.sock");
     try (var proxy =
         start(
             "proxy",
             "--json",
-            socketOption,
+            "--status-socket=" + socket,
             "--listen=127.0.0.1:0",
             "--self-signed=" + directory,
             "--metrics=" + httpPort)) {
-      proxy.await(() -> !proxy.out().isEmpty() && Files.exists(directory.resolve("proxy.sock")));
-      collectJsonFields("proxy-status", run("status", "--json", socketOption));
+      proxy.await(() -> !proxy.out().isEmpty() && Files.exists(socket));
+      collectJsonFields("proxy-status", run("status", "--json", "--socket=" + socket));
       collectMetrics("proxy", httpPort);
       proxy.terminate();
       collectJsonFields("proxy", proxy.out());
+    }
+  }
+
+  private void collectRoutes(String portName, int port) throws IOException {
+    assertEquals(HttpURLConnection.HTTP_NOT_FOUND, statusOf(port, "/absent"), portName);
+    for (String path : PATHS) {
+      if (statusOf(port, path) != HttpURLConnection.HTTP_NOT_FOUND) {
+        names.add("route " + portName + " " + path);
+      }
+    }
+  }
+
+  private static int statusOf(int port, String path) throws IOException {
+    var connection =
+        (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    connection.setReadTimeout(60_000);
+    try {
+      return connection.getResponseCode();
+    } finally {
+      connection.disconnect();
     }
   }
 

@@ -3,11 +3,13 @@ package org.vexor.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.VexorCommand;
@@ -15,23 +17,21 @@ import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Checks that the flags, configuration keys, JSON fields and metrics of past releases still exist.
+/// Checks that the flags, configuration keys, JSON fields, metrics and routes of the last release
+/// exist, unless docs/upgrading.md gives the step for their removal.
 class ReleasedInterfaceTest {
-  /// The commit IDs of past releases. For each, a file in `src/test/resources/released` lists the
-  /// names that the release added, one per line. A line starts with the kind of name, as in `flag
-  /// run --ledger`, `key run.ledger` or `metric run NAME TYPE`.
-  private static final List<String> RELEASES =
-      List.of("c46e6e7", "760deec1", "6ce4cf1e", "6f1be7d5", "ef84fec1", "7f2b0086");
+  /// The last release. Its file in `src/test/resources/released` has one name per line, in the
+  /// forms of [InterfaceProbe].
+  private static final String RELEASE = "0.7.1";
+
+  private static final Pattern ROW_WITH_STEP = Pattern.compile("(?m)^\\|([^|\n]*)\\| *[^ |\n]");
+  private static final Pattern CODE_SPAN = Pattern.compile("`([^`]*)`");
 
   @Test
-  void keepsReleasedFlagsKeysJsonFieldsAndMetrics(@TempDir Path directory) throws Exception {
-    var missing = new TreeSet<String>();
-    for (String release : RELEASES) {
-      List<String> names =
-          Files.readAllLines(Path.of("src/test/resources/released", release + ".txt"));
-      assertFalse(names.isEmpty(), release);
-      missing.addAll(names);
-    }
+  void keepsReleasedNames(@TempDir Path directory) throws Exception {
+    var missing =
+        new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/released", RELEASE + ".txt")));
+    assertFalse(missing.isEmpty());
     var present = new TreeSet<>(InterfaceProbe.collectNames(directory));
     for (String name : present) {
       missing.remove(name);
@@ -39,7 +39,38 @@ class ReleasedInterfaceTest {
       missing.remove(name.replaceFirst(" gauge$", " untyped"));
     }
     missing.removeAll(acceptedNames());
-    assertEquals(Set.of(), missing, "released names are missing; deprecate them instead");
+    Set<String> removed = removedNames();
+    missing.removeIf(name -> removed.contains(spellingInManual(name)));
+    assertEquals(
+        Set.of(),
+        missing,
+        "restore these names, or give their step under 'Removed since "
+            + RELEASE
+            + "' in docs/upgrading.md");
+  }
+
+  /// Returns the code spans in the first column of the table of removals.
+  private static Set<String> removedNames() throws IOException {
+    String[] parts =
+        Files.readString(Path.of("../docs/upgrading.md"))
+            .split("\n### Removed since " + Pattern.quote(RELEASE) + "\n", 2);
+    String section = parts.length == 2 ? parts[1].split("\n#", 2)[0] : "";
+    return ROW_WITH_STEP
+        .matcher(section)
+        .results()
+        .flatMap(row -> CODE_SPAN.matcher(row.group(1)).results())
+        .map(span -> span.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns `run --ledger` for `flag run --ledger`, and only the name of a metric, route or field.
+  private static String spellingInManual(String name) {
+    String[] words = name.split(" ", -1);
+    return switch (words[0]) {
+      case "metric", "route" -> words[2];
+      case "json" -> name.substring(name.lastIndexOf('.') + 1);
+      default -> name.substring(words[0].length() + 1);
+    };
   }
 
   /// Returns all accepted flags and configuration keys, including the aliases that completions and
