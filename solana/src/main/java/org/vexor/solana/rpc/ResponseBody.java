@@ -1,8 +1,11 @@
 package org.vexor.solana.rpc;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.ByteArrayInputStream;
@@ -10,14 +13,40 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpHeaders;
 import java.util.zip.GZIPInputStream;
+import org.vexor.base.MemoryBudget;
 
-/// Decodes and classifies the body of a response without building a tree.
+/// Decodes, classifies and parses the body of a response.
 final class ResponseBody {
   static final String GZIP = "gzip";
+
+  /// The limit of a response that is parsed, whose tree takes several times its size. Mainnet's
+  /// leader schedule has about 3 MB and 440,000 tokens.
+  static final int MAX_BYTES = Math.clamp(MemoryBudget.HEAP_BYTES / 16, 12 << 20, 256 << 20);
+
+  /// Bounds the tree of a response with many short values.
+  static final int MAX_TOKENS = MAX_BYTES / 16;
+
+  static final String TOO_LARGE =
+      "the response exceeds the limit of %d MiB or %d JSON tokens; check the RPC node, or raise -Xmx"
+          .formatted(MAX_BYTES >> 20, MAX_TOKENS);
+
+  private static final JsonMapper MAPPER =
+      new JsonMapper(
+          JsonFactory.builder()
+              .streamReadConstraints(
+                  StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+              .build());
 
   private static final int GZIP_BUFFER_BYTES = 16 << 10;
 
   private ResponseBody() {}
+
+  /// Parses a complete body.
+  ///
+  /// @throws StreamConstraintsException if it has more than [#MAX_TOKENS]
+  static JsonNode parse(byte[] body) throws IOException {
+    return MAPPER.readTree(body);
+  }
 
   /// Removes the content coding. May read from `body`.
   static InputStream decode(HttpHeaders headers, InputStream body) throws IOException {
@@ -26,15 +55,15 @@ final class ResponseBody {
 
   /// Removes the content coding of a complete body.
   ///
-  /// @throws IOException if it decompresses to more than `maxBytes`
-  static byte[] decode(HttpHeaders headers, byte[] body, int maxBytes) throws IOException {
+  /// @throws IOException if it decompresses to more than [#MAX_BYTES]
+  static byte[] decode(HttpHeaders headers, byte[] body) throws IOException {
     if (!isCompressed(headers)) {
       return body;
     }
     try (InputStream content = decode(headers, new ByteArrayInputStream(body))) {
-      byte[] decoded = content.readNBytes(maxBytes);
+      byte[] decoded = content.readNBytes(MAX_BYTES);
       if (content.read() >= 0) {
-        throw new IOException("the response has more than %,d bytes".formatted(maxBytes));
+        throw new IOException(TOO_LARGE);
       }
       return decoded;
     }

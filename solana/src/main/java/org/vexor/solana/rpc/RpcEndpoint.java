@@ -1,6 +1,6 @@
 package org.vexor.solana.rpc;
 
-import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.ByteArrayInputStream;
@@ -37,9 +37,6 @@ final class RpcEndpoint {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int UNAVAILABLE = 503;
   private static final int MAX_EXCERPT_LENGTH = 200;
-
-  /// Larger than any response of a public node.
-  private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
   /// The pause without a `Retry-After` header, as in Agave (rpc-client/src/http_sender.rs).
   private static final Duration DEFAULT_PAUSE = Duration.ofMillis(500);
@@ -208,9 +205,7 @@ final class RpcEndpoint {
           HttpResponse<byte[]> response = exchange(post);
           noteLimit(method, response);
           target.limiter().received(response.body().length);
-          byte[] body =
-              ResponseBody.decode(response.headers(), response.body(), MAX_RESPONSE_BYTES);
-          return result(method, response, new String(body, StandardCharsets.UTF_8));
+          return result(method, response, ResponseBody.decode(response.headers(), response.body()));
         });
   }
 
@@ -235,8 +230,7 @@ final class RpcEndpoint {
           return new RpcResponse.Streamed(new ByteArrayInputStream(start));
         }
       }
-      return new RpcResponse.Result(
-          result(method, response, new String(start, StandardCharsets.UTF_8)));
+      return new RpcResponse.Result(result(method, response, start));
     } finally {
       if (!isStreamed) {
         content.close();
@@ -293,7 +287,7 @@ final class RpcEndpoint {
       throws IOException, InterruptedException {
     var body =
         HttpResponse.BodyHandlers.limiting(
-            HttpResponse.BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES);
+            HttpResponse.BodyHandlers.ofByteArray(), ResponseBody.MAX_BYTES);
     Future<HttpResponse<byte[]>> response =
         http.sendAsync(
             request,
@@ -313,13 +307,16 @@ final class RpcEndpoint {
       throw expired;
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      if (String.valueOf(cause.getMessage()).startsWith("body exceeds capacity")) {
+        throw new IOException(ResponseBody.TOO_LARGE, e);
+      }
       throw cause instanceof IOException failure ? failure : new IOException(cause.getMessage(), e);
     } finally {
       response.cancel(true); // closes the connection unless the response is complete
     }
   }
 
-  private JsonNode result(String method, HttpResponse<?> response, String body)
+  private JsonNode result(String method, HttpResponse<?> response, byte[] body)
       throws RpcException {
     int status = response.statusCode();
     if (status == TOO_MANY_REQUESTS || status == UNAVAILABLE) {
@@ -333,8 +330,10 @@ final class RpcEndpoint {
     }
     JsonNode answer;
     try {
-      answer = mapper.readTree(body);
-    } catch (JacksonException e) {
+      answer = ResponseBody.parse(body);
+    } catch (StreamConstraintsException e) {
+      throw noResponse(method, ResponseBody.TOO_LARGE, e);
+    } catch (IOException e) {
       if (status == OK) {
         throw noResponse(method, "not JSON: " + start(body), e);
       }
@@ -345,9 +344,11 @@ final class RpcEndpoint {
       throw errorResponse(method, error, response).withHttpStatus(status);
     }
     if (status != OK) {
-      String cause = HttpFailure.proxyDetails(response.headers()).orElse(body);
-      throw noResponse(method, "HTTP status " + status + ": " + start(cause), null)
-          .withHttpStatus(status);
+      String cause =
+          HttpFailure.proxyDetails(response.headers())
+              .map(this::start)
+              .orElseGet(() -> start(body));
+      throw noResponse(method, "HTTP status " + status + ": " + cause, null).withHttpStatus(status);
     }
     if (!answer.has("result")) {
       throw noResponse(method, "no result: " + start(body), null);
@@ -389,6 +390,11 @@ final class RpcEndpoint {
         "%s of %s: rate limited (HTTP status 429); retrying in %d ms"
             .formatted(method, url, pause.toMillis()),
         pause);
+  }
+
+  private String start(byte[] body) {
+    return start(
+        new String(body, 0, Math.min(body.length, MAX_BUFFERED_BYTES), StandardCharsets.UTF_8));
   }
 
   private String start(String quoted) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -77,6 +78,41 @@ final class ResponseBodyTest {
     RpcException failure = assertThrows(RpcException.class, () -> client.call("getSlot"));
     assertEquals(isRefusal, failure.isRefusal());
     assertEquals(isRateLimit, failure.retryAfter().isPresent());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gzip", "identity", "tokens"})
+  void anOversizedResponseFailsOnlyItsCall(String kind) throws IOException {
+    server.createContext(
+        "/large",
+        exchange -> {
+          boolean isCompressed = kind.equals("gzip");
+          if (isCompressed) {
+            exchange.getResponseHeaders().add("Content-Encoding", "gzip");
+          }
+          exchange.sendResponseHeaders(200, 0);
+          OutputStream plain = exchange.getResponseBody();
+          try (OutputStream body = isCompressed ? new GZIPOutputStream(plain) : plain) {
+            body.write("{\"result\":[".getBytes(UTF_8));
+            boolean hasTokens = kind.equals("tokens");
+            byte[] part = (hasTokens ? "0," : " ").repeat(1 << 10).getBytes(UTF_8);
+            int count = hasTokens ? ResponseBody.MAX_TOKENS : ResponseBody.MAX_BYTES;
+            for (int i = 0; i <= count >> 10 && response.isEmpty(); i++) {
+              body.write(part);
+            }
+            body.write("7]}".getBytes(UTF_8));
+          }
+        });
+    try (RpcClient large =
+        new RpcClient(client.url().resolve("/large"), Duration.ofMinutes(1))
+            .failFastOnRateLimit()) {
+      String message =
+          String.valueOf(
+              assertThrows(RpcException.class, () -> large.call("getSlot")).getMessage());
+      assertTrue(message.endsWith(ResponseBody.TOO_LARGE), message);
+      response = "short";
+      assertEquals("[7]", large.call("getSlot").toString());
+    }
   }
 
   @ParameterizedTest
