@@ -77,9 +77,14 @@ async def http_sizes(node):
 
 @row
 async def http_connections(node):
-    count, refusal = await until_refused(5000, lambda: http(RPC, get("/nothing"), keep=True), "40[45]")
-    summary = expect(refusal, r"503.*limit of \d+ connections")
-    # On a slow machine the first connections reach their idle timeout, so more can be accepted.
+    """Idle connections give way to subscribers, until those fill the port."""
+    async def subscriber():
+        return await (await WebSocket.open(RPC)).call(request("accountSubscribe", "shared"))
+
+    for _ in range(600):
+        expect(await http(RPC, get("/nothing"), keep=True), "40[45]")
+    count, _ = await until_refused(5000, subscriber, "result")
+    summary = expect(await http(RPC, get("/nothing")), r"503.*limit of \d+ connections")
     # The probes of Node.is_idle may still be closing, so a few less can be.
     assert count + 3 >= int(summary.split()[-2]), "%s, after only %d" % (summary, count)
     return summary
@@ -278,11 +283,11 @@ async def retry_pool(node):
 async def stream_subscribers(node):
     count, refusal = await until_refused(300, lambda: subscribe(b""), "accepted")
     expect(await http(SSE, get("/entries")), "429.*limit is %d" % count)
-    before = await node.metric("streams_refused_connections")
+    before = await node.metric("streams_(?:refused|evicted)_connections")
     for port in GRPC, SSE:
         for _ in range(count + 800):
             await connect(port)
-    await node.increase("streams_refused_connections", before)
+    await node.increase("streams_(?:refused|evicted)_connections", before)
     return expect(refusal, "subscribers: the node's limit is %d" % count)
 
 

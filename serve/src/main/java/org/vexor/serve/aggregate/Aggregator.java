@@ -133,6 +133,7 @@ public final class Aggregator {
         return;
       }
       NodeView node = registry.register(name);
+      client.beginCall();
       nodeByConnection.put(client, node);
       node.onConnect(client, queryParameter(call, "run").orElse(""));
     }

@@ -33,6 +33,16 @@ final class ChannelClient implements SocketClient {
   }
 
   @Override
+  public void beginCall() {
+    ConnectionActivity.of(channel).beginCall();
+  }
+
+  @Override
+  public void endCall() {
+    ConnectionActivity.of(channel).endCall();
+  }
+
+  @Override
   public void close() {
     var _ = channel.close();
   }

@@ -43,6 +43,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
             context.channel(),
             account,
             text -> new DefaultHttpContent(ByteBufUtil.writeUtf8(context.alloc(), text)));
+    client.beginCall();
     source.onConnect(call, client);
   }
 

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.vexor.netty.internal.AcceptErrorHandler;
 import org.vexor.quic.tls.TcpTlsContext;
 
-/// Binds the ports of an HTTP server and enforces its connection limit. Connections beyond the
-/// limit get status 503. Do not call its methods on the event loop.
+/// Binds the ports of an HTTP server. Connections that its [ConnectionLimit] refuses get status
+/// 503. Do not call its methods on the event loop.
 public final class HttpAcceptor {
   /// The maximum number of connections beyond the limit that are kept open to receive status 503.
   /// Further ones are closed without a response.
@@ -24,7 +24,7 @@ public final class HttpAcceptor {
   private final EventLoopGroup eventLoop;
   private final Optional<TcpTlsContext> tls;
   private final int maxConnections;
-  private final Runnable onRefused;
+  private final ConnectionLimit limit;
   private final Consumer<Channel> onAccepted;
   private final ChannelGroup acceptedConnections;
   private final ChannelGroup excessConnections;
@@ -32,18 +32,17 @@ public final class HttpAcceptor {
   /// Creates an acceptor with no bound port.
   ///
   /// @param eventLoop an event loop group with a single thread, which also runs the callbacks
-  /// @param onRefused called for each connection beyond the limit
   /// @param onAccepted adds the HTTP handlers to a connection's pipeline, after the TLS handler
   public HttpAcceptor(
       EventLoopGroup eventLoop,
       Optional<TcpTlsContext> tls,
       int maxConnections,
-      Runnable onRefused,
+      Refusals refusals,
       Consumer<Channel> onAccepted) {
     this.eventLoop = eventLoop;
     this.tls = tls;
     this.maxConnections = maxConnections;
-    this.onRefused = onRefused;
+    limit = new ConnectionLimit(maxConnections, refusals);
     this.onAccepted = onAccepted;
     acceptedConnections = new DefaultChannelGroup(eventLoop.next());
     excessConnections = new DefaultChannelGroup(eventLoop.next());
@@ -68,12 +67,11 @@ public final class HttpAcceptor {
   }
 
   private void accept(Channel connection) {
-    if (acceptedConnections.size() < maxConnections) {
+    if (limit.admit(connection)) {
       register(acceptedConnections, connection);
       onAccepted.accept(connection);
       return;
     }
-    onRefused.run();
     if (excessConnections.size() < MAX_EXCESS_CONNECTIONS) {
       register(excessConnections, connection);
       connection.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(maxConnections));

@@ -62,6 +62,7 @@ final class HttpConnection extends SerialHandler {
             request, ByteBufUtil.getBytes(request.content()), context.channel().remoteAddress());
     Optional<ServerResponse> rejection = site.applyGuard(call);
     if (rejection.isPresent()) {
+      ConnectionActivity.of(context.channel()).reject();
       send(context, rejection.get(), call);
       return;
     }
@@ -218,5 +219,6 @@ final class HttpConnection extends SerialHandler {
             connection);
     context.fireChannelRead(request);
     context.pipeline().remove(this);
+    ConnectionActivity.of(context.channel()).restartGracePeriod();
   }
 }

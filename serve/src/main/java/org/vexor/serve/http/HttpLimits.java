@@ -16,7 +16,7 @@ import org.vexor.base.MemoryBudget;
 
 /// The limits of an [HttpPort].
 ///
-/// @param connections the maximum number of connections; further ones get status 503
+/// @param connections the maximum number of connections; see [ConnectionLimit]
 /// @param clientBufferBytes a connection is closed if it already buffers more than this many bytes
 ///   when the next message is queued
 /// @param totalBufferBytes the limit for the buffered requests and responses of all connections;

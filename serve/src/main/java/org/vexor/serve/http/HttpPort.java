@@ -39,12 +39,7 @@ public final class HttpPort implements AutoCloseable {
     budget = limits.equals(HttpLimits.DEFAULT) ? BufferBudget.PROCESS : new BufferBudget(limits);
     this.site = site;
     acceptor =
-        new HttpAcceptor(
-            eventLoop,
-            tls,
-            limits.connections(),
-            () -> site.refusals().add(Refusals.Limit.CONNECTIONS),
-            this::accept);
+        new HttpAcceptor(eventLoop, tls, limits.connections(), site.refusals(), this::accept);
   }
 
   /// Starts a server without TLS.

@@ -1,15 +1,27 @@
 package org.vexor.serve.http;
 
 import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
+import org.vexor.runtime.internal.Problem;
 
 /// Counts, for each limit, the requests that a server refused and the connections that it closed.
 /// Thread-safe.
 public final class Refusals {
   private static final System.Logger LOG = System.getLogger(Refusals.class.getName());
 
+  /// The minimum time between the warnings of one limit, and the duration of a [#problem].
+  private static final long REPORT_NS = Duration.ofSeconds(30).toNanos();
+
   private final AtomicLongArray counts = new AtomicLongArray(Limit.values().length);
+  private final Map<Limit, Long> lastWarningNs = new EnumMap<>(Limit.class);
+  private Optional<String> connectionRefusal = Optional.empty();
+  private long connectionRefusalNs;
 
   /// The limits of the HTTP server and of JSON-RPC.
   public enum Limit {
@@ -18,6 +30,7 @@ public final class Refusals {
     REQUEST_SIZE,
     REQUEST_TIMEOUT,
     CONNECTIONS,
+    IDLE_CONNECTIONS,
     MESSAGE_SIZE,
     PING_TIMEOUT,
     WRITE_TIMEOUT,
@@ -40,18 +53,41 @@ public final class Refusals {
     counts.incrementAndGet(limit.ordinal());
   }
 
-  /// Closes a connection that has exceeded `limit` and cannot be sent an error response, and counts
-  /// the refusal. To avoid flooding the log, a warning is logged only when the count for this limit
-  /// is a power of two.
-  void disconnect(Channel channel, Limit limit, String reason) {
+  /// Counts a refusal, and logs a rate-limited warning.
+  public synchronized void warn(Limit limit, String message) {
     long count = counts.incrementAndGet(limit.ordinal());
-    if (Long.bitCount(count) == 1) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "closed the connection from %s: %s (%d so far)"
-              .formatted(channel.remoteAddress(), reason, count));
+    long nowNs = System.nanoTime();
+    if (nowNs - lastWarningNs.getOrDefault(limit, nowNs - REPORT_NS) >= REPORT_NS) {
+      lastWarningNs.put(limit, nowNs);
+      LOG.log(System.Logger.Level.WARNING, "%s (%d so far)".formatted(message, count));
     }
+  }
+
+  /// Closes a connection that has exceeded `limit` and cannot be sent an error response.
+  void disconnect(Channel channel, Limit limit, String reason) {
+    warn(limit, "closed the connection from " + channel.remoteAddress() + ": " + reason);
     var _ = channel.close();
+  }
+
+  synchronized void refuseConnection(String reason) {
+    warn(Limit.CONNECTIONS, reason);
+    connectionRefusal = Optional.of(reason);
+    connectionRefusalNs = System.nanoTime();
+  }
+
+  /// Why new connections were refused recently; empty if none was.
+  public synchronized Optional<Problem> problem() {
+    return connectionRefusal
+        .filter(_ -> System.nanoTime() - connectionRefusalNs < REPORT_NS)
+        .map(
+            reason -> new Problem(reason, "find the client that leaks connections, or add a node"));
+  }
+
+  public long countExceptEvictions() {
+    return Stream.of(Limit.values())
+        .filter(limit -> limit != Limit.IDLE_CONNECTIONS)
+        .mapToLong(this::count)
+        .sum();
   }
 
   public long count(Limit limit) {

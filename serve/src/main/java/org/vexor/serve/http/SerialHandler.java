@@ -36,7 +36,7 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
 
   private void processNext(ChannelHandlerContext context) {
     Object next = pending.poll();
-    isBusy = next != null;
+    setBusy(context, next != null);
     context.channel().config().setAutoRead(!isBusy);
     if (next != null) {
       try {
@@ -45,6 +45,15 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
         ReferenceCountUtil.release(next);
       }
     }
+  }
+
+  private void setBusy(ChannelHandlerContext context, boolean value) {
+    if (value && !isBusy) {
+      ConnectionActivity.of(context.channel()).beginCall();
+    } else if (!value && isBusy) {
+      ConnectionActivity.of(context.channel()).endCall();
+    }
+    isBusy = value;
   }
 
   @Override
@@ -65,6 +74,7 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
   public void handlerRemoved(ChannelHandlerContext context) {
     pending.forEach(ReferenceCountUtil::release);
     pending.clear();
+    setBusy(context, false);
     context.channel().config().setAutoRead(true);
   }
 }

@@ -6,6 +6,11 @@ public interface SocketClient {
   /// Queues a message. A client that exceeds its buffer limit is disconnected.
   void send(String text);
 
+  /// Protects the connection from eviction by the [ConnectionLimit], until [#endCall].
+  default void beginCall() {}
+
+  default void endCall() {}
+
   /// Closes the connection.
   void close();
 

@@ -8,8 +8,8 @@
 ///
 /// A connection has one request in progress at a time. Request sizes, timeouts and buffered bytes
 /// are bounded by [HttpLimits], and [Refusals] counts each violation. [HttpAcceptor] binds the
-/// ports and limits the connections, also for the `--sse` server. Entry types: [HttpPort],
-/// [HttpSite].
+/// ports, also for `--sse`, and [ConnectionLimit] limits the connections, also for `--grpc`. Entry
+/// types: [HttpPort], [HttpSite].
 @NullMarked
 package org.vexor.serve.http;
 

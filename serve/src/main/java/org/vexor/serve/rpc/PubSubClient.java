@@ -102,6 +102,7 @@ final class PubSubClient {
     }
     var subscription = new Subscription(topic, call);
     subscriptions.add(subscription);
+    socket.beginCall();
     counts.add(topic, 1);
     shared.counts.add(topic, 1);
     shared.weights.add(topic, weightOf(topic));
@@ -293,6 +294,7 @@ final class PubSubClient {
 
     void end() {
       if (subscriptions.remove(this)) {
+        socket.endCall();
         counts.add(topic, -1);
         shared.counts.add(topic, -1);
         shared.weights.add(topic, -weightOf(topic));

@@ -17,6 +17,7 @@ import org.vexor.runtime.Subscriptions;
 import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.serve.http.Refusals;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.geyser.GeyserService;
@@ -244,14 +245,14 @@ final class Outputs implements ComponentSource {
   /// The status of each output component. The overall status, named `streams`, comes first.
   @Override
   public List<ComponentStatus> status() {
-    return status(0, Optional.empty());
+    return status(List.of(), Optional.empty());
   }
 
   /// The status of each output component, including the state of the ports and files.
   ///
-  /// @param refusedConnections the number of connections that the ports refused
+  /// @param refusals the connections that each port refused or closed
   /// @param fileFailure the error of a periodic file task, if any
-  List<ComponentStatus> status(long refusedConnections, Optional<String> fileFailure) {
+  List<ComponentStatus> status(List<Refusals> refusals, Optional<String> fileFailure) {
     int subscribers = subscriberCount();
     var metrics = new Metrics();
     access.report(metrics, subscribers);
@@ -265,7 +266,11 @@ final class Outputs implements ComponentSource {
         "unknown_formats",
         "Blocks and block markers of an unknown format",
         history.live().unknownFormats());
-    metrics.counter("refused_connections", "Connections refused at the limit", refusedConnections);
+    long evicted =
+        refusals.stream().mapToLong(port -> port.count(Refusals.Limit.IDLE_CONNECTIONS)).sum();
+    long refused = refusals.stream().mapToLong(Refusals::countExceptEvictions).sum();
+    metrics.counter("evicted_connections", "Idle connections closed at the limit", evicted);
+    metrics.counter("refused_connections", "Connections refused at the limit", refused);
     metrics.counter(
         "ledger_reads",
         "Blocks read from the ledger",
@@ -274,6 +279,7 @@ final class Outputs implements ComponentSource {
     geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
         problem()
+            .or(() -> refusals.stream().flatMap(port -> port.problem().stream()).findFirst())
             .or(
                 () ->
                     fileFailure.map(

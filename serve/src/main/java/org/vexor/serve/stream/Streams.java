@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.internal.DiskThreads;
 import org.vexor.netty.internal.EventLoops;
@@ -233,8 +234,10 @@ final class Streams implements ComponentSource, AutoCloseable {
     List<ComponentStatus> rows =
         new ArrayList<>(
             outputs.status(
-                grpc.map(GrpcServer::refusedConnections).orElse(0L)
-                    + sse.map(SseServer::refusedConnections).orElse(0L),
+                Stream.concat(
+                        grpc.map(GrpcServer::refusals).stream(),
+                        sse.map(SseServer::refusals).stream())
+                    .toList(),
                 reloads.failure().or(housekeeping::failure)));
     grpc.ifPresent(server -> rows.addAll(server.certificateStatus()));
     return rows;

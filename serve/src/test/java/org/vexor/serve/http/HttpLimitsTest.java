@@ -178,10 +178,24 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void respondsWith503BeyondTheConnectionLimit() throws IOException {
+  void anIdleConnectionGivesWayToANewOne() throws Exception {
+    start(limits(MIB, MIB, Duration.ofMinutes(10)));
+    Socket busy = connect("GET /long?endless" + REQUEST_SUFFIX);
+    readUntil(busy, "\r\n\r\n");
+    Socket idle = openWebSocket();
+    next(connected);
+    assertTrue(exchange("GET /" + REQUEST_SUFFIX).startsWith("HTTP/1.1 200 "));
+    assertEquals(-1, idle.getInputStream().read());
+    assertEquals(1, bodyClosed.getCount());
+  }
+
+  @Test
+  void respondsWith503IfEveryConnectionHasACall() throws Exception {
     start(limits(MIB, MIB, Duration.ofMinutes(1)));
-    openWebSocket();
-    openWebSocket();
+    for (int i = 0; i < 2; i++) {
+      openWebSocket();
+      next(connected).beginCall();
+    }
     String response = exchange("GET /" + REQUEST_SUFFIX);
     assertTrue(response.matches("(?s)HTTP/1.1 503 .*limit of 2 connections.*"), response);
     assertEquals(1, site.refusals().count(Refusals.Limit.CONNECTIONS));

@@ -144,20 +144,22 @@ public final class RpcProxyService implements Service {
   public List<ComponentStatus> status() {
     Optional<ComponentStatus> row =
         server.flatMap(_ -> subscriptions).map(ProxySubscriptions::status);
-    Optional<ComponentStatus> upstream =
-        upstreamProblem
-            .get()
-            .map(
-                problem ->
-                    new ComponentStatus(
-                        "preflight", // a released name; the row covers blockhashes too
-                        ComponentStatus.State.DEGRADED,
-                        problem.reason(),
-                        "",
-                        problem.action()));
-    return Stream.of(sending.status().stream(), upstream.stream(), row.stream())
+    return Stream.of(
+            sending.status().stream(),
+            degraded("preflight", upstreamProblem.get()), // also covers blockhashes
+            degraded("RPC connections", refusals().flatMap(Refusals::problem)),
+            row.stream())
         .flatMap(rows -> rows)
         .toList();
+  }
+
+  /// A row that exists only while there is a problem.
+  private static Stream<ComponentStatus> degraded(String name, Optional<Problem> problem) {
+    return problem.stream()
+        .map(
+            each ->
+                new ComponentStatus(
+                    name, ComponentStatus.State.DEGRADED, each.reason(), "", each.action()));
   }
 
   /// Why the JSON-RPC port does not serve its clients; empty if it does.

@@ -39,6 +39,8 @@ import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.internal.CertificateExpiry;
+import org.vexor.serve.http.ConnectionLimit;
+import org.vexor.serve.http.Refusals;
 import org.vexor.serve.stream.access.AccessControl;
 
 /// The gRPC server for the stream services, with health checks and reflection. I/O runs on the
@@ -56,7 +58,7 @@ public final class GrpcServer implements AutoCloseable {
   private final List<String> serviceNames = new ArrayList<>(List.of(""));
 
   private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
-  private final ConnectionLimit connectionLimit;
+  private final Refusals refusals = new Refusals();
   private final Server server;
   private final InetSocketAddress address;
   private volatile List<X509Certificate> certificates = List.of();
@@ -72,7 +74,7 @@ public final class GrpcServer implements AutoCloseable {
       List<ServerServiceDefinition> services)
       throws IOException {
     this.config = config;
-    connectionLimit = new ConnectionLimit(maxConnections);
+    var connections = new GrpcConnections(new ConnectionLimit(maxConnections, refusals));
     reloadCertificate();
     ServerCredentials credentials =
         config.tls().isPresent()
@@ -83,7 +85,8 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder.forAddress(config.address(), credentials)
             .bossEventLoopGroup(eventLoops)
             .workerEventLoopGroup(eventLoops)
-            .channelFactory(connectionLimit::newServerChannel)
+            .channelFactory(connections::newServerChannel)
+            .addStreamTracerFactory(connections)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .executor(task -> handlerThreads.newThread(task).start())
             .addStreamTracerFactory(new CallSetup.ResetTracerFactory())
@@ -186,9 +189,9 @@ public final class GrpcServer implements AutoCloseable {
     return address;
   }
 
-  /// The number of connections that were closed because the connection limit was reached.
-  public long refusedConnections() {
-    return connectionLimit.refusedCount();
+  /// The connections that were refused or evicted.
+  public Refusals refusals() {
+    return refusals;
   }
 
   /// Sends GOAWAY, waits briefly for calls to drain, and closes the connections.

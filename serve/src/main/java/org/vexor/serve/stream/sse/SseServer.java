@@ -2,6 +2,8 @@ package org.vexor.serve.stream.sse;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.cors.CorsConfig;
@@ -13,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.vexor.netty.internal.BindErrors;
+import org.vexor.serve.http.ConnectionActivity;
 import org.vexor.serve.http.HttpAcceptor;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
@@ -25,8 +27,7 @@ import org.vexor.serve.http.UndecodableRequests;
 /// closes it.
 public final class SseServer {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
-  private final AtomicLong refusedCount = new AtomicLong();
-  private final Refusals bufferRefusals = new Refusals();
+  private final Refusals refusals = new Refusals();
   private final InetSocketAddress address;
 
   /// Binds the port.
@@ -46,17 +47,17 @@ public final class SseServer {
           SseConnection connection = feed.connection(channel);
           connections.add(connection);
           var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
-          HttpLimits.addCodec(channel, bufferRefusals);
+          HttpLimits.addCodec(channel, refusals);
           channel
               .pipeline()
               .addLast(
-                  new UndecodableRequests(_ -> refusedCount.incrementAndGet()),
+                  new UndecodableRequests(refusals::add),
                   new CorsHandler(cors),
+                  new CallMarker(),
                   connection);
         };
     ChannelFuture bindFuture =
-        new HttpAcceptor(
-                loop, Optional.empty(), maxConnections, refusedCount::incrementAndGet, onAccepted)
+        new HttpAcceptor(loop, Optional.empty(), maxConnections, refusals, onAccepted)
             .bind(config.address());
     if (!bindFuture.isSuccess()) {
       throw new IOException(
@@ -69,14 +70,23 @@ public final class SseServer {
             () -> connections.forEach(SseConnection::onTimerTick), 1, 1, TimeUnit.SECONDS);
   }
 
+  /// A request either subscribes or closes its connection, so its call never ends.
+  private static final class CallMarker extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object request) {
+      ConnectionActivity.of(context.channel()).beginCall();
+      context.fireChannelRead(request);
+      context.pipeline().remove(this);
+    }
+  }
+
   /// The bound address.
   public InetSocketAddress address() {
     return address;
   }
 
-  /// The number of connections that were refused for exceeding the connection limit, the size limit
-  /// of the URL or the headers, or the buffer limit. Thread-safe.
-  public long refusedConnections() {
-    return refusedCount.get() + bufferRefusals.count(Refusals.Limit.TOTAL_BUFFER);
+  /// The connections that were refused or evicted.
+  public Refusals refusals() {
+    return refusals;
   }
 }
