@@ -32,7 +32,7 @@ public final class ReconnectingWebSocket implements AutoCloseable {
   ///
   /// @param connectTimeout for the TCP, TLS and WebSocket handshakes
   /// @param pongTimeout the connection fails if nothing arrives for this long after a ping
-  /// @param maxMessageChars the connection fails if a longer message arrives
+  /// @param maxMessageChars a longer message goes to [Listener#onOversizedMessage]
   /// @param maxQueuedChars the capacity of the send queue
   public record Options(
       Duration connectTimeout,
@@ -59,6 +59,14 @@ public final class ReconnectingWebSocket implements AutoCloseable {
 
     /// A message has arrived on the open connection. Runs on a thread of the HTTP client.
     void onMessage(String text);
+
+    /// A message has been discarded because of its length. Unless this method returns true, the
+    /// connection fails.
+    ///
+    /// @param excerpt the start and the end of the message, separated by `...`
+    default boolean onOversizedMessage(String excerpt) {
+      return false;
+    }
 
     /// A connection or an attempt has failed, and its queued messages are discarded.
     ///
@@ -243,9 +251,16 @@ public final class ReconnectingWebSocket implements AutoCloseable {
   }
 
   /// The lock keeps a late message of a failed connection from following [Listener#onClose].
-  private synchronized void deliver(WebSocketConnection connection, String text) {
-    if (connection.failure().isEmpty()) {
+  private synchronized void deliver(
+      WebSocketConnection connection, String text, boolean isOversized) {
+    if (connection.failure().isPresent()) {
+      return;
+    }
+    if (!isOversized) {
       listener.onMessage(text);
+    } else if (!listener.onOversizedMessage(text)) {
+      connection.fail(
+          "a message exceeds the limit of " + options.maxMessageChars() + " characters");
     }
   }
 

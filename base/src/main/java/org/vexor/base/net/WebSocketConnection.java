@@ -12,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.host.Ipv6Support;
 
@@ -24,14 +23,22 @@ final class WebSocketConnection implements WebSocket.Listener {
   /// Reported by the JDK if TCP ends without a close frame (RFC 6455 §7.4.1).
   private static final int ABNORMAL_CLOSURE = 1006;
 
+  /// How much is kept of each end of an oversized message.
+  private static final int EXCERPT_CHARS = 256;
+
+  interface Receiver {
+    void deliver(WebSocketConnection connection, String text, boolean isOversized);
+  }
+
   private final WebSocketServer server;
   private final ReconnectingWebSocket.Options options;
-  private final BiConsumer<WebSocketConnection, String> messages;
+  private final Receiver messages;
   private final CompletableFuture<WebSocket> socket = new CompletableFuture<>();
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final AtomicBoolean hasReceived = new AtomicBoolean();
   private final AtomicLong queuedChars = new AtomicLong();
   private StringBuilder fragments = new StringBuilder();
+  private boolean isOversized;
 
   /// The JDK's WebSocket allows one pending text message and one pending ping.
   private CompletableFuture<WebSocket> lastSend = socket;
@@ -39,9 +46,7 @@ final class WebSocketConnection implements WebSocket.Listener {
   private CompletableFuture<?> lastPing = CompletableFuture.completedFuture(null);
 
   WebSocketConnection(
-      WebSocketServer server,
-      ReconnectingWebSocket.Options options,
-      BiConsumer<WebSocketConnection, String> messages) {
+      WebSocketServer server, ReconnectingWebSocket.Options options, Receiver messages) {
     this.server = server;
     this.options = options;
     this.messages = messages;
@@ -147,15 +152,19 @@ final class WebSocketConnection implements WebSocket.Listener {
 
   @Override
   public @Nullable CompletionStage<?> onText(WebSocket webSocket, CharSequence data, boolean last) {
-    if (fragments.length() + data.length() > options.maxMessageChars()) {
-      fail("a message exceeds the limit of " + options.maxMessageChars() + " characters");
-      return null;
-    }
     fragments.append(data);
+    isOversized |= fragments.length() > options.maxMessageChars();
+    if (isOversized && fragments.length() > 2 * EXCERPT_CHARS) {
+      fragments.replace(EXCERPT_CHARS, fragments.length() - EXCERPT_CHARS, "...");
+    }
     if (last) {
       String text = fragments.toString();
       fragments = new StringBuilder(); // releases the capacity of a large message
-      messages.accept(this, text);
+      messages.deliver(this, text, isOversized);
+      isOversized = false;
+    } else if (isOversized) {
+      webSocket.request(1); // not counted as received, so that an endless message times out
+      return null;
     }
     return continueReading(webSocket);
   }

@@ -208,6 +208,35 @@ final class ReconnectingWebSocketTest
     assertEquals(1, socket.demand);
   }
 
+  @Override
+  public boolean onOversizedMessage(String excerpt) {
+    return excerpt.startsWith("<") && events.add(excerpt);
+  }
+
+  @Test
+  void keepsOnlyTheEndsOfAnOversizedMessage() {
+    FakeWebSocket socket = connect();
+    socket.receive("<", false);
+    socket.receive("x".repeat(1_000), false);
+    socket.receive("y".repeat(1_000), false);
+    socket.receive(">", true);
+    socket.receive("next", true);
+    advance(0);
+    assertEquals(
+        List.of("open", "<" + "x".repeat(255) + "..." + "y".repeat(255) + ">", "next"), events);
+    assertEquals(1, socket.demand);
+  }
+
+  @Test
+  void anEndlessMessageTimesOut() {
+    FakeWebSocket socket = connect();
+    advance(5_000);
+    socket.receive("<123456789", false);
+    advance(10_000);
+    advance(0);
+    assertEquals("down: no response to a ping for 10 s", events.getLast());
+  }
+
   @Test
   void failsOnALongOrBinaryMessage() {
     FakeWebSocket socket = connect();

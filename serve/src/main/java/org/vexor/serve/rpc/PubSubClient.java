@@ -283,11 +283,16 @@ final class PubSubClient {
 
     @Override
     public void onInterrupted() {
+      onCancelled(INTERRUPTED);
+    }
+
+    @Override
+    public void onCancelled(String reason) {
       if (isOpen()) {
         if (topic.isSignature()) {
           closeAsInterrupted(); // nothing polls its status, so the client must subscribe again
         } else {
-          interrupt(INTERRUPTED);
+          interrupt(reason);
         }
       }
     }

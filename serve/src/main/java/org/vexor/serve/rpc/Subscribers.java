@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.vexor.base.MemoryBudget;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.rpc.PubSubClient.Subscription;
@@ -39,6 +42,14 @@ public final class Subscribers {
           "slotUnsubscribe",
           "slotsUpdatesUnsubscribe",
           "voteUnsubscribe");
+
+  /// The ID in a notification, as JSON text. It precedes or follows the result.
+  private static final Pattern SUBSCRIPTION_ID =
+      Pattern.compile("\"subscription\"\\s*:\\s*(\\d+|\"[^\"]*\")\\s*[,}]");
+
+  static final String OVERSIZED =
+      "a notification exceeds the node's limit of %d MiB; subscribe to less data, or raise the node's -Xmx"
+          .formatted(MemoryBudget.RPC_UPSTREAM_MESSAGE.limit());
 
   private static final RpcOutcome METHOD_NOT_FOUND =
       RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found");
@@ -238,6 +249,20 @@ public final class Subscribers {
     } catch (JacksonException _) {
       source.upstream().orElseThrow().disconnect("a message is not valid JSON");
     }
+  }
+
+  /// Ends the subscription whose notification was discarded because of its length.
+  ///
+  /// @param excerpt the start and the end of the message
+  /// @return false if the excerpt names no subscription
+  public synchronized boolean onOversizedUpstreamMessage(String excerpt) {
+    Matcher id = SUBSCRIPTION_ID.matcher(excerpt);
+    if (!id.find()) {
+      return false;
+    }
+    shared.refusals.warn(Refusals.Limit.MESSAGE_SIZE, "ended a subscription: " + OVERSIZED);
+    feed.orElseThrow().cancel(id.group(1), OVERSIZED);
+    return true;
   }
 
   /// Reports that an upstream connection or an attempt has failed.

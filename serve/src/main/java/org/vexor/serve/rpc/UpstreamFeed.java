@@ -59,6 +59,11 @@ final class UpstreamFeed {
     /// Notifications may have been missed, and may not resume.
     void onInterrupted();
 
+    /// The proxy has ended the subscription, for a reason that the client should see.
+    default void onCancelled(String reason) {
+      onInterrupted();
+    }
+
     /// Notifications have resumed after an interruption.
     default void onRenewed() {}
   }
@@ -390,7 +395,19 @@ final class UpstreamFeed {
     listeners.forEach(listener -> listener.onNotification(notification));
   }
 
-  /// Removes a channel that the upstream node has ended, and returns its listeners.
+  /// Ends a subscription at the upstream node and for all its listeners, if it still exists.
+  void cancel(String channelId, String reason) {
+    Channel channel = channels.get(channelId);
+    if (channel != null) {
+      Topic topic = channel.entries.iterator().next().topic;
+      List<Listener> listeners = end(channel);
+      channel.entries.clear();
+      releaseIfUnused(channel, topic);
+      listeners.forEach(listener -> listener.onCancelled(reason));
+    }
+  }
+
+  /// Removes a channel and its topics, and returns its listeners.
   private List<Listener> end(Channel channel) {
     channel.entries.forEach(entry -> entries.remove(entry.topic));
     return detach(channel);

@@ -1,6 +1,7 @@
 package org.vexor.serve.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.rpc.PubSubClient.INTERRUPTED;
 import static org.vexor.serve.rpc.PubSubFixture.UNAVAILABLE;
@@ -14,8 +15,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.http.Refusals;
+import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.rpc.PubSubFixture.Client;
 
 /// Tests the subscriptions that the proxy forwards.
@@ -49,6 +54,58 @@ final class UpstreamFeedTest {
     first.start("futureUnsubscribe", "[1]");
     assertEquals(List.of(result(true)), first.take());
     assertEquals(json(request(3, "futureUnsubscribe", "['0xab']")), proxy.toUpstream.remove());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'params':{'result':['A...A'],'subscription':%s}}",
+        "{'params':{'subscription': %s, 'result':['A...A']}}"
+      })
+  void anOversizedNotificationEndsOnlyItsSubscription(String excerpt) {
+    first.start(ACCOUNT, "['large']");
+    proxy.respond("'result':77");
+    second.subscribe(ACCOUNT, PLAIN);
+    assertFalse(proxy.subscribers.onOversizedUpstreamMessage(json("{'subscription':77...A']}}")));
+    for (int i = 0; i < 2; i++) {
+      assertTrue(proxy.subscribers.onOversizedUpstreamMessage(json(excerpt.formatted(77))));
+    }
+    assertEquals(List.of(result(1), Subscribers.OVERSIZED), first.take());
+    assertEquals(
+        List.of(json(request(3, "accountUnsubscribe", "[77]"))), List.copyOf(proxy.toUpstream));
+    proxy.publish("account", "7");
+    assertEquals(List.of(notification("account", "7", 2)), second.take());
+    assertEquals(List.of(), proxy.disconnects);
+  }
+
+  @Test
+  void onlyASubscriptionProtectsItsConnection() {
+    var calls = new AtomicInteger();
+    var socket =
+        new SocketClient() {
+          @Override
+          public void send(String text) {}
+
+          @Override
+          public void close() {}
+
+          @Override
+          public void beginCall() {
+            calls.incrementAndGet();
+          }
+
+          @Override
+          public void endCall() {
+            calls.decrementAndGet();
+          }
+        };
+    var pubSub = new PubSub(proxy.subscribers, _ -> Optional.empty());
+    proxy.subscribers.add(socket);
+    pubSub.onMessage(socket, json(request(1, ACCOUNT, PLAIN)));
+    proxy.flush();
+    assertEquals(1, calls.get());
+    pubSub.onMessage(socket, json(request(2, "accountUnsubscribe", "[1]")));
+    assertEquals(0, calls.get());
   }
 
   @Test

@@ -169,6 +169,11 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
     }
 
     @Override
+    public boolean onOversizedMessage(String excerpt) {
+      return subscribers.orElseThrow().onOversizedUpstreamMessage(excerpt);
+    }
+
+    @Override
     public void onClose(String reason, boolean isFailingOver) {
       subscribers.orElseThrow().onUpstreamClose(reason, isFailingOver);
     }
