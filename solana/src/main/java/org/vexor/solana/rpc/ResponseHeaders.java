@@ -42,9 +42,13 @@ final class ResponseHeaders {
         .map(Integer::parseInt);
   }
 
-  /// Whether the server says that the request's method has used up its own limit.
+  /// Whether the server says that the request's method has used up its own limit. Refused calls
+  /// count too, so the remainder can be negative.
   static boolean isMethodExhausted(HttpHeaders headers) {
-    return headers.firstValue("x-ratelimit-method-remaining").filter("0"::equals).isPresent();
+    return headers
+        .firstValue("x-ratelimit-method-remaining")
+        .filter(text -> text.matches("0|-[0-9]+"))
+        .isPresent();
   }
 
   private static Optional<Instant> parseDate(String text) {
