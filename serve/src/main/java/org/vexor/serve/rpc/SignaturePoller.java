@@ -47,15 +47,16 @@ final class SignaturePoller {
     if (isRateLimited) {
       return;
     }
+    int perCall = source.maxSignatures();
     List<Watch> due;
     synchronized (lock) {
-      due = subscriptions.nextToPoll();
+      due = subscriptions.nextToPoll(perCall);
       if (cancelTimeout.isEmpty() && !due.isEmpty()) {
         startTimeout(/* isRepeated= */ false);
       }
     }
     try {
-      pollInBatches(due);
+      pollInBatches(due, perCall);
       synchronized (lock) {
         successCount++;
         cancelTimeout.ifPresent(Runnable::run);
@@ -73,11 +74,10 @@ final class SignaturePoller {
     }
   }
 
-  private void pollInBatches(List<Watch> due) throws IOException {
+  private void pollInBatches(List<Watch> due, int perCall) throws IOException {
     Optional<IOException> stale = Optional.empty();
-    for (int from = 0; from < due.size(); from += SignatureSubscriptions.MAX_PER_CALL) {
-      List<Watch> batch =
-          due.subList(from, Math.min(due.size(), from + SignatureSubscriptions.MAX_PER_CALL));
+    for (int from = 0; from < due.size(); from += perCall) {
+      List<Watch> batch = due.subList(from, Math.min(due.size(), from + perCall));
       List<Optional<TransactionStatus>> statuses;
       try {
         statuses = source.currentStatuses(batch.stream().map(Watch::signature).toList());

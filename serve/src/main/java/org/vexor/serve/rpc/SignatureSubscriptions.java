@@ -19,11 +19,7 @@ import org.vexor.solana.Signature;
 /// outage of the upstream WebSocket. Not thread-safe.
 final class SignatureSubscriptions {
   /// If there are more subscriptions, successive polls take them in round-robin order.
-  static final int MAX_PER_POLL = 2_048;
-
-  /// The limit of one `getSignatureStatuses` call. While the upstream node has all subscriptions, a
-  /// poll is one call, so that they cannot use up that node's rate limit.
-  static final int MAX_PER_CALL = 256;
+  private static final int MAX_CALLS_PER_POLL = 8;
 
   private final Optional<UpstreamFeed> feed;
 
@@ -73,12 +69,20 @@ final class SignatureSubscriptions {
   }
 
   /// Returns the subscriptions that depend on polls, and as many others as fit in the last call.
-  List<Watch> nextToPoll() {
+  /// While the upstream node has all of them, a poll is one call, to spare that node's rate limit.
+  List<Watch> nextToPoll(int perCall) {
     Predicate<Watch> isCovered = isCovered();
     List<Watch> next =
-        new ArrayList<>(watches.stream().filter(isCovered.negate()).limit(MAX_PER_POLL).toList());
-    int calls = Math.max(1, Math.ceilDiv(next.size(), MAX_PER_CALL));
-    watches.stream().filter(isCovered).limit(calls * MAX_PER_CALL - next.size()).forEach(next::add);
+        new ArrayList<>(
+            watches.stream()
+                .filter(isCovered.negate())
+                .limit((long) MAX_CALLS_PER_POLL * perCall)
+                .toList());
+    int calls = Math.max(1, Math.ceilDiv(next.size(), perCall));
+    watches.stream()
+        .filter(isCovered)
+        .limit((long) calls * perCall - next.size())
+        .forEach(next::add);
     next.forEach(watches::addLast);
     return next;
   }

@@ -52,7 +52,12 @@ public interface SubscriptionSource {
   /// Returns the last known status of a transaction, without blocking.
   Optional<TransactionStatus> cachedStatus(Signature signature);
 
-  /// Returns the current status of each of at most 256 transactions. May block.
+  /// The number of signatures for which [#currentStatuses] needs only one call.
+  default int maxSignatures() {
+    return 256;
+  }
+
+  /// Returns the current status of each transaction. May block.
   default List<Optional<TransactionStatus>> currentStatuses(List<Signature> signatures)
       throws IOException {
     return signatures.stream().map(this::cachedStatus).toList();

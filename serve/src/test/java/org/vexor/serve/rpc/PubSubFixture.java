@@ -41,6 +41,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   Optional<String> failure = Optional.empty();
   boolean isQueueFull;
   boolean isSilent;
+  int maxSignatures = 256;
   Runnable duringPoll = () -> {};
 
   /// Simulates timers that have already started when they are cancelled.
@@ -193,6 +194,11 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   @Override
   public Optional<TransactionStatus> cachedStatus(Signature signature) {
     return Optional.ofNullable(cachedStatuses.get(signature));
+  }
+
+  @Override
+  public int maxSignatures() {
+    return maxSignatures;
   }
 
   @Override

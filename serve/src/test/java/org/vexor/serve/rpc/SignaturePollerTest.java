@@ -22,7 +22,7 @@ import org.vexor.solana.rpc.RpcException;
 
 /// Tests polls of more subscriptions than fit in one call.
 final class SignaturePollerTest {
-  private static final int COUNT = 2 * SignatureSubscriptions.MAX_PER_CALL;
+  private static final int COUNT = 2 * 256;
 
   private final PubSubFixture proxy = PubSubFixture.connected();
   private final PubSubFixture.Client wallet = proxy.client();
@@ -48,6 +48,17 @@ final class SignaturePollerTest {
     proxy.isSilent = true;
     proxy.subscribers.pollSignatures();
     assertEquals(List.of("256", "256", "256"), proxy.polls);
+  }
+
+  @Test
+  void aPollKeepsToTheBatchLimitOfTheProvider() {
+    subscribeAll(false);
+    proxy.maxSignatures = 5;
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("5"), proxy.polls);
+    proxy.isSilent = true;
+    proxy.subscribers.pollSignatures();
+    assertEquals(Collections.nCopies(1 + 8, "5"), proxy.polls);
   }
 
   @Test
@@ -107,7 +118,7 @@ final class SignaturePollerTest {
   void aStaleResponseDeliversItsStatusesAndCountsAsFailed() {
     subscribeAll(true);
     List<Optional<TransactionStatus>> statuses =
-        new ArrayList<>(Collections.nCopies(SignatureSubscriptions.MAX_PER_CALL, Optional.empty()));
+        new ArrayList<>(Collections.nCopies(proxy.maxSignatures, Optional.empty()));
     statuses.set(
         0, Optional.of(new TransactionStatus(5, Commitment.FINALIZED, 0, Optional.empty())));
     proxy.duringPoll = () -> proxy.pollFailures.add(new StaleResponseException(1_000, statuses));

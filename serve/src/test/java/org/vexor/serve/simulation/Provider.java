@@ -19,6 +19,7 @@ final class Provider {
 
   private static final int BURST_CALLS = 10;
   private static final int MAX_KEYS = 1;
+  private static final int MAX_SIGNATURES = 5;
   private static final int MAX_SEARCHED_SIGNATURES = 16;
   private static final Set<String> OPTIONAL_METHODS =
       Set.of("getBalance", "getBlockTime", "getHealth", "isBlockhashValid");
@@ -27,7 +28,7 @@ final class Provider {
   enum Limit {
     RATE,
 
-    /// `getMultipleAccounts` takes few keys.
+    /// `getMultipleAccounts` and `getSignatureStatuses` take few keys.
     KEYS,
 
     /// A search of the history for many signatures times out.
@@ -81,6 +82,11 @@ final class Provider {
     }
     if (isActive.test(Limit.KEYS) && method.equals("getMultipleAccounts") && size > MAX_KEYS) {
       throw new RpcException("too many accounts for this plan", -32602);
+    }
+    if (isActive.test(Limit.KEYS)
+        && method.equals("getSignatureStatuses")
+        && size > MAX_SIGNATURES) {
+      throw new RpcException("too many signatures for this plan", -32602);
     }
     if (isActive.test(Limit.NO_HISTORY) && searchesHistory) {
       throw new RpcException("Transaction history is not available from this node", -32011);

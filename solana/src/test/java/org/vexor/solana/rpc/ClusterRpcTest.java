@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -151,6 +152,39 @@ final class ClusterRpcTest {
             rpc.signatureStatuses(
                 Collections.nCopies(257, signature), (requested, _) -> reported.add(requested)));
     assertEquals(256, reported.size(), "the first call's answers are told");
+  }
+
+  @Test
+  void adaptsStatusRequestsToTheBatchLimitOfAProvider() throws RpcException {
+    List<Integer> sizes = new ArrayList<>();
+    var limited =
+        new ClusterRpc(
+            RpcClient.inProcess(
+                RpcUrl.parse("localhost"),
+                (_, params) -> {
+                  int size = params.path(0).size();
+                  sizes.add(size);
+                  if (params.has(1)) {
+                    throw new RpcException("no history", RpcException.HISTORY_NOT_AVAILABLE);
+                  } else if (size > 5) {
+                    throw new RpcException("limited to a 5 range", -32615);
+                  }
+                  return new JsonMapper()
+                      .valueToTree(
+                          Map.of(
+                              "context", Map.of("slot", sizes.size() == 4 ? 90 : 100),
+                              "value", Collections.nCopies(size, null)));
+                }));
+    var signatures = Collections.nCopies(14, Signature.of(new byte[Signature.LENGTH]));
+    assertEquals(
+        new ClusterRpc.Statuses(90, Collections.nCopies(14, Optional.empty())),
+        limited.signatureStatuses(signatures, false));
+    assertEquals(List.of(14, 7, 4, 4, 4, 2), sizes);
+
+    sizes.clear();
+    assertThrows(RpcException.class, () -> limited.signatureStatuses(signatures, true));
+    assertEquals(14, limited.signatureStatuses(signatures).size());
+    assertEquals(List.of(14, 4, 4, 4, 2), sizes);
   }
 
   @Test

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.vexor.base.BoundedMaps;
@@ -18,9 +17,6 @@ import org.vexor.solana.rpc.SignatureStatus;
 /// [SendTransactionService#statuses] share it, so that each signature is requested about once per
 /// slot. Thread-safe; no lock is held during a request.
 final class StatusCache {
-  /// The maximum number of signatures in one `getSignatureStatuses` request.
-  static final int MAX_SIGNATURES = 256;
-
   private static final int CAPACITY = 1 << 15;
 
   /// The maximum age of a non-finalized status that [#peek] returns. An older status may refer to a
@@ -52,25 +48,26 @@ final class StatusCache {
     this.slotDurationNs = slotDurationNs;
   }
 
-  /// Returns the statuses of up to [#MAX_SIGNATURES] transactions, with at most one RPC request.
-  /// The result's slot is a slot at which all of the returned statuses hold, although they may have
-  /// been fetched at different context slots.
+  /// Returns the statuses of transactions. The result's slot is a slot at which all of the returned
+  /// statuses hold, although they may have been fetched at different context slots.
   ///
   /// @param searchHistory whether a signature without a recent status is looked up in the RPC
   ///   node's transaction history
   ClusterRpc.Statuses get(List<Signature> signatures, boolean searchHistory) throws RpcException {
-    return get(signatures, searchHistory, /* reusesNulls= */ !searchHistory);
+    return get(signatures, searchHistory, /* isOneResponse= */ false);
   }
 
-  /// Like [#get], but all null statuses come from one new response. An older null may be from a
-  /// node that is further ahead, whose status cache no longer covers the result's slot.
+  /// Like [#get], but all null statuses come from one new response. Another null may be from a node
+  /// that is further ahead, whose status cache no longer covers the result's slot. The result
+  /// therefore ends at the first signature that did not fit into the request.
   ClusterRpc.Statuses refresh(List<Signature> signatures, boolean searchHistory)
       throws RpcException {
-    return get(signatures, searchHistory, /* reusesNulls= */ false);
+    return get(signatures, searchHistory, /* isOneResponse= */ true);
   }
 
   private ClusterRpc.Statuses get(
-      List<Signature> signatures, boolean searchHistory, boolean reusesNulls) throws RpcException {
+      List<Signature> signatures, boolean searchHistory, boolean isOneResponse)
+      throws RpcException {
     // The maximum age is less than a slot, so that polling once per slot always refreshes the
     // entries.
     long maxAgeNs = slotDurationNs.getAsLong() * 3 / 4;
@@ -78,16 +75,19 @@ final class StatusCache {
     List<Signature> signaturesToFetch = new ArrayList<>();
     for (Signature signature : new LinkedHashSet<>(signatures)) {
       lookUp(signature, maxAgeNs)
-          .filter(entry -> reusesNulls || entry.status().isPresent())
+          .filter(entry -> !(isOneResponse || searchHistory) || entry.status().isPresent())
           .ifPresentOrElse(
               entry -> entriesBySignature.put(signature, entry),
               () -> signaturesToFetch.add(signature));
     }
     if (!signaturesToFetch.isEmpty()) {
-      ClusterRpc.Statuses response = rpc.signatureStatuses(signaturesToFetch, searchHistory);
+      ClusterRpc.Statuses response =
+          isOneResponse
+              ? rpc.firstStatuses(signaturesToFetch, searchHistory)
+              : rpc.signatureStatuses(signaturesToFetch, searchHistory);
       long nowNs = clockNs.getAsLong();
       synchronized (entries) {
-        for (int i = 0; i < signaturesToFetch.size(); i++) {
+        for (int i = 0; i < response.values().size(); i++) {
           var entry = new Entry(response.values().get(i), response.slot(), nowNs);
           entriesBySignature.put(signaturesToFetch.get(i), entry);
           entries.put(signaturesToFetch.get(i), entry);
@@ -109,8 +109,11 @@ final class StatusCache {
                         .orElse(0));
     List<Optional<SignatureStatus>> statuses = new ArrayList<>();
     for (Signature signature : signatures) {
-      Optional<SignatureStatus> status =
-          Objects.requireNonNull(entriesBySignature.get(signature)).status();
+      Entry entry = entriesBySignature.get(signature);
+      if (entry == null) {
+        break;
+      }
+      Optional<SignatureStatus> status = entry.status();
       if (status.filter(this::isOnDeadFork).isPresent()) {
         // The RPC node is on a dead fork, so its response is valid only up to the slot before this
         // status.

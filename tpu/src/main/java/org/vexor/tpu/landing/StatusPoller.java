@@ -105,7 +105,7 @@ final class StatusPoller {
 
   private void pollStatuses(long nowNs) throws RpcException {
     for (int i = 0; i < MAX_BATCHES; i++) {
-      List<Signature> signatures = pool.nextToPoll(nowNs);
+      List<Signature> signatures = pool.nextToPoll(rpc.maxSignatures(), nowNs);
       if (signatures.isEmpty()) {
         return;
       }
@@ -156,8 +156,7 @@ final class StatusPoller {
     for (List<PooledTransaction> batch :
         candidates.stream()
             .filter(each -> each.proof.isCompleteAt(finalizedSlot))
-            .gather(
-                Gatherers.windowFixed(hasHistory(nowNs) ? SEARCH_SIZE : StatusCache.MAX_SIGNATURES))
+            .gather(Gatherers.windowFixed(hasHistory(nowNs) ? SEARCH_SIZE : rpc.maxSignatures()))
             .limit(MAX_BATCHES)
             .toList()) {
       Absent absent = lookUp(batch, nowNs);
@@ -182,7 +181,7 @@ final class StatusPoller {
     pool.onStatuses(signatures, response, nowNs);
     return new Absent(
         response.slot(),
-        IntStream.range(0, batch.size())
+        IntStream.range(0, response.values().size())
             .filter(i -> response.values().get(i).isEmpty())
             .mapToObj(batch::get)
             .toList());

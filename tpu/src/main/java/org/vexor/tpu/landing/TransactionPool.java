@@ -305,7 +305,7 @@ final class TransactionPool {
 
   /// Returns the next batch of signatures whose status is due, and marks them as polled at `nowNs`.
   /// No signature is returned twice for the same `nowNs`.
-  synchronized List<Signature> nextToPoll(long nowNs) {
+  synchronized List<Signature> nextToPoll(int limit, long nowNs) {
     // The slow polls share their intervals, and so their requests.
     long interval = Math.floorDiv(nowNs, SLOW_POLL_INTERVAL_NS);
     List<PooledTransaction> due =
@@ -315,7 +315,7 @@ final class TransactionPool {
                     (entry.isAwaited && !sendOptions.isSatisfiedBy(entry.commitment))
                         ? entry.lastPolledNs != nowNs
                         : Math.floorDiv(entry.lastPolledNs, SLOW_POLL_INTERVAL_NS) != interval)
-            .limit(StatusCache.MAX_SIGNATURES)
+            .limit(limit)
             .toList();
     for (PooledTransaction entry : due) {
       entry.lastPolledNs = nowNs;
@@ -324,11 +324,11 @@ final class TransactionPool {
     return due.stream().map(entry -> entry.signature).toList();
   }
 
-  /// Applies the RPC node's statuses of these signatures. An unconfirmed inclusion is reverted if
-  /// the node has passed its slot and has no status for the transaction.
+  /// Applies the RPC node's statuses of the leading signatures. An unconfirmed inclusion is
+  /// reverted if the node has passed its slot and has no status for the transaction.
   synchronized void onStatuses(
       List<Signature> signatures, ClusterRpc.Statuses statuses, long nowNs) {
-    for (int i = 0; i < signatures.size(); i++) {
+    for (int i = 0; i < statuses.values().size(); i++) {
       PooledTransaction entry = entries.get(signatures.get(i));
       Optional<SignatureStatus> status = statuses.values().get(i);
       if (entry != null && status.isPresent()) {

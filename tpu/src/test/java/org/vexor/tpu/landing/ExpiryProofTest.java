@@ -36,6 +36,22 @@ final class ExpiryProofTest extends SendTransactionFixture {
     assertEquals(new Succeeded(5, "finalized"), outcome(signature));
   }
 
+  /// A provider without a history responds with the same error code.
+  @Test
+  void aRefusalOfTheBatchSizeDoesNotSkipTheHistory() {
+    maxSignatures = 5;
+    for (int i = 0; i < 12; i++) {
+      Signature signature = submit(newRequest());
+      if (i % 2 == 0) {
+        archivedStatuses.put(signature, status(5, "finalized"));
+      }
+    }
+    advanceSlots(20);
+    isBlockhashValid = _ -> false;
+    advanceSlots(60);
+    assertEquals(Map.of(EndReason.SUCCEEDED, 6L, EndReason.EXPIRED, 6L), endings());
+  }
+
   @Test
   void anRpcNodeThatWasStuckCannotExpireANewerBlockhash() {
     stall(Duration.ofSeconds(25));

@@ -91,6 +91,9 @@ abstract class SendTransactionFixture {
   /// A search of the history for more signatures times out.
   int maxSearchSize = Integer.MAX_VALUE;
 
+  /// A status request for more signatures fails with "invalid params".
+  int maxSignatures = 256;
+
   long payerBalance = 1;
   long rpcLagSlots;
 
@@ -219,6 +222,9 @@ abstract class SendTransactionFixture {
     }
     if (searchesHistory && params.path(0).size() > maxSearchSize) {
       throw new RpcException("timeout", historyErrorCode);
+    }
+    if (method.equals("getSignatureStatuses") && params.path(0).size() > maxSignatures) {
+      throw new RpcException("too many signatures", -32602);
     }
     if (method.equals(failingMethod)) {
       throw new RpcException("failed", historyErrorCode);

@@ -101,6 +101,11 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   }
 
   @Override
+  public int maxSignatures() {
+    return rpc.maxSignatures();
+  }
+
+  @Override
   public List<Optional<TransactionStatus>> currentStatuses(List<Signature> signatures)
       throws IOException {
     ClusterRpc.Statuses response = rpc.signatureStatuses(signatures, false);

@@ -17,6 +17,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.KeyLimit;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
@@ -99,7 +100,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     requests = new TableRequests("finalized", clockNs);
     provisionalRequests = new TableRequests("processed", clockNs);
     finalizedNeeds = new FinalizedNeeds(requests);
-    keyLimit = new KeyLimit(clockNs);
+    keyLimit = new KeyLimit(ClusterRpc.MAX_ACCOUNTS, clockNs);
     health = new FetchHealth(List.of(requests, provisionalRequests), clockNs);
     tables = new TableCache(maxBytes, this::forgetResponses);
     provisionalTables = new TableCache(maxBytes / 8, this::forgetResponses);
@@ -216,7 +217,7 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   private synchronized Duration onFetchFailed(TableRequests.Request request, Exception e) {
     health.onFailure(e);
     request.queue().onFailure(request);
-    keyLimit.onFailure(request.keys().size(), e);
+    boolean _ = keyLimit.onFailure(request.keys().size(), e);
     return FETCH_PAUSE;
   }
 
