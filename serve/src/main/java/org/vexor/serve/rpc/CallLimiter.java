@@ -1,35 +1,49 @@
 package org.vexor.serve.rpc;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import org.vexor.base.MemoryBudget;
 
 /// Bounds the concurrent calls of all clients together. Each call may hold an upstream connection
-/// and the first bytes of a response. Beyond the shared limit there is a reserve for methods with
-/// few calls in progress, so that slow calls of one method do not lock out the others. Thread-safe.
-final class CallLimiter {
-  static final int SHARED_CALLS = MemoryBudget.RPC_CALLS.limit();
-  static final int RESERVED_CALLS = SHARED_CALLS / 2;
+/// and the first bytes of a response. Beyond the shared limit there is a reserve, half as large,
+/// for keys with few calls in progress, so that the slow calls of one key do not lock out the
+/// others. Thread-safe.
+///
+/// @param <K> what the calls are grouped by, such as their method
+final class CallLimiter<K> {
+  /// A key may use the reserve while it has less than this fraction of the limit in progress.
+  private static final int RESERVE_SHARE_DIVISOR = 16;
 
-  /// A method may use the reserve while it has fewer calls than this in progress.
-  static final int RESERVED_CALLS_PER_METHOD = RESERVED_CALLS / 8;
-
-  private final Map<String, Integer> callsByMethod = new HashMap<>();
+  private final int limit;
+  private final Map<K, Integer> callsByKey = new HashMap<>();
   private int calls;
 
+  /// The refusal of a call at the limit.
+  static final class LimitException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    LimitException(int limit, String calls) {
+      super("the limit of %d concurrent %s is reached; retry later".formatted(limit, calls));
+    }
+  }
+
+  CallLimiter(int limit) {
+    this.limit = limit;
+  }
+
   /// Takes a permit and returns true, unless the limit is reached.
-  synchronized boolean tryAcquire(String method) {
-    boolean mayUseReserve = callsByMethod.getOrDefault(method, 0) < RESERVED_CALLS_PER_METHOD;
-    if (calls >= SHARED_CALLS + (mayUseReserve ? RESERVED_CALLS : 0)) {
+  synchronized boolean tryAcquire(K key) {
+    boolean mayUseReserve = callsByKey.getOrDefault(key, 0) < limit / RESERVE_SHARE_DIVISOR;
+    if (calls >= limit + (mayUseReserve ? limit / 2 : 0)) {
       return false;
     }
     calls++;
-    callsByMethod.merge(method, 1, Integer::sum);
+    callsByKey.merge(key, 1, Integer::sum);
     return true;
   }
 
-  synchronized void release(String method) {
+  synchronized void release(K key) {
     calls--;
-    callsByMethod.computeIfPresent(method, (_, count) -> count == 1 ? null : count - 1);
+    callsByKey.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
   }
 }

@@ -28,6 +28,7 @@ import org.vexor.solana.rpc.RpcException;
 /// Parses a JSON-RPC 2.0 request or batch, runs its calls and joins their responses. Thread-safe.
 final class RpcDispatcher {
   static final int MAX_BATCH_SIZE = 100;
+  static final int MAX_CALLS = MemoryBudget.RPC_CALLS.limit();
 
   /// The size from which a response is streamed. A shorter response is buffered completely.
   private static final int MAX_BUFFERED_BYTES = 128 << 10;
@@ -55,7 +56,7 @@ final class RpcDispatcher {
 
   private final Refusals refusals;
   private final MessageBudget budget;
-  private final CallLimiter limiter = new CallLimiter();
+  private final CallLimiter<String> limiter = new CallLimiter<>(MAX_CALLS);
   private final Semaphore largeCallPermits = new Semaphore(MAX_LARGE_CALLS, true);
 
   /// The response to a request.
@@ -225,7 +226,7 @@ final class RpcDispatcher {
     return () -> outcome;
   }
 
-  private static Supplier<RpcOutcome> prepare(String method, RpcParams params, RpcMethods methods) {
+  private Supplier<RpcOutcome> prepare(String method, RpcParams params, RpcMethods methods) {
     try {
       RpcMethods.Completion completion = methods.prepare(method, params);
       return () -> run(completion);
@@ -235,7 +236,7 @@ final class RpcDispatcher {
   }
 
   /// Whether a method changes state. Calls of such methods finish in the order of their batch, and
-  /// are exempt from the concurrency limits.
+  /// only [SendTransactionMethod] limits their concurrency.
   private static boolean hasSideEffects(String method) {
     return method.equals("sendTransaction");
   }
@@ -245,11 +246,8 @@ final class RpcDispatcher {
   RpcOutcome callWithinLimits(String method, RpcParams params, RpcMethods methods) {
     boolean isLarge = methods.buildsLargeResponse(method);
     if (!(isLarge ? acquireLargeCallPermit() : limiter.tryAcquire(method))) {
-      refusals.add(Refusals.Limit.CONCURRENT_CALLS);
-      return RpcOutcome.error(
-          RpcOutcome.TOO_MANY_REQUESTS,
-          "the limit of %d concurrent calls is reached; retry later"
-              .formatted(isLarge ? MAX_LARGE_CALLS : CallLimiter.SHARED_CALLS));
+      return errorOf(
+          new CallLimiter.LimitException(isLarge ? MAX_LARGE_CALLS : MAX_CALLS, "calls"));
     }
     Runnable release = isLarge ? largeCallPermits::release : () -> limiter.release(method);
     boolean keepsPermit = false;
@@ -299,7 +297,7 @@ final class RpcDispatcher {
     }
   }
 
-  private static RpcOutcome run(RpcMethods.Completion call) {
+  private RpcOutcome run(RpcMethods.Completion call) {
     try {
       return call.run();
     } catch (RpcParams.Invalid | IOException e) {
@@ -307,9 +305,13 @@ final class RpcDispatcher {
     }
   }
 
-  private static RpcOutcome errorOf(Exception failure) {
+  private RpcOutcome errorOf(Exception failure) {
     return switch (failure) {
       case RpcParams.Invalid e -> e.outcome();
+      case CallLimiter.LimitException e -> {
+        refusals.add(Refusals.Limit.CONCURRENT_CALLS);
+        yield RpcOutcome.error(RpcOutcome.TOO_MANY_REQUESTS, String.valueOf(e.getMessage()));
+      }
       case RpcException e -> RpcOutcome.upstreamError(e);
       default -> RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, String.valueOf(failure.getMessage()));
     };

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.vexor.base.MemoryBudget;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.internal.Preflight;
 import org.vexor.solana.transaction.TransactionView;
@@ -22,6 +24,10 @@ public final class SendTransactionMethod {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
+  /// A preflight call holds a connection to the bank, and a batch makes several at a time.
+  private static final int MAX_PREFLIGHT_CALLS = MemoryBudget.HTTP_CONNECTIONS.limit() / 2;
+
+  private final CallLimiter<Pubkey> callsByFeePayer = new CallLimiter<>(MAX_PREFLIGHT_CALLS);
   private final Bank bank;
   private final Sender sender;
 
@@ -68,7 +74,8 @@ public final class SendTransactionMethod {
     if (!skipsPreflight) {
       ArrayNode simulation = Preflight.params(view.bytes(), context(commitment, minContextSlot));
       Optional<ObjectNode> failure =
-          Preflight.failure(view, simulationValue(bank.call("simulateTransaction", simulation)));
+          Preflight.failure(
+              view, simulationValue(callBank(view, "simulateTransaction", simulation)));
       if (failure.isPresent()) {
         return () ->
             new RpcOutcome.Failure(
@@ -79,7 +86,8 @@ public final class SendTransactionMethod {
       }
     } else if (minContextSlot.isPresent()) {
       var _ =
-          bank.call("getSlot", JSON.arrayNode().add(context(Commitment.PROCESSED, minContextSlot)));
+          callBank(
+              view, "getSlot", JSON.arrayNode().add(context(Commitment.PROCESSED, minContextSlot)));
     }
 
     Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
@@ -93,6 +101,19 @@ public final class SendTransactionMethod {
           case SubmitResult.Refused(String reason) ->
               RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "not sent: " + reason);
         };
+  }
+
+  private JsonNode callBank(TransactionView view, String method, ArrayNode params)
+      throws RpcParams.Invalid, IOException {
+    Pubkey feePayer = Pubkey.of(view.bytes(), view.accountOffset(0));
+    if (!callsByFeePayer.tryAcquire(feePayer)) {
+      throw new CallLimiter.LimitException(MAX_PREFLIGHT_CALLS, "preflight calls");
+    }
+    try {
+      return bank.call(method, params);
+    } finally {
+      callsByFeePayer.release(feePayer);
+    }
   }
 
   private static Commitment preflightCommitment(JsonNode options) throws RpcParams.Unrecognized {

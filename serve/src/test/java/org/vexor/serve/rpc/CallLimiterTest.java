@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class CallLimiterTest {
-  private final CallLimiter limiter = new CallLimiter();
+  private final CallLimiter<String> limiter = new CallLimiter<>(512);
 
   private long acquireAll(String method) {
     return IntStream.range(0, 1_000).filter(_ -> limiter.tryAcquire(method)).count();

@@ -62,7 +62,7 @@ final class RpcDispatcherTest {
   void releasesThePermitOfEachCall() {
     var streaming =
         new RpcCalls((_, _) -> new RpcOutcome.Streamed(new ByteArrayInputStream(new byte[] {'1'})));
-    for (int i = 0; i <= CallLimiter.SHARED_CALLS; i++) {
+    for (int i = 0; i <= RpcDispatcher.MAX_CALLS; i++) {
       assertTrue(echo.call("getSlot", "[]").has("result"));
       assertEquals(1, streaming.call("getBlock", "[]").asInt());
     }
