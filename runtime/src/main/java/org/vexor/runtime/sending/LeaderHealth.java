@@ -15,6 +15,7 @@ import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.leader.Trouble;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
+import org.vexor.tpu.send.internal.Backlog;
 import org.vexor.tpu.send.internal.LeaderLink;
 
 /// Whether a sender reaches the leaders: one of the current or next ones acknowledges transactions
@@ -92,6 +93,24 @@ final class LeaderHealth {
       sample();
     }
     return job.problem(this::cause);
+  }
+
+  /// Reports a current leader for which first attempts have waited longer than two slots.
+  Optional<Problem> backlog(long slotNs) {
+    long cutoffNs = clockNs.getAsLong() - 2 * slotNs;
+    return targets(service.plan().targets().stream()).stream()
+        .flatMap(
+            target ->
+                sender.backlog(target, cutoffNs).map(backlog -> describe(target, backlog)).stream())
+        .findFirst();
+  }
+
+  private static Problem describe(TpuTarget target, Backlog backlog) {
+    return new Problem(
+        "new transactions wait longer than two slots: leader %s takes them too slowly, and %d of the %d that wait have the fee payer %s"
+            .formatted(
+                target.identity(), backlog.feePayerCount(), backlog.count(), backlog.feePayer()),
+        "slow down that client, or use a staked identity (--tpu-identity)");
   }
 
   private Problem cause() {

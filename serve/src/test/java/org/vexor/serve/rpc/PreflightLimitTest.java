@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -29,6 +30,7 @@ final class PreflightLimitTest {
           (_, params) -> {
             if (params.path(0).asText().equals(botTransfer)) {
               botResponses.acquireUninterruptibly();
+              throw new IOException("timeout");
             }
             return RpcCalls.json("{'value':{'err':null}}");
           },
@@ -75,6 +77,6 @@ final class PreflightLimitTest {
     for (Thread thread : pending) {
       thread.join();
     }
-    assertTrue(send(botTransfer, false).has("result"));
+    assertEquals("timeout", send(botTransfer, false).at("/error/message").asText());
   }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.serve.simulation.Provider.Limit;
+import org.vexor.tpu.send.SendRequest;
 
 /// Runs the deterministic simulation of transaction sending. `-Dvexor.seeds=FIRST-LAST` selects
 /// other seeds than the default ones.
@@ -38,6 +39,13 @@ final class SendingSimulationTest {
   @MethodSource("seeds")
   void aClientResendsWhileATransactionCanLandAndReportsTrueResults(long seed) throws Exception {
     runClient(seed, limits(seed));
+  }
+
+  /// Without retries, the flood fills the sender's table of pending transactions before the pool.
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void aFloodingClientDoesNotDelayTheTransactionsOfOthers(long seed) throws Exception {
+    new FloodSimulation(seed).run(seed % 2 == 0 ? 0 : SendRequest.ANY);
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ import org.vexor.tpu.send.TransactionSender;
 ///  │  ▼               │   └────────────────┴─│──────────────────┘
 ///  │ SENT_ONCE        ▼                      ▼
 ///  ▼                 EXPIRED, NO_HISTORY,   INCLUDED (no RPC node)
-/// REJECTED           RETRIES_EXHAUSTED                any state ──▶ TIMED_OUT, CLOSED
+/// REJECTED           RETRIES_EXHAUSTED                any state ──▶ EVICTED, TIMED_OUT, CLOSED
 /// ```
 ///
 /// Whether a transaction is being resent is not a state: [PooledTransaction#shouldSend] derives it.

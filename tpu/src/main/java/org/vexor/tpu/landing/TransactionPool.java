@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
@@ -23,6 +24,7 @@ import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
+import org.vexor.tpu.send.internal.FairQueue;
 
 /// Tracks submitted transactions until they are finalized or have expired, as Agave's
 /// send-transaction-service does. It applies blocks, RPC responses and timeouts to them; see
@@ -71,6 +73,9 @@ final class TransactionPool {
   /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
+  private final FairQueue<PooledTransaction> byFeePayer =
+      new FairQueue<>(entry -> entry.feePayer.orElse(Pubkey.ZERO));
+
   /// The proofs of the tracked transactions, and of those that have ended since the last review.
   private final Map<Lifetime, ExpiryProof> proofs = new HashMap<>();
 
@@ -97,7 +102,8 @@ final class TransactionPool {
     this.evidence = evidence;
   }
 
-  /// Sends a transaction, and tracks it if the pool holds less than `capacity` packet-sized ones.
+  /// Sends a transaction, and tracks it if the pool holds less than `capacity` packet-sized ones. A
+  /// request with retries evicts the oldest transactions of a fee payer that has more.
   ///
   /// @param isAwaited whether a caller receives the outcome
   synchronized Submission submit(
@@ -116,8 +122,15 @@ final class TransactionPool {
     if (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature)) {
       return lifecycle.sendOnce(request.withRetries(0));
     }
-    if (Math.max(entries.size(), pooledBytes / TransactionView.MAXIMUM_BYTES) >= capacity) {
-      return lifecycle.sendOnce(request);
+    while (Math.max(entries.size(), pooledBytes / TransactionView.MAXIMUM_BYTES) >= capacity) {
+      var longest = byFeePayer.longerThanShareOf(request.feePayer());
+      if (longest.isEmpty() || request.retries() == 0) {
+        return lifecycle.sendOnce(request);
+      }
+      end(
+          longest.get().getFirst(),
+          EndReason.EVICTED,
+          "not resent: the retry pool is full, and its fee payer has the most transactions in it");
     }
     Submission submission = lifecycle.begin(request);
     if (submission == Submission.ACCEPTED) {
@@ -142,9 +155,19 @@ final class TransactionPool {
             lifetime -> proofs.computeIfAbsent(lifetime, ExpiryProof::new),
             isAwaited,
             outcome);
-    PooledTransaction replaced = entries.putLast(entry.signature, entry);
-    pooledBytes += entry.bytes.length - (replaced == null ? 0 : replaced.bytes.length);
+    remove(entry.signature);
+    entries.put(entry.signature, entry);
+    byFeePayer.add(entry);
+    pooledBytes += entry.bytes.length;
     return entry;
+  }
+
+  private void remove(Signature signature) {
+    PooledTransaction removed = entries.remove(signature);
+    if (removed != null) {
+      byFeePayer.remove(removed);
+      pooledBytes -= removed.bytes.length;
+    }
   }
 
   private void resubmit(
@@ -167,8 +190,7 @@ final class TransactionPool {
   }
 
   private void end(PooledTransaction entry, EndReason reason, String detail) {
-    PooledTransaction removed = entries.remove(entry.signature);
-    pooledBytes -= removed == null ? 0 : removed.bytes.length;
+    remove(entry.signature);
     lifecycle.end(entry, reason, detail);
   }
 

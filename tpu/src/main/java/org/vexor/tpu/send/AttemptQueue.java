@@ -1,69 +1,107 @@
 package org.vexor.tpu.send;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.vexor.tpu.send.internal.Backlog;
+import org.vexor.tpu.send.internal.FairQueue;
 
-/// A bounded queue of send attempts, ordered by their transactions' [Priority] and then by arrival.
-/// Thread-safe.
+/// A bounded queue of send attempts. Within each [Priority], first attempts go before retries, and
+/// the fee payers take turns. Thread-safe.
 final class AttemptQueue {
+  /// Retries keep one in this many turns and places, so that new transactions cannot starve them.
+  private static final int RETRY_SHARE_DIVISOR = 8;
+
   private final int capacity;
-  private final AtomicInteger size = new AtomicInteger();
-  private final List<Queue<Attempt>> queuesByPriority = new ArrayList<>();
+
+  /// One for each priority, highest first.
+  private final List<Lane> lanes = Stream.of(Priority.values()).map(_ -> new Lane()).toList();
+
+  private int size;
+  private int turnsSinceRetry;
+
+  private static final class Lane {
+    final FairQueue<Attempt> firsts = new FairQueue<>(Attempt::feePayer);
+    final FairQueue<Attempt> retries = new FairQueue<>(Attempt::feePayer);
+
+    boolean isEmpty() {
+      return firsts.size() + retries.size() == 0;
+    }
+
+    /// Returns the retries if they are preferred or alone, and otherwise the first attempts.
+    FairQueue<Attempt> select(boolean prefersRetries) {
+      return retries.size() > 0 && (prefersRetries || firsts.size() == 0) ? retries : firsts;
+    }
+  }
 
   AttemptQueue(int capacity) {
     this.capacity = capacity;
-    for (Priority _ : Priority.values()) {
-      queuesByPriority.add(new ConcurrentLinkedQueue<>());
-    }
   }
 
-  int size() {
-    return size.get();
+  synchronized boolean isEmpty() {
+    return size == 0;
   }
 
-  boolean isEmpty() {
-    return size.get() == 0;
+  private FairQueue<Attempt> queueOf(Attempt attempt) {
+    Lane lane = lanes.get(attempt.pending().request().priority().ordinal());
+    return attempt.isRetry() ? lane.retries : lane.firsts;
   }
 
-  /// Adds an attempt. Returns false if the queue is full.
-  boolean offer(Attempt attempt) {
-    if (size.incrementAndGet() > capacity) {
-      size.decrementAndGet();
-      return false;
-    }
-    return queuesByPriority.get(attempt.pending().request().priority().ordinal()).add(attempt);
+  private Attempt remove(Attempt attempt) {
+    queueOf(attempt).remove(attempt);
+    size--;
+    return attempt;
   }
 
-  /// Removes and returns the oldest attempt of the highest priority, or null if the queue is empty.
-  @Nullable Attempt poll() {
-    if (size.get() == 0) {
+  /// Adds an attempt. If the queue overflows, returns the attempt that it drops: the newest one of
+  /// the fee payer that has most, among the retries if they exceed their share.
+  synchronized @Nullable Attempt add(Attempt attempt) {
+    queueOf(attempt).add(attempt);
+    if (++size <= capacity) {
       return null;
     }
-    for (int i = 0; i < queuesByPriority.size(); i++) {
-      Attempt head = queuesByPriority.get(i).poll();
-      if (head != null) {
-        size.decrementAndGet();
-        return head;
+    Lane lane = lanes.reversed().stream().filter(each -> !each.isEmpty()).findFirst().orElseThrow();
+    return remove(
+        lane.select(lane.retries.size() > capacity / RETRY_SHARE_DIVISOR).longest().getLast());
+  }
+
+  /// Removes and returns the next attempt, or null if the queue is empty.
+  synchronized @Nullable Attempt poll() {
+    for (Lane lane : lanes) {
+      if (!lane.isEmpty()) {
+        Attempt next = remove(lane.select(turnsSinceRetry >= RETRY_SHARE_DIVISOR - 1).next());
+        turnsSinceRetry = next.isRetry() || lane.retries.size() == 0 ? 0 : turnsSinceRetry + 1;
+        return next;
       }
     }
     return null;
   }
 
-  /// Removes and returns an attempt of any priority that was queued before `cutoffNs`, or null if
-  /// there is none.
-  @Nullable Attempt pollOlder(long cutoffNs) {
-    for (int i = 0; i < queuesByPriority.size(); i++) {
-      Attempt head = queuesByPriority.get(i).peek();
-      // The removal fails if another thread has polled the attempt meanwhile.
-      if (head != null && head.queuedNs() - cutoffNs < 0 && queuesByPriority.get(i).remove(head)) {
-        size.decrementAndGet();
-        return head;
-      }
-    }
-    return null;
+  /// Removes and returns the attempts that were queued before `cutoffNs`.
+  synchronized List<Attempt> pollOlder(long cutoffNs) {
+    List<Attempt> older =
+        lanes.stream()
+            .flatMap(lane -> Stream.of(lane.firsts, lane.retries))
+            .flatMap(queue -> olderThan(cutoffNs, queue).stream())
+            .toList();
+    older.forEach(this::remove);
+    return older;
+  }
+
+  /// Describes the first attempts that wait, if one of them was queued before `cutoffNs`.
+  synchronized Optional<Backlog> backlog(long cutoffNs) {
+    return lanes.stream()
+        .map(lane -> lane.firsts)
+        .filter(queue -> !olderThan(cutoffNs, queue).isEmpty())
+        .findFirst()
+        .map(
+            queue ->
+                new Backlog(
+                    queue.size(), queue.longest().getFirst().feePayer(), queue.longest().size()));
+  }
+
+  private static List<Attempt> olderThan(long cutoffNs, FairQueue<Attempt> queue) {
+    return queue.oldest(attempt -> attempt.queuedNs() - cutoffNs < 0);
   }
 }

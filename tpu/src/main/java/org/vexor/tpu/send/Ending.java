@@ -20,7 +20,8 @@ public enum Ending {
   /// The transaction was sent without retries, and no leader acknowledged it.
   UNDELIVERED,
 
-  /// The transaction was cancelled with [TransactionSender#cancel].
+  /// The transaction was cancelled with [TransactionSender#cancel], or gave way to another fee
+  /// payer's at the limit of pending transactions.
   CANCELLED,
 
   /// The sender was closed.

@@ -2,15 +2,22 @@ package org.vexor.tpu.send;
 
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.vexor.solana.Signature;
+import org.vexor.tpu.send.internal.FairQueue;
 
 /// Tracks the pending transactions, and reports their events to the counters and the listener. It
 /// also keeps the signatures of recently delivered or landed transactions, to detect duplicates.
 /// Thread-safe.
 final class PendingTable {
   private final ConcurrentMap<Signature, PendingTransaction> pending = new ConcurrentHashMap<>();
+
+  /// The pending transactions that are sent only once. Guarded by itself.
+  private final FairQueue<PendingTransaction> oneShots =
+      new FairQueue<>(PendingTransaction::feePayer);
+
   private final RecentSignatures recentSignatures;
   private final SenderCounters counters = new SenderCounters();
   private final SendListener listener;
@@ -37,17 +44,40 @@ final class PendingTable {
     return pending.size();
   }
 
-  /// Adds a transaction, unless the table is full or it is a duplicate.
+  /// Adds a transaction, unless it is a duplicate or the table is full. A fee payer that has more
+  /// transactions to be sent once gives up its newest to make space.
   Submission add(PendingTransaction transaction) {
     if (pending.size() >= capacity) {
-      return Submission.FULL;
+      Optional<PendingTransaction> displaced;
+      synchronized (oneShots) {
+        displaced = oneShots.longerThanShareOf(transaction.feePayer()).map(SequencedSet::getLast);
+      }
+      if (displaced.isEmpty()) {
+        return Submission.FULL;
+      }
+      boolean _ = end(displaced.get(), Ending.CANCELLED);
     }
     // A signature becomes recent before it leaves the map, so this atomic check cannot miss both.
     PendingTransaction current =
         pending.computeIfAbsent(
             transaction.signature(),
             signature -> recentSignatures.contains(signature) ? null : transaction);
+    if (transaction.equals(current)) {
+      updateOneShots(transaction);
+    }
     return transaction.equals(current) ? Submission.ACCEPTED : Submission.DUPLICATE;
+  }
+
+  private void updateOneShots(PendingTransaction transaction) {
+    if (transaction.isOneShot()) {
+      synchronized (oneShots) {
+        if (transaction.hasEnded()) {
+          oneShots.remove(transaction);
+        } else {
+          oneShots.add(transaction);
+        }
+      }
+    }
   }
 
   Optional<PendingTransaction> find(Signature signature) {
@@ -81,6 +111,7 @@ final class PendingTable {
       recentSignatures.add(transaction.signature());
     }
     boolean _ = pending.remove(transaction.signature(), transaction);
+    updateOneShots(transaction);
     counters.add(ending);
     listener.ended(transaction.signature(), ending);
     return true;

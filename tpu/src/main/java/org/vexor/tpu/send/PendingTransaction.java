@@ -5,12 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// The state of a pending transaction. A transaction is sent in rounds, and each round makes one
 /// attempt per target leader. Thread-safe.
 final class PendingTransaction {
   private final SendRequest request;
+  private final Pubkey feePayer;
   private final long submittedNs;
   private final boolean isOneShot;
 
@@ -19,6 +21,7 @@ final class PendingTransaction {
 
   private byte[] bytes;
   private boolean acknowledged;
+  private boolean hasStartedRound;
   private boolean isLastRound;
   private boolean ended;
   private boolean paused;
@@ -31,6 +34,7 @@ final class PendingTransaction {
   PendingTransaction(SendRequest request, long nowNs, boolean isOneShot) {
     this.isOneShot = isOneShot;
     this.request = request;
+    this.feePayer = request.feePayer();
     this.bytes = request.transaction();
     this.submittedNs = nowNs;
     this.retriesLeft = request.retries();
@@ -38,6 +42,10 @@ final class PendingTransaction {
 
   SendRequest request() {
     return request;
+  }
+
+  Pubkey feePayer() {
+    return feePayer;
   }
 
   Signature signature() {
@@ -87,7 +95,7 @@ final class PendingTransaction {
     if (ended || indexOfOutstanding(target, bytes) >= 0) {
       return null;
     }
-    var attempt = new Attempt(this, target, bytes, nowNs, 0);
+    var attempt = new Attempt(this, target, bytes, hasStartedRound, nowNs, 0);
     outstanding.add(attempt);
     return attempt;
   }
@@ -107,6 +115,7 @@ final class PendingTransaction {
   ///
   /// @return how the transaction ends, if it ends now
   synchronized Optional<Ending> onRoundStarted(boolean lastRound) {
+    hasStartedRound = true;
     isLastRound = lastRound;
     return endingIfComplete();
   }

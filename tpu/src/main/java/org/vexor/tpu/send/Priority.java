@@ -2,8 +2,7 @@ package org.vexor.tpu.send;
 
 import org.apiguardian.api.API;
 
-/// The order in which queued transactions are sent when a leader limits the rate. Transactions of
-/// equal priority are sent in FIFO order.
+/// The order in which queued transactions are sent when a leader limits the rate.
 @API(status = API.Status.MAINTAINED)
 public enum Priority {
   /// For votes, and other transactions that are worthless when late.

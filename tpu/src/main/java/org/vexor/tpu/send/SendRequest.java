@@ -2,7 +2,10 @@ package org.vexor.tpu.send;
 
 import java.util.List;
 import org.apiguardian.api.API;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
 
 /// A transaction to send.
 ///
@@ -48,6 +51,14 @@ public record SendRequest(
   /// A request with normal priority and unlimited retries, for the current leaders.
   public static SendRequest of(Signature signature, byte[] transaction, long lastValidSlot) {
     return new SendRequest(signature, transaction, lastValidSlot, Priority.NORMAL, List.of());
+  }
+
+  /// Parses the fee payer; [Pubkey#ZERO] if the transaction is malformed.
+  public Pubkey feePayer() {
+    var view = new TransactionView();
+    return view.parseExact(transaction, 0, transaction.length) == TransactionRefusal.NONE
+        ? Pubkey.of(transaction, view.accountOffset(0))
+        : Pubkey.ZERO;
   }
 
   public SendRequest withPriority(Priority newPriority) {

@@ -56,6 +56,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private final List<ProvisionalAck> provisionalAcks = new ArrayList<>();
   private Optional<Pacer> pacer = Optional.empty();
+  private final StreamPacer streamPacer = new StreamPacer(System.nanoTime());
   private boolean isPacingTimerSet;
   private boolean onProbation = true;
 
@@ -164,9 +165,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     awaitsAck = messageSender.inFlight() > 0;
   }
 
-  /// Returns whether the pacer allows another transaction now. If not, sending resumes on a timer.
+  /// Returns whether the pacers allow another transaction now. If not, sending resumes on a timer.
   private boolean pacerAllows(long nowNs) {
-    if (pacer.isEmpty() || pacer.get().delayNs(nowNs) == 0) {
+    if (pacingDelayNs(nowNs) == 0) {
       return true;
     }
     if (!isPacingTimerSet) {
@@ -174,9 +175,13 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       // Reading the statistics allocates memory, so the pacing rate is refreshed only when it would
       // delay a transaction.
       updatePacer();
-      connection.orElseThrow().schedule(pacingTask, Duration.ofNanos(pacer.get().delayNs(nowNs)));
+      connection.orElseThrow().schedule(pacingTask, Duration.ofNanos(pacingDelayNs(nowNs)));
     }
     return false;
+  }
+
+  private long pacingDelayNs(long nowNs) {
+    return Math.max(streamPacer.delayNs(nowNs), pacer.isEmpty() ? 0 : pacer.get().delayNs(nowNs));
   }
 
   private void onPacingTimer() {
@@ -207,6 +212,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
     long nowNs = System.nanoTime();
     offeredNs = nowNs;
+    streamPacer.onCredit(messageSender.credit());
     while (true) {
       Attempt next = heldAttempt == null ? queue.waiting().poll() : heldAttempt;
       heldAttempt = next;
@@ -215,9 +221,14 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       }
       if (checkSendable(next)) {
         byte[] bytes = next.bytes();
-        if (!pacerAllows(nowNs) || messageSender.offer(next, bytes, nowNs) != Taken.YES) {
+        Taken taken = pacerAllows(nowNs) ? messageSender.offer(next, bytes, nowNs) : Taken.NO_ROOM;
+        if (taken == Taken.NO_CREDIT) {
+          streamPacer.onCreditExhausted(messageSender.inFlight(), nowNs);
+        }
+        if (taken != Taken.YES) {
           return;
         }
+        streamPacer.onSent(nowNs);
         if (pacer.isPresent()) {
           pacer.get().onSent(bytes.length, nowNs);
         }
@@ -298,7 +309,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     Attempt unsent = heldAttempt;
     heldAttempt = null;
     if (unsent != null) {
-      requeue(unsent);
+      queue.add(unsent);
     }
   }
 
@@ -310,15 +321,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       pendingTable.onLost(attempt, LossReason.CONNECTION_LOST, reason.toString());
     } else {
       pendingTable.onRequeued(attempt, reason.toString());
-      requeue(attempt.retry(nowNs));
-    }
-  }
-
-  private void requeue(Attempt attempt) {
-    if (queue.waiting().offer(attempt)) {
-      queue.wake();
-    } else {
-      pendingTable.onLost(attempt, LossReason.QUEUE_FULL, "");
+      queue.add(attempt.retry(nowNs));
     }
   }
 }

@@ -54,14 +54,19 @@ final class TargetQueue {
     return waiting;
   }
 
-  /// Queues an attempt, or reports it as lost if the queue is full.
+  /// Queues a new attempt, and connects if necessary.
   void put(Attempt attempt, ConnectionCache cache, long nowNs) {
     table.onQueued(attempt);
-    if (!waiting.offer(attempt)) {
-      table.onLost(attempt, LossReason.QUEUE_FULL, "");
-      return;
-    }
+    add(attempt);
     touch(cache, nowNs);
+  }
+
+  /// Queues an attempt. If the queue is full, this or another attempt is reported as lost.
+  void add(Attempt attempt) {
+    Attempt dropped = waiting.add(attempt);
+    if (dropped != null) {
+      table.onLost(dropped, LossReason.QUEUE_FULL, "");
+    }
     wake();
   }
 
@@ -85,7 +90,7 @@ final class TargetQueue {
   }
 
   /// Makes the active session drain the queue.
-  void wake() {
+  private void wake() {
     Session session = active;
     if (session != null) {
       session.wake();
@@ -144,10 +149,8 @@ final class TargetQueue {
     }
     touch(cache, nowNs);
     long cutoffNs = nowNs - options.unreachableTimeout().toNanos();
-    Attempt timedOut = waiting.pollOlder(cutoffNs);
-    while (timedOut != null) {
+    for (Attempt timedOut : waiting.pollOlder(cutoffNs)) {
       table.onLost(timedOut, LossReason.NO_CONNECTION, lastFailure);
-      timedOut = waiting.pollOlder(cutoffNs);
     }
   }
 

@@ -38,13 +38,16 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.runtime.cluster.PortCheck;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.solana.transaction.TransactionView;
 import org.vexor.testkit.net.FreePorts;
 import org.vexor.testkit.rpc.StubRpc;
 import org.vexor.tpu.server.ServerLimits;
@@ -102,6 +105,45 @@ final class RunRpcProxyTest {
 
   @Test
   void sendsTransactionsToTheLeaderFromGossip() throws Exception {
+    withProxy(
+        ServerLimits.DEFAULT,
+        (client, node) -> {
+          assertTpuClientIsInThePortRange(node);
+          assertPortsHaveTheirOwnVerdicts();
+          assertAnswersQueries(client);
+          assertSendsTransaction(client, node);
+          assertDrains(client, node);
+        });
+  }
+
+  @Test
+  void namesTheFeePayerOfAFloodAndStaysReady() throws Exception {
+    withProxy(
+        ServerLimits.DEFAULT.withRates(100_000, 10),
+        (client, node) -> {
+          byte[] bytes = transfer().toByteArray();
+          for (int i = 0; i < 1_000; i++) {
+            ByteBuffer.wrap(bytes).putInt(1, i); // another signature
+            var _ =
+                client.call(
+                    "sendTransaction",
+                    Base64.getEncoder().encodeToString(bytes),
+                    Map.of("encoding", "base64", "skipPreflight", true));
+          }
+          var view = new TransactionView();
+          assertEquals(TransactionRefusal.NONE, view.parseExact(bytes, 0, bytes.length));
+          String warning = node.awaitErr(line -> line.contains("wait longer than two slots"));
+          assertTrue(
+              warning.contains("fee payer " + Pubkey.of(bytes, view.accountOffset(0))), warning);
+          assertReadiness(Map.of("/rpc", 200));
+        });
+  }
+
+  private interface ProxyCheck {
+    void run(RpcClient client, VexorProcess node) throws Exception;
+  }
+
+  private void withProxy(ServerLimits leaderLimits, ProxyCheck check) throws Exception {
     try (PortLoops loops =
             PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
         TpuServer tpu =
@@ -110,7 +152,7 @@ final class RunRpcProxyTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 1,
                 leader,
-                ServerLimits.DEFAULT,
+                leaderLimits,
                 Stakes.NONE,
                 (transaction, _) -> onTransaction(transaction));
         GossipService entrypoint = startEntrypoint(tpu);
@@ -119,15 +161,11 @@ final class RunRpcProxyTest {
         StubRpc upstream = new StubRpc(leader.publicKey().toString());
         VexorProcess node = startNode(entrypoint, upstream)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
-      assertTpuClientIsInThePortRange(node);
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
       try (RpcClient client = new RpcClient(url, Duration.ofSeconds(10))) {
         node.await(() -> isHealthy(client));
         node.awaitErr(each -> each.contains("/metrics"));
-        assertPortsHaveTheirOwnVerdicts();
-        assertAnswersQueries(client);
-        assertSendsTransaction(client, node);
-        assertDrains(client, node);
+        check.run(client, node);
       }
     }
   }
