@@ -206,6 +206,11 @@ public final class BoundSocket implements AutoCloseable {
 
   /// Joins a multicast group on an interface. The port of `group` is ignored.
   void join(Endpoint group, int interfaceIndex) {
+    // By default, a wildcard socket also receives the groups that other sockets have joined
+    // (ip(7)). Linux before 4.20 lacks the IPv6 option.
+    int _ =
+        socket.trySet(
+            group.isIpv4() ? SocketOption.IP_MULTICAST_ALL : SocketOption.IPV6_MULTICAST_ALL, 0);
     try {
       socket.joinMulticast(group.high(), group.low(), interfaceIndex);
     } catch (KernelException e) {

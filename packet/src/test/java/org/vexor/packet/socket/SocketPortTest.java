@@ -60,6 +60,28 @@ final class SocketPortTest {
     }
   }
 
+  @Test
+  void aMemberDoesNotReceiveTheGroupOfAnotherPort() throws SocketException {
+    int loopback = multicastInterface(true);
+    try (PacketEngine engine = new BatchEngine(OPTIONS)) {
+      PacketPort member =
+          engine.open(
+              PortOptions.bind(Endpoint.parse("0.0.0.0:0")),
+              (_, datagram) -> receivedLengths.add(datagram.length()));
+      PacketPort other = engine.open(PortOptions.bind(Endpoint.parse("0.0.0.0:0")), (_, _) -> {});
+      int port = member.localEndpoint().port();
+      Endpoint group = Endpoint.parse("239.4.3.2:" + port);
+      Endpoint otherGroup = Endpoint.parse("239.4.3.3:" + port);
+      assertTrue(member.join(group, loopback));
+      assertTrue(other.join(otherGroup, loopback));
+      assertTrue(other.set(PortSetting.MULTICAST_INTERFACE, loopback));
+      send(other, 1, otherGroup);
+      send(other, 2, group);
+      pollUntilReceived(engine, 1);
+      assertEquals(List.of(2), receivedLengths);
+    }
+  }
+
   private static int multicastInterface(boolean ipv4) throws SocketException {
     if (ipv4) {
       return NetworkInterface.getByName("lo").getIndex();

@@ -185,7 +185,7 @@ final class MulticastMembership {
   }
 
   /// Passes a datagram to the handler. With a named interface the socket is bound to the wildcard
-  /// address, and also receives unicast and the traffic of groups that other sockets joined. Such
+  /// address, and also receives unicast and, until it has joined, other sockets' groups. Such
   /// datagrams are dropped, unless their destination address is unknown.
   private void onDatagram(PacketPort from, Datagram datagram) {
     boolean isDestinationUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
