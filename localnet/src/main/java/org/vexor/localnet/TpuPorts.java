@@ -7,18 +7,16 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
-import org.vexor.tpu.send.TransactionSender;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
 /// The TPU QUIC servers of all nodes, on one shared event loop.
 final class TpuPorts implements AutoCloseable {
-  /// The default limits, with version 1 transactions, and with higher limits per address because
-  /// all clients share the loopback address.
+  /// The default limits, with higher limits per address because all clients share the loopback
+  /// address.
   private static final ServerLimits LIMITS =
       ServerLimits.DEFAULT
-          .withTransactionBytes(TransactionSender.MAX_TRANSACTION_BYTES)
           .withConnectionsPerPeer(ServerLimits.DEFAULT.perIdentity(), 256)
           .withNewConnections(1_200, ServerLimits.DEFAULT.newPerSecond());
 

@@ -97,13 +97,13 @@ final class TpuServerTest {
   /// and the sender does not resend the transaction.
   @Test
   void aTransactionThatIsTooLargeEndsItsConnection() {
-    TpuServer server = server(ServerLimits.DEFAULT, true);
+    TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(1_232), true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest transfer = lab.transfer(lab.target(server));
     var oversizedRequest =
         new SendRequest(
             transfer.signature(),
-            new byte[ServerLimits.DEFAULT.transactionBytes() + 1],
+            new byte[1_233],
             SendRequest.NO_LIMIT,
             transfer.priority(),
             transfer.targets());
@@ -123,8 +123,8 @@ final class TpuServerTest {
   }
 
   @Test
-  void acceptsLargeTransactionsIfConfigured() {
-    TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(4_096), true);
+  void acceptsTheLargestTransactionByDefault() {
+    TpuServer server = server(ServerLimits.DEFAULT, true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest transfer = lab.transfer(lab.target(server));
     byte[] largeTransaction = new byte[4_096];

@@ -24,7 +24,6 @@ import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.crypto.Keypair;
-import org.vexor.tpu.send.TransactionSender;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -193,9 +192,8 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
           "--connections-per-minute must be at least 1; --connections-per-peer and --seconds must not be negative");
     }
     ServerLimits limits =
-        ServerLimits.DEFAULT
-            .withTransactionBytes(TransactionSender.MAX_TRANSACTION_BYTES)
-            .withNewConnections(connectionsPerMinute, ServerLimits.DEFAULT.newPerSecond());
+        ServerLimits.DEFAULT.withNewConnections(
+            connectionsPerMinute, ServerLimits.DEFAULT.newPerSecond());
     // 0 keeps the defaults. Any other value limits both staked identities and unstaked IP
     // addresses.
     return connectionsPerPeer == 0
