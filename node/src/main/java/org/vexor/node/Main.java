@@ -75,6 +75,7 @@ public final class Main {
     SoftHeapLimit.startIfEnabled();
     preferLibraryPath();
     // With the default of 16 KiB, a long RPC response changes threads four times as often.
+    // JDKs after 25 silently ignore a larger value.
     setIfAbsent("jdk.httpclient.bufsize", "65536");
     SystemTrust.install();
     Connector.install(new OutboundRouter(Environment.PROCESS));
