@@ -23,7 +23,7 @@ final class StoredBlocks {
   private static final long MAX_CHARGE_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// The rate limit for index lookups of slots that are not recent, each of which may read from
-  /// disk.
+  /// disk. Staked peers are exempt, so that the others cannot use it up for them.
   private static final int LOOKUPS_PER_SECOND = 1_000;
 
   /// This many of the newest slots count as recent. Their indexes are in memory or in the page
@@ -51,7 +51,7 @@ final class StoredBlocks {
   private long oldestRecentSlot;
   private long nextRefreshNs;
 
-  /// @param onShed runs when a block is not returned because of the time limit
+  /// @param onShed runs when a block is not returned because of a limit
   StoredBlocks(StoreContent content, LongSupplier clockNs, Runnable onShed) {
     this.content = content;
     this.clockNs = clockNs;
@@ -66,7 +66,7 @@ final class StoredBlocks {
   /// cached and reading it fails or would exceed a limit.
   Optional<StoredBlock> of(long slot, boolean isStaked) {
     try {
-      return lookUp(slot, isStaked ? stakedReadTime : unstakedReadTime);
+      return lookUp(slot, isStaked);
     } catch (IOException _) {
       // The protocol has no error response. The failure is not cached, so the peer's retry reads
       // again, and the ledger's status reports it through StoreContent.takeReadFailure().
@@ -74,7 +74,7 @@ final class StoredBlocks {
     }
   }
 
-  private Optional<StoredBlock> lookUp(long slot, TokenBucket readTime) throws IOException {
+  private Optional<StoredBlock> lookUp(long slot, boolean isStaked) throws IOException {
     long now = clockNs.getAsLong();
     long currentGeneration = content.generation();
     if (generation != currentGeneration) {
@@ -91,11 +91,12 @@ final class StoredBlocks {
               - RECENT_SLOTS;
     }
     Cached cached = cache.get(slot);
-    if ((cached != null && now - cached.checkedNs() < CACHE_TTL_NS)
-        || (slot < oldestRecentSlot && !lookups.tryAdd(1, LOOKUPS_PER_SECOND, now))) {
-      return Optional.ofNullable(cached).map(Cached::block);
+    if (cached != null && now - cached.checkedNs() < CACHE_TTL_NS) {
+      return Optional.of(cached.block());
     }
-    if (readTime.available(now) <= 0) {
+    TokenBucket readTime = isStaked ? stakedReadTime : unstakedReadTime;
+    if (readTime.available(now) <= 0
+        || (!isStaked && slot < oldestRecentSlot && !lookups.tryAdd(1, LOOKUPS_PER_SECOND, now))) {
       // A cached block is served unchecked, because the check may read from disk too.
       if (cached == null) {
         onShed.run();

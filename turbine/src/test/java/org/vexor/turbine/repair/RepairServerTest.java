@@ -161,6 +161,28 @@ final class RepairServerTest {
   }
 
   @Test
+  void onePeerCannotUseUpTheResponseRate() {
+    Keypair other = RepairNode.key(10);
+    answerPing(other);
+    answerPing(REQUESTER);
+    byte[] orphan = request(10, 113, new byte[0]);
+    // Eleven responses to each request would exceed 12 MB.
+    for (int batch = 0; batch < 100; batch++) {
+      for (int i = 0; i < 9; i++) {
+        port.send(
+            MemorySegment.ofArray(orphan), 0, orphan.length, node.server.port().localEndpoint());
+      }
+      var _ = send(orphan);
+    }
+
+    assertEquals(1, send(request(other, 8, 105, index(3))).size());
+    assertEquals(List.of(), send(orphan));
+    assertEquals(Map.of("10.0.0.2", node.server.shed()), node.server.topRejectedSources(3));
+    nowNs[0] += 1_000_000_000;
+    assertEquals(11, send(orphan).size());
+  }
+
+  @Test
   void servesShredHighestShredAndOrphanRequests() {
     answerPing(REQUESTER);
     assertArrayEquals(withNonce(data(105).get(3)), send(request(8, 105, index(3))).getFirst());
