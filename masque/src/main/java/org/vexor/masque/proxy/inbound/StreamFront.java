@@ -225,7 +225,8 @@ public final class StreamFront implements AutoCloseable {
 
     private void serve(Channel channel, PeerIdentity peer) {
       var address = (InetSocketAddress) channel.remoteAddress();
-      RequestHandler handler = handlerFactory.apply(new Client(() -> address, () -> peer));
+      RequestHandler handler =
+          handlerFactory.apply(new Client(() -> address, () -> peer, channel::close));
       if (HttpVersion.HTTP_2.alpn().equals(sslHandler.applicationProtocol())) {
         channel
             .pipeline()

@@ -1,13 +1,17 @@
 package org.vexor.masque.proxy.tunnel;
 
 import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.function.BiFunction;
 import org.apiguardian.api.API;
+import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.Wanted;
@@ -21,6 +25,9 @@ public final class Admission {
   private final Gatekeeper gatekeeper;
   private final AccessLog log;
   private final ProxyCounters counters = new ProxyCounters();
+
+  /// The connections on which every request was refused, oldest first. Some may have closed.
+  private final SequencedSet<Client> rejectedClients = new LinkedHashSet<>();
 
   public Admission(Gatekeeper gatekeeper, AccessLog log) {
     this.gatekeeper = gatekeeper;
@@ -36,10 +43,12 @@ public final class Admission {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
     return switch (gatekeeper.admitIp(head, address, client.identity().get())) {
-      case Gatekeeper.IpDecision.Refused(var refusal) -> refuse(stream, address, refusal);
-      case Gatekeeper.IpDecision.Admitted(var user, var permit) ->
-          new Session(this, stream, service.kind(), address, user, permit)
-              .start(session -> service.open(stream, head, session));
+      case Gatekeeper.IpDecision.Refused(var refusal) -> refuse(stream, client, refusal);
+      case Gatekeeper.IpDecision.Admitted(var user, var permit) -> {
+        client.hasAuthenticated().set(true);
+        yield new Session(this, stream, service.kind(), address, user, permit)
+            .start(session -> service.open(stream, head, session));
+      }
     };
   }
 
@@ -55,20 +64,17 @@ public final class Admission {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
     return switch (gatekeeper.admit(head, address, client.identity().get())) {
-      case Gatekeeper.Decision.Refused(var refusal) -> refuse(stream, address, refusal);
-      case Gatekeeper.Decision.Admitted(var request) ->
-          new Session(
-                  this,
-                  stream,
-                  TunnelKind.of(request.protocol()),
-                  address,
-                  request.client(),
-                  request.permit())
-              .start(session -> openTunnel.apply(request, session));
+      case Gatekeeper.Decision.Refused(var refusal) -> refuse(stream, client, refusal);
+      case Gatekeeper.Decision.Admitted(var request) -> {
+        client.hasAuthenticated().set(true);
+        TunnelKind kind = TunnelKind.of(request.protocol());
+        yield new Session(this, stream, kind, address, request.client(), request.permit())
+            .start(session -> openTunnel.apply(request, session));
+      }
     };
   }
 
-  private StreamListener refuse(ServerStream stream, InetSocketAddress client, Refusal refusal) {
+  private StreamListener refuse(ServerStream stream, Client client, Refusal refusal) {
     counters.addRefused(refusal.reason());
     stream.refuseDatagrams();
     stream.respond(refusal.response(gatekeeper.proxy()), true);
@@ -76,7 +82,7 @@ public final class Admission {
         new TunnelRecord(
             stream.version(),
             "",
-            client,
+            client.address().get(),
             "",
             Optional.empty(),
             refusal.reason().status(),
@@ -84,7 +90,25 @@ public final class Admission {
             0,
             0,
             0));
+    // An HTTP/1.1 connection closes after a refusal.
+    if (!client.hasAuthenticated().get() && stream.version() != HttpVersion.HTTP_1_1) {
+      evictOldestRejected(client);
+    }
     return Unheard.STREAM;
+  }
+
+  /// Keeps rejected connections to a quarter of the connection limits, so that a client that leaks
+  /// them cannot lock out the others behind the same NAT or load balancer.
+  private synchronized void evictOldestRejected(Client newest) {
+    ProxyLimits limits = gatekeeper.settings().limits();
+    int maxConnections = Math.min(limits.connections(), limits.connectionsPerAddress());
+    rejectedClients.addLast(newest);
+    if (rejectedClients.size() > Math.ceilDiv(maxConnections, 4)) {
+      Client oldest = rejectedClients.removeFirst();
+      if (!oldest.hasAuthenticated().get()) {
+        oldest.close().run();
+      }
+    }
   }
 
   Gatekeeper gatekeeper() {
