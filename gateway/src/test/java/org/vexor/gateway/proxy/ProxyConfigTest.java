@@ -61,6 +61,7 @@ final class ProxyConfigTest {
     assertEquals(2, config.cores());
     assertEquals(Duration.ofMillis(1_500), config.drain());
     assertEquals(7, config.limits().tunnels());
+    assertEquals(6, config.limits().tunnelsPerClient());
     assertEquals(Duration.ofMinutes(2), config.limits().idleTimeout());
     assertEquals(ProxyLimits.DEFAULT.connections(), config.limits().connections());
   }

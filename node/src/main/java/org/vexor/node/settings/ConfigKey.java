@@ -79,7 +79,9 @@ public record ConfigKey(String name, String sample, String description) {
           List.of(
               new ConfigKey("tunnels", "10000", "Maximum number of open tunnels"),
               new ConfigKey(
-                  "tunnels_per_client", "10000", "Maximum number of open tunnels per client"),
+                  "tunnels_per_client",
+                  "7500",
+                  "Maximum number of open tunnels per client; by default three quarters of `tunnels`"),
               new ConfigKey(
                   "streams_per_connection",
                   "1000",

@@ -41,6 +41,11 @@ final class AddressAllocator {
     return lease.address;
   }
 
+  synchronized int portCount(String client) {
+    Lease lease = leases.get(client);
+    return lease == null ? 0 : lease.portCount;
+  }
+
   private long clientCount(BindAddress address) {
     return leases.values().stream().filter(lease -> lease.address.equals(address)).count();
   }

@@ -10,4 +10,11 @@ public interface HostResolver {
   /// Resolves a name to IPv4 and IPv6 addresses. The stage never fails, and may complete on any
   /// thread.
   CompletionStage<Resolution> resolve(String host);
+
+  /// Resolves a name for one of several clients that share this resolver.
+  ///
+  /// @param client a key that is equal for all lookups of one client
+  default CompletionStage<Resolution> resolve(String host, Object client) {
+    return resolve(host);
+  }
 }

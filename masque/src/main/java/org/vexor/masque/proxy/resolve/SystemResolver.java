@@ -3,13 +3,16 @@ package org.vexor.masque.proxy.resolve;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.vexor.linux.internal.LibcMessages;
+import org.vexor.masque.proxy.limit.TunnelLedger;
 
 /// Resolves host names with the operating system's resolver, including its hosts file and cache.
 /// Each lookup runs on its own virtual thread.
@@ -28,22 +31,36 @@ public final class SystemResolver implements HostResolver {
   private static final List<String> NO_ADDRESS_MESSAGES =
       List.of("No address associated with hostname", "Address family for hostname not supported");
 
-  private final Semaphore permits;
+  /// The client of each lookup in progress.
+  private final List<Object> clients = new ArrayList<>();
+
+  private final int maxConcurrent;
+  private final Function<String, Resolution> lookup;
   private final Duration timeout;
 
   /// Creates a resolver.
   ///
   /// @param timeout the timeout of a lookup
-  /// @param maxConcurrent the maximum number of concurrent lookups; further lookups yield
-  ///   [Resolution.Busy]
+  /// @param maxConcurrent the maximum number of concurrent lookups, of which one client may have
+  ///   three quarters; further lookups yield [Resolution.Busy]
   public SystemResolver(Duration timeout, int maxConcurrent) {
+    this(timeout, maxConcurrent, SystemResolver::lookUp);
+  }
+
+  SystemResolver(Duration timeout, int maxConcurrent, Function<String, Resolution> lookup) {
     this.timeout = timeout;
-    this.permits = new Semaphore(maxConcurrent);
+    this.maxConcurrent = maxConcurrent;
+    this.lookup = lookup;
   }
 
   @Override
   public CompletionStage<Resolution> resolve(String host) {
-    if (!permits.tryAcquire()) {
+    return resolve(host, new Object());
+  }
+
+  @Override
+  public CompletionStage<Resolution> resolve(String host, Object client) {
+    if (!tryAcquire(client)) {
       return CompletableFuture.completedFuture(new Resolution.Busy());
     }
     var result = new CompletableFuture<Resolution>();
@@ -54,13 +71,23 @@ public final class SystemResolver implements HostResolver {
             .start(
                 () -> {
                   try {
-                    boolean _ = result.complete(lookUp(host));
+                    boolean _ = result.complete(lookup.apply(host));
                   } finally {
-                    permits.release();
+                    release(client);
                   }
                 });
     return result.completeOnTimeout(
         new Resolution.TimedOut(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private synchronized boolean tryAcquire(Object client) {
+    return clients.size() < maxConcurrent
+        && Collections.frequency(clients, client) < TunnelLedger.clientShare(maxConcurrent)
+        && clients.add(client);
+  }
+
+  private synchronized void release(Object client) {
+    clients.remove(client);
   }
 
   private static Resolution lookUp(String host) {

@@ -234,7 +234,7 @@ final class AddressPolicyTest {
     nowNs.set(200_000_000);
     TargetFinder.Found found =
         new TargetFinder(_ -> new CompletableFuture<>(), _ -> false)
-            .find(UdpTarget.of("9.9.9.8:53"), new AddressPolicy(List.of(), List.of(), own))
+            .find(UdpTarget.of("9.9.9.8:53"), new AddressPolicy(List.of(), List.of(), own), "")
             .toCompletableFuture()
             .join();
     assertEquals(RefusalReason.NO_SOCKET, ((TargetFinder.Found.Refused) found).refusal().reason());
