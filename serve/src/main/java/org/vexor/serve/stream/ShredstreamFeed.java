@@ -88,6 +88,11 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   }
 
   @Override
+  public boolean isLowPriority(Call call) {
+    return call.outbox.permit().isLowPriority();
+  }
+
+  @Override
   public void deliver(List<Call> recipients, StreamEvent event) {
     if (event instanceof StreamEvent.Batch batch) {
       var message =

@@ -146,11 +146,11 @@ final class OverloadTest {
     try (var rig = startRig(true);
         var secondClient = new GrpcClient(rig.address())) {
       var finalStatus =
-          startStalledCall(rig, requestWithLargeUpdates(2_000), resume, new AtomicInteger());
+          startStalledCall(rig, requestWithLargeUpdates(250), resume, new AtomicInteger());
       var smallCall = rig.call(secondClient, GeyserGrpc.getSubscribeMethod(), all().build());
-      rig.receiveAndFinalize(TestBlock.large(10, 1, 700));
+      rig.receiveAndFinalize(TestBlock.large(10, 1, 7_000));
       var updates = smallCall.until(status(10, SlotStatus.SLOT_FINALIZED));
-      assertEquals(700, updates.stream().filter(SubscribeUpdate::hasTransaction).count());
+      assertEquals(7_000, updates.stream().filter(SubscribeUpdate::hasTransaction).count());
       assertEquals(1, rig.metric("disconnects_memory"));
       resume.complete(null);
       assertEquals(Status.Code.RESOURCE_EXHAUSTED, finalStatus.join().getCode());

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,7 +29,15 @@ import org.vexor.runtime.status.ComponentStatus;
 
 /// Authenticates stream clients by token, and limits the number of their subscriptions, of their
 /// filters, and of the accounts that the filters list. Thread-safe.
+///
+/// A subscription's *overlap* is the number of filters beyond the first that one transaction is
+/// tested against. It is summed per [Permit#owner].
 public final class AccessControl {
+  private static final int MAX_OVERLAP = 256;
+
+  /// An owner whose subscriptions and overlap together exceed this number has low priority.
+  private static final int MAX_PRIORITY_LOAD = 8;
+
   /// An authenticated client. Clients with the same name count together against their limits.
   ///
   /// @param name the token's name in the token file; empty without authentication
@@ -61,6 +70,10 @@ public final class AccessControl {
     void report(Metrics metrics, int subscribers) {
       metrics.gauge("subscribers", "Open subscriptions", subscribers);
       metrics.gauge("filter_accounts", "Accounts in filters", accountCount);
+      metrics.gauge(
+          "low_priority_subscribers",
+          "Subscriptions that are served last, because their client has many",
+          permits.stream().filter(Permit::isLowPriority).count());
       metrics.gauge("lag_slots", "Slots by which the slowest subscriber lags", maxLagSlots());
       metrics.gauge(
           "queued_bytes",
@@ -153,6 +166,7 @@ public final class AccessControl {
     var permit = new Permit(client, usage, protocol, address);
     totalUsage.permits.add(permit);
     usage.permits.add(permit);
+    permit.updatePriority();
     return permit;
   }
 
@@ -261,6 +275,8 @@ public final class AccessControl {
     private final long startNs = System.nanoTime();
     private int accountCount;
     private int heldFilters;
+    private int overlap;
+    private volatile boolean isLowPriority;
     private volatile long lagSlots;
     private volatile long queuedBytes;
 
@@ -269,6 +285,43 @@ public final class AccessControl {
       this.usage = usage;
       this.protocol = protocol;
       this.address = address;
+    }
+
+    /// Identifies the client: by the token's name, or else by the connection. An IP address would
+    /// not do, since a load balancer has only one.
+    public Object owner() {
+      return tokenFile.isPresent() ? usage : Objects.requireNonNullElse(address, this);
+    }
+
+    private List<Permit> ownerPermits() {
+      return usage.permits.stream().filter(permit -> permit.owner().equals(owner())).toList();
+    }
+
+    private void updatePriority() {
+      List<Permit> permits = ownerPermits();
+      int load = permits.stream().mapToInt(permit -> 1 + permit.overlap).sum();
+      permits.forEach(permit -> permit.isLowPriority = load > MAX_PRIORITY_LOAD);
+    }
+
+    /// Whether the subscription is served after those of clients that cost less.
+    public boolean isLowPriority() {
+      return isLowPriority;
+    }
+
+    private void checkOverlap(int newOverlap) {
+      int total =
+          ownerPermits().stream().mapToInt(each -> each.overlap).sum() - overlap + newOverlap;
+      if (total > MAX_OVERLAP) {
+        countRefusal();
+        throw (newOverlap > MAX_OVERLAP ? Status.INVALID_ARGUMENT : Status.RESOURCE_EXHAUSTED)
+            .withDescription(
+                ("too many overlapping filters: %d in this request and %d in the client's other"
+                        + " subscriptions, and the limit is %d; account_include matches any of its"
+                        + " accounts, so move an account that must also be present, such as a program,"
+                        + " to account_required, or merge the filters into one")
+                    .formatted(newOverlap, total - newOverlap, MAX_OVERLAP))
+            .asRuntimeException();
+      }
     }
 
     private Subscriber snapshot() {
@@ -281,14 +334,12 @@ public final class AccessControl {
           queuedBytes);
     }
 
-    /// Replaces the filter and account counts of the subscription's previous request with those of
-    /// a new request.
+    /// Replaces the counts of the subscription's previous request with those of a new request.
     ///
     /// @throws StatusRuntimeException with `INVALID_ARGUMENT`, which clients do not retry, if the
-    ///   request alone exceeds a limit; with `RESOURCE_EXHAUSTED` if it exceeds the account limit
-    ///   together with the other subscriptions; or with `CANCELLED` if this permit has been
-    ///   released
-    public void updateUsage(int filterCount, int newAccountCount) {
+    ///   request alone exceeds a limit; with `RESOURCE_EXHAUSTED` if it exceeds a limit together
+    ///   with the other subscriptions; or with `CANCELLED` if this permit has been released
+    public void updateUsage(int filterCount, int newAccountCount, int newOverlap) {
       synchronized (AccessControl.this) {
         if (!usage.permits.contains(this)) {
           throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
@@ -298,6 +349,7 @@ public final class AccessControl {
         checkLimit("filters", filterCount, filterCount, client, StreamLimits::filters, invalid);
         checkLimit(
             "accounts", newAccountCount, newAccountCount, client, StreamLimits::accounts, invalid);
+        checkOverlap(newOverlap);
         checkLimit(
             "accounts",
             totalUsage.accountCount + addedAccounts,
@@ -313,6 +365,8 @@ public final class AccessControl {
         totalUsage.accountCount += addedAccounts;
         usage.accountCount += addedAccounts;
         accountCount = newAccountCount;
+        overlap = newOverlap;
+        updatePriority();
       }
     }
 
@@ -344,6 +398,7 @@ public final class AccessControl {
           totalUsage.filterCount -= heldFilters;
           totalUsage.accountCount -= accountCount;
           usage.accountCount -= accountCount;
+          updatePriority();
         }
       }
     }

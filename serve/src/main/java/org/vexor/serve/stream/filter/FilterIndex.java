@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,11 @@ import org.vexor.solana.transaction.TransactionView;
 /// of the key, and so takes 24 bytes, a quarter of what a map entry and its key would take.
 public final class FilterIndex<T> {
   private static final int BUCKET_BITS = 20;
+
+  /// The number of shared keys, such as programs and mints, that one transaction is assumed to
+  /// have.
+  private static final int SHARED_KEYS_PER_TRANSACTION = 8;
+
   private static final VarHandle LITTLE_ENDIAN_INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -55,8 +62,12 @@ public final class FilterIndex<T> {
 
   /// Adds the values whose filters can be indexed, and ignores the others.
   ///
+  /// @param checkCost is called before anything is added, and may throw. Its argument is the number
+  ///   of filters that a transaction with the most shared keys is tested against, including those
+  ///   that cannot be indexed. Filters that share no key count as one.
   /// @return a task that removes the added values from the index
-  public Runnable add(List<T> values, Function<T, TransactionFilter> filterOf) {
+  public Runnable add(
+      List<T> values, Function<T, TransactionFilter> filterOf, IntConsumer checkCost) {
     List<T> indexed = values.stream().filter(value -> filterOf.apply(value).isIndexable()).toList();
     // Count how many filters list each account. Only filters with required accounts are counted,
     // because only they have a choice of keys.
@@ -68,18 +79,32 @@ public final class FilterIndex<T> {
             .forEach(hash -> filterCountByHash.merge(hash, 1, Integer::sum));
       }
     }
-    IntStream.Builder touchedBuckets = IntStream.builder();
-    for (T value : indexed) {
-      indexHashes(filterOf.apply(value), filterCountByHash)
-          .forEach(
-              hash -> {
-                link(hash, value);
-                touchedBuckets.add(bucket(hash));
-              });
-    }
-    int[] usedBuckets = touchedBuckets.build().sorted().distinct().toArray();
+    Function<T, IntStream> hashesOf =
+        value -> indexHashes(filterOf.apply(value), filterCountByHash);
+    int[] sortedHashes = indexed.stream().flatMapToInt(hashesOf).sorted().toArray();
+    checkCost.accept(
+        values.size() - indexed.size() + Math.min(indexed.size(), 1 + overlap(sortedHashes)));
+    indexed.forEach(value -> hashesOf.apply(value).forEach(hash -> link(hash, value)));
+    int[] usedBuckets =
+        IntStream.of(sortedHashes).map(FilterIndex::bucket).sorted().distinct().toArray();
     Set<T> addedValues = new HashSet<>(indexed);
     return () -> IntStream.of(usedBuckets).forEach(bucket -> unlink(bucket, addedValues));
+  }
+
+  /// Counts the repetitions of the [#SHARED_KEYS_PER_TRANSACTION] most frequent hashes.
+  private static int overlap(int[] sortedHashes) {
+    int[] largest = new int[SHARED_KEYS_PER_TRANSACTION];
+    int repetitions = 0;
+    for (int i = 1; i <= sortedHashes.length; i++) {
+      if (i < sortedHashes.length && sortedHashes[i] == sortedHashes[i - 1]) {
+        repetitions++;
+      } else if (repetitions > 0) {
+        largest[0] = Math.max(largest[0], repetitions);
+        Arrays.sort(largest);
+        repetitions = 0;
+      }
+    }
+    return IntStream.of(largest).sum();
   }
 
   /// Returns the hashes of the keys under which a filter is indexed: its signature, one of its

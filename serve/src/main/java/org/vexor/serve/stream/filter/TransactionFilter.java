@@ -59,6 +59,12 @@ public final class TransactionFilter {
     return exclude.size() > 0;
   }
 
+  /// Whether a transaction can match only because of an account that it loads from a lookup table.
+  /// A vote has no lookup tables, and the index finds a signature without them.
+  public boolean mayMatchLoadedAccount() {
+    return isIndexable() && signature.isEmpty() && !vote.orElse(false);
+  }
+
   public boolean matches(TransactionView transaction, TransactionAccounts accounts) {
     return required.isSubsetOf(accounts)
         && (include.size() == 0 || include.intersects(accounts))

@@ -3,6 +3,7 @@ package org.vexor.serve.stream.geyser;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -28,6 +29,13 @@ import org.vexor.solana.transaction.TransactionView;
 /// yet. Updates that must follow a deferred transaction are held until that transaction has been
 /// sent. Transactions are identified by the sequence numbers that the [TransactionRouter] assigns.
 class Subscriber {
+  /// The cost of a block filter that lists accounts, in transaction filters. It copies the
+  /// transactions into an update of its own.
+  private static final int BLOCK_FILTER_COST = 8;
+
+  /// The maximum size of [#testedIfUndecidable].
+  private static final int MAX_TESTED_IF_UNDECIDABLE = 32;
+
   /// A named transaction or block filter, together with the subscriber and the request that it
   /// belongs to.
   static final class Route {
@@ -44,6 +52,9 @@ class Subscriber {
     /// The sequence number of the last transaction that was tested against this filter. It prevents
     /// a transaction from being tested twice.
     long lastTestedSequence;
+
+    /// Whether the name is one of the subscriber's [Subscriber#assumedNames].
+    boolean isAssumed;
 
     Route(
         Subscriber subscriber,
@@ -94,15 +105,19 @@ class Subscriber {
   /// transaction.
   List<Route> unindexed = List.of();
 
-  /// All current transaction filters.
-  List<Route> transactionRoutes = List.of();
+  /// The indexed transaction filters that are tested against a transaction with unknown accounts.
+  List<Route> testedIfUndecidable = List.of();
+
+  /// The serialized names of the further filters that an unknown account could satisfy, if any.
+  /// They are assumed to match, since testing thousands would delay all subscribers.
+  Encoded.@Nullable Body assumedNames;
 
   /// The current block filters.
   List<Route> blockRoutes = List.of();
 
   final OpenBlocks openBlocks;
 
-  /// The complete block whose `block` updates wait for lookup tables, if any.
+  /// The complete block whose `block` updates wait for memory or lookup tables, if any.
   WholeBlocks.@Nullable Job awaitedBlock;
 
   /// The number of current transaction filters that list at least one account.
@@ -154,7 +169,6 @@ class Subscriber {
   ///
   /// @return the task that switches to the new filters on the stream thread
   final Runnable prepareFilters(Filters newFilters) {
-    permit.updateUsage(newFilters.filterCount(), newFilters.accountCount());
     List<Route> routes = new ArrayList<>();
     newFilters.transactions.forEach(
         (name, filter) -> routes.add(new Route(this, newFilters, name, filter, null)));
@@ -162,10 +176,28 @@ class Subscriber {
     newFilters.blocks.forEach(
         (name, filter) ->
             newBlockRoutes.add(new Route(this, newFilters, name, filter.transactions(), filter)));
+    long blockCost =
+        BLOCK_FILTER_COST
+            * newBlockRoutes.stream().filter(route -> route.filter.isIndexable()).count();
     indexRemovals.add(
         index.add(
             Stream.concat(routes.stream(), newBlockRoutes.stream()).toList(),
-            route -> route.filter));
+            route -> route.filter,
+            cost ->
+                permit.updateUsage(
+                    newFilters.filterCount(),
+                    newFilters.accountCount(),
+                    Math.max(0, cost + (int) blockCost - 1))));
+    // Filters with exclusions come first, since a test can rule out only those.
+    List<Route> undecided =
+        routes.stream()
+            .filter(route -> route.filter.mayMatchLoadedAccount())
+            .sorted(Comparator.comparing(route -> !route.filter.hasExclusions()))
+            .toList();
+    List<Route> assumed = undecided.stream().skip(MAX_TESTED_IF_UNDECIDABLE).toList();
+    assumed.forEach(route -> route.isAssumed = true);
+    Encoded.Body newAssumedNames =
+        assumed.isEmpty() ? null : new Encoded.Body(TransactionRouter.names(assumed));
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexable()).toList();
     long newAccountFilterCount =
@@ -173,7 +205,8 @@ class Subscriber {
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;
-      transactionRoutes = routes;
+      testedIfUndecidable = undecided.subList(0, undecided.size() - assumed.size());
+      assumedNames = newAssumedNames;
       blockRoutes = newBlockRoutes;
       if (blockRoutes.isEmpty()) {
         openBlocks.clear();

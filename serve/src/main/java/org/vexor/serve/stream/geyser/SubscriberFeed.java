@@ -133,6 +133,11 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   }
 
   @Override
+  public final boolean isLowPriority(Subscriber subscriber) {
+    return subscriber.outbox.permit().isLowPriority();
+  }
+
+  @Override
   public final boolean needsTables(Subscriber subscriber) {
     return router.needsTables(subscriber);
   }

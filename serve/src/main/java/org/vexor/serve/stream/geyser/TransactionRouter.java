@@ -193,7 +193,11 @@ final class TransactionRouter {
     unindexedRoutes.forEach(testRoute);
     index.candidates(view, accounts, testRoute);
     for (int i = 0; isUndecidable && i < recipients.size(); i++) {
-      recipients.get(i).transactionRoutes.forEach(testRoute);
+      Subscriber subscriber = recipients.get(i);
+      subscriber.testedIfUndecidable.forEach(testRoute);
+      if (subscriber.assumedNames != null && subscriber.matches.isEmpty()) {
+        matchedSubscribers.add(subscriber);
+      }
     }
   }
 
@@ -201,6 +205,7 @@ final class TransactionRouter {
     Subscriber subscriber = route.subscriber;
     if (subscriber.isRecipient
         && route.block == null
+        && !(isUndecidable && route.isAssumed)
         && subscriber.filters == route.requestFilters
         && route.lastTestedSequence != sequence) {
       route.lastTestedSequence = sequence;
@@ -220,15 +225,19 @@ final class TransactionRouter {
     var body = new Encoded.Body(format.write(position, transactionIndex, view, accounts));
     for (int i = 0; i < matchedSubscribers.size(); i++) {
       Subscriber subscriber = matchedSubscribers.get(i);
-      if (!subscriber.matches.isEmpty()) {
+      if (isUndecidable && subscriber.assumedNames != null) {
+        // Protobuf fields may come in any order, so the long list of names is the shared part.
+        byte[] head = new Encoded(names(subscriber.matches), body).toByteArray();
+        subscriber.outbox.add(new Encoded(head, subscriber.assumedNames));
+      } else if (!subscriber.matches.isEmpty()) {
         subscriber.outbox.add(new Encoded(names(subscriber.matches), body));
-        subscriber.matches.clear();
       }
+      subscriber.matches.clear();
     }
     matchedSubscribers.clear();
   }
 
-  private static byte[] names(List<Subscriber.Route> routes) {
+  static byte[] names(List<Subscriber.Route> routes) {
     if (routes.size() == 1) {
       return routes.getFirst().name;
     }

@@ -75,6 +75,10 @@ public final class Outbox {
     this.shared = shared;
   }
 
+  public AccessControl.Permit permit() {
+    return permit;
+  }
+
   /// Sets the callback that runs, on any thread, when the queue has room again after [#hasRoom]
   /// returned false.
   public void onRoom(Runnable callback) {

@@ -21,7 +21,8 @@ import org.vexor.turbine.store.ChainEntry;
 /// delivers at most one batch; see also [#deliverBeforeEviction]. If a batch cannot be read back,
 /// the consumer receives a gap in its place.
 ///
-/// Replays have separate turns, which are paced so that live consumers come first.
+/// Replays have separate turns, which are paced so that live consumers come first. Consumers of
+/// [low priority][Output#isLowPriority] receive a new event last, and get only the spare turns.
 public final class Feed<S> {
   /// The interval between two calls of [History#tick], in milliseconds. Timeouts are counted in
   /// these ticks.
@@ -116,6 +117,7 @@ public final class Feed<S> {
   private Position<S> add(S consumer, long firstSlot, boolean isNamed) {
     stop(consumer);
     var position = new Position<>(consumer, history, firstSlot, isNamed);
+    position.isLowPriority = output.isLowPriority(consumer);
     positions.put(consumer, position);
     return position;
   }
@@ -162,13 +164,16 @@ public final class Feed<S> {
     return position != null && position.backlog.isEmpty() && lagSlots(consumer) == 0;
   }
 
-  /// Delivers the event that was just appended to the log to the consumers that are up to date and
-  /// have room for it.
-  void onAppended(StreamEvent event) {
+  /// Delivers the event that was just appended to the log to the consumers of this priority that
+  /// are up to date and have room for it. Call it for the normal priority first.
+  void onAppended(StreamEvent event, boolean isLowPriority) {
     boolean isOrdered = output.isOrdered();
     boolean shouldPrefetch = false;
     boolean shouldPrefetchFinalized = false;
     for (Position<S> position : positions.values()) {
+      if (position.isLowPriority != isLowPriority) {
+        continue;
+      }
       position.onAppended(event);
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
@@ -194,18 +199,22 @@ public final class Feed<S> {
       boolean _ =
           shouldPrefetchFinalized && history.requestTables(batch.slot(), batch.bytes(), true);
     }
-    replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
+    if (isLowPriority) {
+      replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
+    }
   }
 
-  /// Delivers a piece of an incomplete batch to the consumers that are up to date and have room for
-  /// it. The others receive its entries with the batch.
-  void offerPiece(StreamEvent.Batch piece) {
+  /// Delivers a piece of an incomplete batch to the consumers of this priority that are up to date
+  /// and have room for it. The others receive its entries with the batch.
+  void offerPiece(StreamEvent.Batch piece, boolean isLowPriority) {
     if (!output.takesPieces()) {
       return;
     }
     List<S> consumers = new ArrayList<>();
     for (Position<S> position : positions.values()) {
-      if (output.hasRoom(position.consumer) && position.take(piece, log)) {
+      if (position.isLowPriority == isLowPriority
+          && output.hasRoom(position.consumer)
+          && position.take(piece, log)) {
         consumers.add(position.consumer);
       }
     }
@@ -250,7 +259,10 @@ public final class Feed<S> {
   /// deliverable.
   private boolean deliverTurn(Predicate<Position<S>> isServed) {
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
-      StreamEvent delivered = deliverNext(isServed);
+      StreamEvent delivered = deliverNext(isServed.and(position -> !position.isLowPriority));
+      if (delivered == null) {
+        delivered = deliverNext(isServed.and(position -> position.isLowPriority));
+      }
       if (delivered == null || delivered instanceof StreamEvent.Batch) {
         return delivered != null;
       }
@@ -411,6 +423,7 @@ public final class Feed<S> {
       if (position.reads != null) {
         position.reads.refresh(position.awaitsLedger);
       }
+      position.isLowPriority = output.isLowPriority(position.consumer);
       position.classify(lagSlots(position.consumer), log);
       position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
       Optional<String> startFailure = history.startFailure(position.startCheck);

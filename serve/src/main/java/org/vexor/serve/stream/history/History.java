@@ -111,9 +111,8 @@ public final class History {
     for (Consumer<StreamEvent> listener : listeners) {
       listener.accept(event);
     }
-    for (Feed<?> feed : feeds) {
-      feed.onAppended(event);
-    }
+    feeds.forEach(feed -> feed.onAppended(event, /* isLowPriority= */ false));
+    feeds.forEach(feed -> feed.onAppended(event, /* isLowPriority= */ true));
     if (stored.isEmpty() && log.isHalfFull()) {
       feeds.forEach(Feed::deliverBeforeEviction);
     }
@@ -123,9 +122,8 @@ public final class History {
   /// misses one receives its entries with the batch.
   private void offerPiece(StreamEvent.Batch piece) {
     if (settledSlots.isEmpty() || settledSlots.get().admit(piece)) {
-      for (Feed<?> feed : feeds) {
-        feed.offerPiece(piece);
-      }
+      feeds.forEach(feed -> feed.offerPiece(piece, /* isLowPriority= */ false));
+      feeds.forEach(feed -> feed.offerPiece(piece, /* isLowPriority= */ true));
     }
   }
 

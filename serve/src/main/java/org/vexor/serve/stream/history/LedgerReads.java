@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
@@ -23,7 +24,8 @@ import org.vexor.turbine.store.ChainEntry;
 /// blocks that they hold. Consumers that need the same data share one read.
 ///
 /// A consumer holds at most one block. While the blocks fill the memory limit, further block reads
-/// wait in a FIFO queue, and [#isShortOfMemory] tells idle consumers to release theirs.
+/// wait in a queue, those of low priority last, and [#isShortOfMemory] tells idle consumers to
+/// release theirs.
 final class LedgerReads {
   /// The executors on which reads run.
   ///
@@ -88,6 +90,7 @@ final class LedgerReads {
     final Query<T> query;
     final CompletableFuture<T> result = new CompletableFuture<>();
     int holders;
+    boolean isLowPriority = true;
     boolean hasBlock;
     long bytes;
 
@@ -133,6 +136,11 @@ final class LedgerReads {
   /// `UncheckedIOException` if the ledger is unreadable.
   final class Holder {
     private final Map<Query<?>, Read<?>> reads = new HashMap<>();
+    private final BooleanSupplier isLowPriority;
+
+    Holder(BooleanSupplier isLowPriority) {
+      this.isLowPriority = isLowPriority;
+    }
 
     /// See [ChainReader#entry].
     CompletableFuture<Optional<ChainEntry>> entry(long slot) {
@@ -172,6 +180,7 @@ final class LedgerReads {
         shared.put(query, read);
       }
       read.holders++;
+      read.isLowPriority &= isLowPriority.getAsBoolean();
       boolean isBlock = query instanceof BlockQuery || query instanceof HeldBlock;
       releaseIf(other -> other.query.equals(query) || (isBlock && mayHaveBlock(other)));
       reads.put(query, read);
@@ -237,7 +246,9 @@ final class LedgerReads {
 
   private void startQueued() {
     while (!queue.isEmpty() && running < MAX_RUNNING && makeRoom()) {
-      Read<?> read = queue.remove();
+      Read<?> read =
+          queue.stream().filter(each -> !each.isLowPriority).findFirst().orElse(queue.element());
+      queue.remove(read);
       if (read.holders == 0) {
         drop(read);
       } else {

@@ -20,6 +20,11 @@ public interface Output<S> {
   /// [Feed#wake] when the consumer has room again.
   boolean hasRoom(S consumer);
 
+  /// Whether the consumer is served after the others, because its client costs much more.
+  default boolean isLowPriority(S consumer) {
+    return false;
+  }
+
   /// Whether the consumer depends on address lookup tables. If so, they are prefetched while it is
   /// behind, and a replayed block waits for them.
   default boolean needsTables(S consumer) {

@@ -27,7 +27,8 @@ final class Position<S> {
   /// A consumer up to this far behind is live, since finality can advance by several slots at once.
   private static final int MAX_LIVE_LAG_SLOTS = 8;
 
-  /// A replay is paced only while it runs at least this many times as fast as the cluster.
+  /// A replay of normal priority is paced only while it runs at least this many times as fast as
+  /// the cluster.
   private static final int MIN_REPLAY_SPEED = 2;
 
   /// The number of batches by which a replay may fall short of that speed: about half a second.
@@ -67,6 +68,9 @@ final class Position<S> {
   /// Whether the consumer is far behind and reads from the ledger, as of the last timer tick.
   boolean isReplay;
 
+  /// See [Output#isLowPriority]; as of the last timer tick.
+  boolean isLowPriority;
+
   private int owedBatches;
 
   /// Whether the consumer is waiting for the ledger to store a block.
@@ -81,7 +85,11 @@ final class Position<S> {
 
   /// Creates a position; see [Coverage] for `firstSlot` and `isNamed`.
   Position(S consumer, History history, long firstSlot, boolean isNamed) {
-    reads = history.stored().map(stored -> stored.consumerReads.new Holder()).orElse(null);
+    reads =
+        history
+            .stored()
+            .map(stored -> stored.consumerReads.new Holder(() -> isLowPriority))
+            .orElse(null);
     this.consumer = consumer;
     coverage = new Coverage(history.live(), firstSlot, isNamed);
     startCheck = new FutureSlotCheck(isNamed ? firstSlot : -1);
@@ -106,7 +114,7 @@ final class Position<S> {
 
   /// Whether the consumer's next event waits for a paced turn.
   boolean isPaced() {
-    return isReplay && owedBatches < MAX_OWED_BATCHES;
+    return isReplay && (isLowPriority || owedBatches < MAX_OWED_BATCHES);
   }
 
   /// Updates `isReplay`.

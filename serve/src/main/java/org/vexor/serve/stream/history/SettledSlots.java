@@ -43,7 +43,7 @@ final class SettledSlots {
   SettledSlots(LiveBlocks live, StoredBlocks stored) {
     this.live = live;
     this.stored = stored;
-    reads = stored.consumerReads.new Holder();
+    reads = stored.consumerReads.new Holder(/* isLowPriority= */ () -> false);
     lastSlot = stored.ledger().finality().last().map(ChainEntry::lastSlot).orElse(-1L);
   }
 

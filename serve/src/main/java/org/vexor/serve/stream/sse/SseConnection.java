@@ -154,6 +154,11 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     return inFlight.get() < MAX_IN_FLIGHT && channel.isWritable();
   }
 
+  /// See [AccessControl.Permit#isLowPriority]. Thread-safe.
+  boolean isLowPriority() {
+    return Objects.requireNonNull(permit).isLowPriority();
+  }
+
   /// Counts an event as in flight until [#onEventWritten] is called. Thread-safe.
   void onEventQueued() {
     inFlight.incrementAndGet();

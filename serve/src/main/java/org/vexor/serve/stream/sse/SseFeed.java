@@ -97,6 +97,11 @@ public final class SseFeed implements Output<SseConnection> {
   }
 
   @Override
+  public boolean isLowPriority(SseConnection connection) {
+    return connection.isLowPriority();
+  }
+
+  @Override
   public void deliver(List<SseConnection> consumers, StreamEvent event) {
     if (event instanceof StreamEvent.Started) {
       return;

@@ -1,14 +1,21 @@
 package org.vexor.serve.stream.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.MemoryBudget;
 
 final class AccessControlTest {
@@ -19,15 +26,68 @@ final class AccessControlTest {
     AccessControl.Client client = access.authenticate(Optional.empty()).orElseThrow();
     AccessControl.Permit first = access.admit(client, "gRPC", null);
     AccessControl.Permit second = access.admit(client, "gRPC", null);
-    first.updateUsage(filters, 50);
-    first.updateUsage(filters, 50);
-    second.updateUsage(5, 0);
+    first.updateUsage(filters, 50, 0);
+    first.updateUsage(filters, 50, 0);
+    second.updateUsage(5, 0, 0);
 
     Status refusal =
-        assertThrows(StatusRuntimeException.class, () -> second.updateUsage(6, 0)).getStatus();
+        assertThrows(StatusRuntimeException.class, () -> second.updateUsage(6, 0, 0)).getStatus();
     assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getCode());
     assertTrue(refusal.toString().contains("each beyond " + filters), refusal::toString);
     first.release();
-    second.updateUsage(filters, 100);
+    second.updateUsage(filters, 100, 0);
+  }
+
+  @Test
+  void aTokenIsOneClientOnAllItsConnections(@TempDir Path directory) throws IOException {
+    Path tokens = directory.resolve("tokens");
+    Files.writeString(tokens, "a aaaaaaaaaaaaaaaa\nb bbbbbbbbbbbbbbbb\n");
+    var access = new AccessControl(Optional.of(tokens), StreamLimits.DEFAULT);
+    checkClients(
+        admit(access, "aaaaaaaaaaaaaaaa", 1),
+        admit(access, "aaaaaaaaaaaaaaaa", 2),
+        admit(access, "bbbbbbbbbbbbbbbb", 1));
+  }
+
+  @Test
+  void withoutTokensEachConnectionOfAnAddressIsAClient() throws IOException {
+    var access = new AccessControl(Optional.empty(), StreamLimits.DEFAULT);
+    checkClients(admit(access, "", 1), admit(access, "", 1), admit(access, "", 2));
+  }
+
+  @Test
+  void theNinthSubscriptionLowersThePriorityOfAll() throws IOException {
+    var access = new AccessControl(Optional.empty(), StreamLimits.DEFAULT);
+    var permits = Stream.generate(() -> admit(access, "", 1)).limit(8).toList();
+    assertFalse(permits.stream().anyMatch(AccessControl.Permit::isLowPriority));
+    assertTrue(admit(access, "", 1).isLowPriority());
+    assertTrue(permits.stream().allMatch(AccessControl.Permit::isLowPriority));
+  }
+
+  private static AccessControl.Permit admit(AccessControl access, String token, int port) {
+    return access.admit(
+        access.authenticate(Optional.of(token)).orElseThrow(),
+        "gRPC",
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+  }
+
+  private static void checkClients(
+      AccessControl.Permit first,
+      AccessControl.Permit sameClient,
+      AccessControl.Permit otherClient) {
+    first.updateUsage(1, 1, 200);
+    first.updateUsage(1, 1, 200);
+    assertTrue(sameClient.isLowPriority());
+    assertFalse(otherClient.isLowPriority());
+    sameClient.updateUsage(1, 1, 56);
+    otherClient.updateUsage(1, 1, 256);
+    Status refusal =
+        assertThrows(StatusRuntimeException.class, () -> sameClient.updateUsage(1, 1, 57))
+            .getStatus();
+    assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getCode());
+    assertTrue(refusal.toString().contains("57 in this request and 200 in"), refusal::toString);
+    sameClient.updateUsage(1, 1, 0);
+    first.release();
+    assertFalse(sameClient.isLowPriority());
   }
 }

@@ -140,7 +140,7 @@ final class FiltersTest {
             && Collections.disjoint(exclude, transactionAccounts)
             && transactionAccounts.containsAll(required);
     TransactionView view = view(transactionAccounts);
-    Runnable remove = INDEX.add(List.of(filter), each -> each);
+    Runnable remove = INDEX.add(List.of(filter), each -> each, _ -> {});
     boolean isCandidate = !filter.isIndexable() || candidates(view).contains(filter);
     remove.run();
     assertEquals(expected, isCandidate && filter.matches(view, accounts(view)));
@@ -161,7 +161,7 @@ final class FiltersTest {
                         List.of(program, TestBlock.key(i).toString()),
                         Optional.empty()))
             .toList();
-    Runnable remove = INDEX.add(filters, each -> each);
+    Runnable remove = INDEX.add(filters, each -> each, _ -> {});
     var found = candidates(view(List.of(TestBlock.key(7).toString(), program)));
     remove.run();
     assertEquals(List.of(filters.get(7)), found);
@@ -226,7 +226,7 @@ final class FiltersTest {
             isDeshred
                 ? Filters.of(SubscribeDeshredRequest.parseFrom(bytes))
                 : Filters.of(SubscribeRequest.parseFrom(bytes), false);
-        INDEX.add(List.copyOf(filters.transactions.values()), each -> each).run();
+        INDEX.add(List.copyOf(filters.transactions.values()), each -> each, _ -> {}).run();
         assertTrue(filters.filterCount() + filters.accountCount() <= bytes.length);
       } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
         assertTrue(

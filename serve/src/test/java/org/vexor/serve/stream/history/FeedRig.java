@@ -29,6 +29,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     int room = Integer.MAX_VALUE;
     int batches;
     boolean isDisconnectable;
+    boolean isLowPriority;
     long resumeSlot = -1;
 
     String trace() {
@@ -40,6 +41,10 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   public final History history;
   final Feed<Consumer> feed;
   final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
+
+  /// The consumer of each delivered `Completed` event, in order.
+  final List<Consumer> completions = new ArrayList<>();
+
   boolean holdsPacedTasks;
   public boolean isDiskFailing;
   long clusterSlot = Long.MAX_VALUE;
@@ -192,6 +197,11 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   @Override
+  public boolean isLowPriority(Consumer consumer) {
+    return consumer.isLowPriority;
+  }
+
+  @Override
   public void deliver(List<Consumer> consumers, StreamEvent event) {
     for (Consumer consumer : consumers) {
       consumer.room--;
@@ -199,6 +209,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
         case StreamEvent.Batch _ -> consumer.batches++;
         case StreamEvent.Completed block -> {
           consumer.events.add("C" + event.slot());
+          completions.add(consumer);
           consumer.resumeSlot = feed.resumeSlot(consumer, block);
         }
         case StreamEvent.Finalized _ -> consumer.events.add("F" + event.slot());
