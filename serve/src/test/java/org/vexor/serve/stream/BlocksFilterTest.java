@@ -271,8 +271,8 @@ final class BlocksFilterTest {
         directory, GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), tables, Optional.empty());
   }
 
-  /// The second block takes 1.5 MB as batches and 2.2 MB as an update. The budget of 3 MiB holds
-  /// that update, but not together with the batches or with the stalled call's 1.2 MB.
+  /// The second block takes 1.5 MB as batches and 2.2 MB as an update. Both blocks are large for a
+  /// budget of 3 MiB, so it waits until the stalled call has been ended.
   @Test
   void aStalledCallEndsBeforeAReaderWithALongerQueue() throws Exception {
     try (var rig = rigWithBuffers(new StreamBuffers(16 << 20, 256 << 10, 3 << 20))) {
@@ -288,7 +288,7 @@ final class BlocksFilterTest {
         await(() -> rig.metric("subscribers") == 1);
         rig.receive(TestBlock.large(10, 20, 200).shreds());
         await(() -> rig.metric("queue_memory_bytes") > 1 << 20);
-        for (int second = 0; second < 3; second++) {
+        for (int second = 0; second < 12; second++) {
           rig.streams.execute(rig.streams.outputs::everySecond);
         }
         var reader = rig.subscribe(blocks(filter()));

@@ -6,7 +6,7 @@ public enum Disconnect {
   LAGGED,
   /// The client read nothing for two minutes.
   STALLED,
-  /// The subscriber was the slowest when the memory budget of all queues was exceeded.
+  /// The subscriber's client used the most when the memory budget of all queues was exceeded.
   MEMORY,
   /// Blocks were missing, and the subscription either could not report a gap or had to be free of
   /// gaps.

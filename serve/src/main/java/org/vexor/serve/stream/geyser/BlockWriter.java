@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.geyser;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -169,10 +170,18 @@ final class BlockWriter {
     if (selection.includesEntries()) {
       batches.forEach(batch -> Updates.forEachEntry(reader, batch, block::addEntries13));
     }
-    var out = new ProtoWriter().fields(BlockUpdates.update().build().toByteArray());
-    int blockStart = out.begin(SubscribeUpdate.BLOCK_FIELD_NUMBER);
-    out.fields(block.build().toByteArray());
-    selection.transactions().stream().forEach(i -> out.fields(transactions.get(i)));
-    return out.end(blockStart).toByteArray();
+    // The array has the exact size, since a growing one takes several times the size of the block.
+    byte[] fields = block.build().toByteArray();
+    int size =
+        fields.length
+            + selection.transactions().stream().map(i -> transactions.get(i).length).sum();
+    byte[] head =
+        new ProtoWriter()
+            .fields(BlockUpdates.update().build().toByteArray())
+            .header(SubscribeUpdate.BLOCK_FIELD_NUMBER, size)
+            .toByteArray();
+    ByteBuffer out = ByteBuffer.allocate(head.length + size).put(head).put(fields);
+    selection.transactions().stream().forEach(i -> out.put(transactions.get(i)));
+    return out.array();
   }
 }

@@ -30,9 +30,14 @@ final class ProtoWriter {
 
   /// Writes a length-delimited field with the contents of a range of `source`.
   ProtoWriter bytes(int fieldNumber, byte[] source, int offset, int byteCount) {
+    return header(fieldNumber, byteCount).append(source, offset, byteCount);
+  }
+
+  /// Writes the tag and the length of a length-delimited field, without its contents.
+  ProtoWriter header(int fieldNumber, int byteCount) {
     varint((long) fieldNumber << 3 | WIRE_TYPE_LEN);
     varint(byteCount);
-    return append(source, offset, byteCount);
+    return this;
   }
 
   /// Writes fields that are already serialized.

@@ -2,10 +2,10 @@ package org.vexor.serve.stream.geyser;
 
 import com.google.common.collect.MapMaker;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
@@ -16,7 +16,8 @@ import org.vexor.serve.stream.table.LookupTableResolver;
 
 /// Serves the `blocks` filters of `Subscribe`: collects the batches of each block, and sends one
 /// `block` update for each filter when the block is complete. A call whose updates need an unknown
-/// lookup table pauses until the table arrives. Confined to the stream thread.
+/// lookup table pauses until the table arrives. The updates of a large block are built one at a
+/// time, each once the previous one has been sent. Confined to the stream thread.
 final class WholeBlocks {
   /// The sequence number under which a whole block is deferred; no transaction has it.
   private static final long BLOCK_SEQUENCE = -1;
@@ -26,12 +27,15 @@ final class WholeBlocks {
     private final SubscribeUpdateBlockMeta meta;
     private final List<StreamEvent.Batch> batches;
     private final List<Subscriber> recipients;
+    private final boolean isLarge;
     private int waitedTicks;
 
     private Job(
         SubscribeUpdateBlockMeta meta,
         List<StreamEvent.Batch> batches,
-        List<Subscriber> recipients) {
+        List<Subscriber> recipients,
+        boolean isLarge) {
+      this.isLarge = isLarge;
       this.meta = meta;
       this.batches = batches;
       this.recipients = new ArrayList<>(recipients);
@@ -104,11 +108,16 @@ final class WholeBlocks {
       List<Subscriber> subscribers,
       SubscribeUpdateBlockMeta meta,
       List<StreamEvent.Batch> batches) {
-    Map<Boolean, List<Subscriber>> byTableUse =
-        subscribers.stream().collect(Collectors.partitioningBy(router::blocksNeedTables));
-    for (List<Subscriber> recipients : byTableUse.values()) {
-      var job = new Job(meta, batches, recipients);
-      if (!recipients.isEmpty() && !trySend(job)) {
+    long bytes = batches.stream().mapToLong(batch -> batch.bytes().length).sum();
+    boolean isLarge = subscribers.getFirst().outbox.isLargeBlock(bytes);
+    Map<Object, List<Subscriber>> groups = new LinkedHashMap<>();
+    for (Subscriber subscriber : subscribers) {
+      Object key = isLarge ? selections(subscriber) : router.blocksNeedTables(subscriber);
+      groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(subscriber);
+    }
+    for (List<Subscriber> recipients : groups.values()) {
+      var job = new Job(meta, batches, recipients, isLarge);
+      if (!trySend(job)) {
         waitingJobs.add(job);
         for (Subscriber subscriber : recipients) {
           subscriber.awaitedBlock = job;
@@ -118,14 +127,30 @@ final class WholeBlocks {
     }
   }
 
-  /// Sends the job's updates, unless a lookup table is pending, and returns whether it did.
+  /// Returns a key that is equal only for subscribers whose block filters select the same contents.
+  private static List<?> selections(Subscriber subscriber) {
+    return subscriber.filters.blocks.values().stream()
+        .map(
+            each ->
+                each.transactions().dependsOnAccounts()
+                    ? each
+                    : List.of(each.includesTransactions(), each.includesEntries()))
+        .toList();
+  }
+
+  /// Sends the job's updates, unless it must wait for memory or a lookup table, and returns whether
+  /// it did.
   private boolean trySend(Job job) {
+    if (job.isLarge && !job.recipients.getFirst().outbox.admitsLargeBlock()) {
+      job.waitedTicks = 0;
+      return false;
+    }
     boolean shouldResolve = job.recipients.stream().anyMatch(router::blocksNeedTables);
     return writer.send(job.meta, job.batches, job.recipients, shouldResolve);
   }
 
-  /// Sends the blocks whose lookup tables have arrived, and ends the calls that have waited too
-  /// long. Call it every `Feed.TICK_MS` milliseconds.
+  /// Retries the deferred blocks, and ends the calls that have waited too long. Call it every
+  /// `Feed.TICK_MS` milliseconds.
   void tick() {
     long tablesRevision = history.tables().revision();
     boolean haveTablesChanged = tablesRevision != lastTablesRevision;

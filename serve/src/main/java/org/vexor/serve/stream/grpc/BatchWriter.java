@@ -32,6 +32,9 @@ final class BatchWriter {
   /// direct memory once for each call.
   static final int MAX_COPIED_BYTES = 128 << 10;
 
+  /// The size above which a message is not compressed, because that copies it up to three times.
+  private static final int MAX_COMPRESSED_BYTES = 8 << 20;
+
   /// Reflective handles to grpc-java's `ServerCallImpl` class and its `stream` field, the
   /// constructor of `NettyWritableBuffer`, and `AbstractServerStream.deliverFrame`.
   private record Internals(
@@ -141,10 +144,14 @@ final class BatchWriter {
     return Unpooled.wrappedBuffer(parts.toArray(byte[][]::new));
   }
 
-  /// Returns the compressed message; null without a compressor, or if it would not be smaller.
+  /// Returns the compressed message; null without a compressor, or if it is too large or would not
+  /// be smaller.
   private static byte @Nullable [] compress(
       Encoded message, Optional<MessageCompressor> compressor) {
-    byte[] compressed = compressor.isPresent() ? compressor.get().compress(message) : null;
+    byte[] compressed =
+        compressor.isPresent() && message.length() <= MAX_COMPRESSED_BYTES
+            ? compressor.get().compress(message)
+            : null;
     return compressed != null && compressed.length < message.length() ? compressed : null;
   }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
@@ -30,7 +31,12 @@ public final class Outbox {
   /// The objects that all outboxes of a server share.
   ///
   /// @param afterFlush runs after each flush, to enforce the memory budget
-  record Shared(QueueBudget budget, Compression compression, Runnable afterFlush) {}
+  /// @param admitsLargeBlock see [Outbox#admitsLargeBlock]
+  record Shared(
+      QueueBudget budget,
+      Compression compression,
+      Runnable afterFlush,
+      BooleanSupplier admitsLargeBlock) {}
 
   /// The messages of one flush, which are written to the transport together.
   private record Chunk(List<Encoded> messages, int bytes) {}
@@ -57,6 +63,7 @@ public final class Outbox {
   /// The data passed to [#retain] and not yet released.
   private final Set<Encoded> retained = new HashSet<>();
 
+  private long retainedBytes;
   private long lingeringBytes;
 
   /// Creates the outbox of a call.
@@ -77,6 +84,16 @@ public final class Outbox {
 
   public AccessControl.Permit permit() {
     return permit;
+  }
+
+  /// Whether a block of this size must wait for [#admitsLargeBlock].
+  public boolean isLargeBlock(long bytes) {
+    return shared.budget().isLarge(bytes);
+  }
+
+  /// Whether the update of a large block may be built, because no call still holds another.
+  public boolean admitsLargeBlock() {
+    return shared.admitsLargeBlock().getAsBoolean();
   }
 
   /// Sets the callback that runs, on any thread, when the queue has room again after [#hasRoom]
@@ -127,6 +144,7 @@ public final class Outbox {
   /// called or the call ends. Does nothing if the call has ended.
   public void retain(Encoded data) {
     if (!isEnded() && retained.add(data)) {
+      retainedBytes += data.length();
       shared.budget().add(List.of(data));
       shared.afterFlush().run();
     }
@@ -135,6 +153,7 @@ public final class Outbox {
   /// Stops counting data that was passed to [#retain].
   public void release(Encoded data) {
     if (retained.remove(data)) {
+      retainedBytes -= data.length();
       shared.budget().remove(List.of(data));
     }
   }
@@ -287,13 +306,14 @@ public final class Outbox {
     return queuedBytes.get();
   }
 
-  /// The number of bytes that the call contributes to the memory budget, including shared ones.
-  long usedBytes() {
-    return queuedBytes() + retainedBytes();
+  /// The bytes that the call contributes to the memory budget, including shared ones, weighted by
+  /// the time for which the client has not read.
+  long byteSeconds() {
+    return (queuedBytes() + retainedBytes) * (1 + fullStalledSeconds());
   }
 
-  private long retainedBytes() {
-    return retained.stream().mapToLong(Encoded::length).sum();
+  long retainedBytes() {
+    return retainedBytes;
   }
 
   /// The bytes that left the memory budget when the call was aborted, but stay in use until the

@@ -6,7 +6,8 @@ import java.util.function.LongSupplier;
 
 /// Limits the memory of all [Outbox] queues together. While they use more than half of the limit, a
 /// queue has room only when it is nearly empty. While they exceed the limit, [StreamingCalls] ends
-/// the slowest calls. Thread-safe.
+/// calls. One large block is allowed beyond the limit, so that any valid block passes with a small
+/// heap. Thread-safe.
 final class QueueBudget {
   /// The heap memory that a queued message takes in addition to its contents.
   private static final int OVERHEAD_BYTES = 32;
@@ -14,6 +15,12 @@ final class QueueBudget {
   /// A queue is nearly empty below the limit divided by this number. A compressed call is written
   /// by another thread, so its queue is often not quite empty even though its client keeps up.
   private static final int NEARLY_EMPTY_DIVISOR = 1_024;
+
+  /// An upper bound of a block's entry batches: 32,768 data shreds with less than 1 KiB each.
+  private static final long MAX_BLOCK_BYTES = 32 << 20;
+
+  /// The size allowed for the updates of such a block.
+  private static final long MAX_UPDATE_BYTES = MAX_BLOCK_BYTES * 3 / 2;
 
   private final long maxBytesPerCall;
   private final long maxBytes;
@@ -58,8 +65,21 @@ final class QueueBudget {
         && (queuedBytes <= maxBytes / NEARLY_EMPTY_DIVISOR || usedBytes() <= maxBytes / 2);
   }
 
-  boolean isExceeded() {
-    return usedBytes() > maxBytes;
+  /// Whether a block or a queue of this size is large: more than a quarter of the limit.
+  boolean isLarge(long bytes) {
+    return bytes > maxBytes / 4;
+  }
+
+  /// Whether the limit is exceeded without the allowance for a large block. Replayed blocks count
+  /// only up to their own limit, which their reads enforce.
+  ///
+  /// @param longestQueue the most bytes that one call has queued
+  /// @param mostRetained the most bytes that one call retains
+  boolean isExceeded(long longestQueue, long mostRetained) {
+    long allowance =
+        (isLarge(longestQueue) ? Math.min(longestQueue, MAX_UPDATE_BYTES) : 0)
+            + (isLarge(mostRetained) ? Math.min(mostRetained, MAX_BLOCK_BYTES) : 0);
+    return usedBytes.get() + Math.min(blockBytes.getAsLong(), maxBytes / 4) > maxBytes + allowance;
   }
 
   long usedBytes() {

@@ -11,7 +11,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.vexor.base.MemoryBudget;
+import java.util.function.ToLongFunction;
 import org.vexor.base.internal.Metrics;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
@@ -48,8 +50,8 @@ public final class StreamingCalls implements AutoCloseable {
   /// without waiting.
   private static final int MAX_LINGERING = 256;
 
-  /// The maximum size of the blocks that such calls hold together.
-  private static final long MAX_LINGERING_BYTES = MemoryBudget.STREAM_QUEUES.bytes() / 4;
+  /// How long a call may take to read a large block while another call waits to send one.
+  private static final int LARGE_BLOCK_SECONDS = 10;
 
   private final Executor streamThread;
   private final AccessControl access;
@@ -74,7 +76,8 @@ public final class StreamingCalls implements AutoCloseable {
         new Outbox.Shared(
             new QueueBudget(callBytes, totalBytes, blockBytes),
             new Compression(),
-            this::enforceBudget);
+            this::enforceBudget,
+            this::admitsLargeBlock);
     this.maxRequestBytes = maxRequestBytes;
     this.streamThread = streamThread;
     this.access = access;
@@ -130,22 +133,49 @@ public final class StreamingCalls implements AutoCloseable {
     return listener;
   }
 
-  /// Ends calls until the remaining queues fit in the memory budget: the longest-stalled first, and
-  /// among equals the one that uses the most memory.
+  /// Ends calls until the remaining queues fit in the memory budget. The client with the most
+  /// [Outbox#byteSeconds] in all its calls loses the call that has the most.
   private void enforceBudget() {
-    while (shared.budget().isExceeded()) {
-      Optional<Outbox> slowest =
+    while (shared.budget().isExceeded(0, 0)
+        && shared.budget().isExceeded(max(Outbox::queuedBytes), max(Outbox::retainedBytes))) {
+      Map<Object, Long> byClient = new HashMap<>();
+      calls.forEach(
+          call -> byClient.merge(call.permit.owner(), call.outbox.byteSeconds(), Long::sum));
+      Optional<Outbox> largest =
           calls.stream()
               .map(call -> call.outbox)
-              .filter(outbox -> outbox.usedBytes() > 0)
+              .filter(outbox -> outbox.byteSeconds() > 0)
               .max(
-                  Comparator.comparingInt(Outbox::fullStalledSeconds)
-                      .thenComparingLong(Outbox::usedBytes));
-      if (slowest.isEmpty()) {
+                  Comparator.<Outbox>comparingLong(
+                          outbox -> byClient.getOrDefault(outbox.permit().owner(), 0L))
+                      .thenComparingLong(Outbox::byteSeconds));
+      if (largest.isEmpty()) {
         return;
       }
-      slowest.get().abortSlowClient(Disconnect.MEMORY, "the queues exceeded their memory limit");
+      largest
+          .get()
+          .abortSlowClient(
+              Disconnect.MEMORY,
+              "the queues exceeded their share of the node's heap (-Xmx), and this client used the most");
     }
+  }
+
+  private long max(ToLongFunction<Outbox> bytes) {
+    return calls.stream().map(call -> call.outbox).mapToLong(bytes).max().orElse(0);
+  }
+
+  /// Returns whether no call holds a large block, and ends those that hold one without reading it.
+  private boolean admitsLargeBlock() {
+    for (Call<?> call : calls) {
+      if (shared.budget().isLarge(call.outbox.queuedBytes())
+          && call.outbox.fullStalledSeconds() >= LARGE_BLOCK_SECONDS) {
+        call.outbox.abortSlowClient(
+            Disconnect.MEMORY,
+            "a large block was not read within %d s, and other calls need its memory"
+                .formatted(LARGE_BLOCK_SECONDS));
+      }
+    }
+    return !shared.budget().isLarge(max(outbox -> outbox.queuedBytes() + outbox.lingeringBytes()));
   }
 
   /// Sends pings, ends calls that are stalled or whose token was revoked, and resets ended calls
@@ -159,7 +189,7 @@ public final class StreamingCalls implements AutoCloseable {
         call.everySecond();
       } else if (++call.lingeredSeconds > LINGER_SECONDS
           || ++lingeringCount > MAX_LINGERING
-          || lingeringBytes > MAX_LINGERING_BYTES) {
+          || shared.budget().isLarge(lingeringBytes)) {
         call.resetStream.run();
       }
     }

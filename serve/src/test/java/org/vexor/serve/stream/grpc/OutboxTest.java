@@ -76,7 +76,7 @@ final class OutboxTest {
         Optional.empty(),
         accessControl.admit(
             accessControl.authenticate(Optional.empty()).orElseThrow(), "gRPC", null),
-        new Outbox.Shared(budget, new Compression(), () -> {}));
+        new Outbox.Shared(budget, new Compression(), () -> {}, () -> true));
   }
 
   private static AccessControl accessControl(int maxSubscribers) throws IOException {
@@ -141,7 +141,7 @@ final class OutboxTest {
     blocksAfterSend = true;
     outbox.send(message(1 << 20));
     assertEquals(1, sent.size());
-    assertTrue(budget.isExceeded());
+    assertTrue(budget.isExceeded(0, 0));
     assertFalse(outbox.hasRoom());
     isReady = true;
     outbox.drain();
@@ -153,7 +153,7 @@ final class OutboxTest {
   void retainedDataCountsUntilTheCallIsAborted() throws IOException {
     Outbox outbox = outbox(accessControl(1));
     outbox.retain(message(1 << 20));
-    assertTrue(budget.isExceeded());
+    assertTrue(budget.isExceeded(0, 0));
     assertTrue(outbox.hasRoom(), "the rest of the block must still be delivered");
     outbox.abortLagged();
     assertEquals(0, budget.usedBytes());
