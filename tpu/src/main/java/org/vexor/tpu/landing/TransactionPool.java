@@ -2,29 +2,24 @@ package org.vexor.tpu.landing;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
-import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
-import org.vexor.tpu.send.internal.FairQueue;
 
 /// Tracks submitted transactions until they are finalized or have expired, as Agave's
 /// send-transaction-service does. It applies blocks, RPC responses and timeouts to them; see
@@ -69,12 +64,7 @@ final class TransactionPool {
   private final RecentBlocks blocks;
   private final SendOptions sendOptions;
   private final Evidence evidence;
-
-  /// The tracked transactions, least recently polled first.
-  private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
-
-  private final FairQueue<PooledTransaction> byFeePayer =
-      new FairQueue<>(entry -> entry.feePayer.orElse(Pubkey.ZERO));
+  private final PoolEntries entries = new PoolEntries();
 
   /// The proofs of the tracked transactions, and of those that have ended since the last review.
   private final Map<Lifetime, ExpiryProof> proofs = new HashMap<>();
@@ -83,7 +73,6 @@ final class TransactionPool {
   /// pool last ceased to be empty.
   private long lastResponseNs;
 
-  private long pooledBytes;
   private long confirmedHeight;
   private boolean areLeadersUnknown;
 
@@ -122,15 +111,12 @@ final class TransactionPool {
     if (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature)) {
       return lifecycle.sendOnce(request.withRetries(0));
     }
-    while (Math.max(entries.size(), pooledBytes / TransactionView.MAXIMUM_BYTES) >= capacity) {
-      var longest = byFeePayer.longerThanShareOf(request.feePayer());
-      if (longest.isEmpty() || request.retries() == 0) {
+    while (entries.isFull(capacity)) {
+      Optional<PooledTransaction> evicted = entries.toEvictFor(request.feePayer());
+      if (evicted.isEmpty() || request.retries() == 0) {
         return lifecycle.sendOnce(request);
       }
-      end(
-          longest.get().getFirst(),
-          EndReason.EVICTED,
-          "not resent: the retry pool is full, and its fee payer has the most transactions in it");
+      end(evicted.get(), EndReason.EVICTED, "the retry pool is full, and its fee payer has most");
     }
     Submission submission = lifecycle.begin(request);
     if (submission == Submission.ACCEPTED) {
@@ -155,19 +141,8 @@ final class TransactionPool {
             lifetime -> proofs.computeIfAbsent(lifetime, ExpiryProof::new),
             isAwaited,
             outcome);
-    remove(entry.signature);
-    entries.put(entry.signature, entry);
-    byFeePayer.add(entry);
-    pooledBytes += entry.bytes.length;
+    entries.put(entry);
     return entry;
-  }
-
-  private void remove(Signature signature) {
-    PooledTransaction removed = entries.remove(signature);
-    if (removed != null) {
-      byFeePayer.remove(removed);
-      pooledBytes -= removed.bytes.length;
-    }
   }
 
   private void resubmit(
@@ -190,7 +165,7 @@ final class TransactionPool {
   }
 
   private void end(PooledTransaction entry, EndReason reason, String detail) {
-    remove(entry.signature);
+    entries.remove(entry.signature);
     lifecycle.end(entry, reason, detail);
   }
 
@@ -302,7 +277,7 @@ final class TransactionPool {
           EndReason.TIMED_OUT,
           "timed out: the RPC node reported neither finality nor expiry");
     }
-    return !entries.containsKey(entry.signature);
+    return entries.get(entry.signature) == null;
   }
 
   /// Returns why the caller should stop waiting for the outcome, if it should.
@@ -341,7 +316,7 @@ final class TransactionPool {
             .toList();
     for (PooledTransaction entry : due) {
       entry.lastPolledNs = nowNs;
-      entries.putLast(entry.signature, entry);
+      entries.onPolled(entry);
     }
     return due.stream().map(entry -> entry.signature).toList();
   }
