@@ -16,6 +16,9 @@ final class StreamPacer {
   /// A shorter wait at the leader is not worth the loss of throughput.
   private static final long MIN_BACKLOG_NS = 200_000_000;
 
+  /// In a longer pause, a slow leader would look unreachable to the health checks.
+  private static final long MAX_PAUSE_NS = 3_000_000_000L;
+
   private static final long BURST_NS = 20_000_000;
   private static final long RATE_LIFETIME_NS = 30_000_000_000L;
   private static final int RATE_PERCENT = 90;
@@ -63,7 +66,7 @@ final class StreamPacer {
       sampleStart = exhausted;
       if (maxCredit * readNs >= MIN_BACKLOG_NS) {
         intervalNs = readNs * 100 / RATE_PERCENT;
-        dueNs = nowNs + maxCredit * readNs;
+        dueNs = nowNs + Math.min(maxCredit * readNs, MAX_PAUSE_NS);
         pacedUntilNs = nowNs + RATE_LIFETIME_NS;
       }
     }

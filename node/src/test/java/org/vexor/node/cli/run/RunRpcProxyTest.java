@@ -160,6 +160,14 @@ final class RunRpcProxyTest {
             IpEchoServer.start(entrypoint.node().port().localEndpoint(), SHRED_VERSION);
         StubRpc upstream = new StubRpc(leader.publicKey().toString());
         VexorProcess node = startNode(entrypoint, upstream)) {
+      long startNs = System.nanoTime();
+      upstream.stub(
+          "getSlot",
+          _ -> {
+            long slot = 10 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+            upstream.slot(slot);
+            return Long.toString(slot);
+          });
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
       try (RpcClient client = new RpcClient(url, Duration.ofSeconds(10))) {
