@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.vexor.serve.http.ConnectionActivity;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
@@ -108,6 +109,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
       refuse(HttpResponseStatus.TOO_MANY_REQUESTS, String.valueOf(e.getStatus().getDescription()));
       return;
     }
+    ConnectionActivity.of(channel).beginCall();
     var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     HttpUtil.setTransferEncodingChunked(response, true);
     response

@@ -2,8 +2,6 @@ package org.vexor.serve.stream.sse;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.cors.CorsConfig;
@@ -17,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.netty.internal.BindErrors;
-import org.vexor.serve.http.ConnectionActivity;
 import org.vexor.serve.http.HttpAcceptor;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
@@ -50,11 +47,7 @@ public final class SseServer {
           HttpLimits.addCodec(channel, refusals);
           channel
               .pipeline()
-              .addLast(
-                  new UndecodableRequests(refusals::add),
-                  new CorsHandler(cors),
-                  new CallMarker(),
-                  connection);
+              .addLast(new UndecodableRequests(refusals::add), new CorsHandler(cors), connection);
         };
     ChannelFuture bindFuture =
         new HttpAcceptor(loop, Optional.empty(), maxConnections, refusals, onAccepted)
@@ -68,16 +61,6 @@ public final class SseServer {
     var _ =
         loop.scheduleWithFixedDelay(
             () -> connections.forEach(SseConnection::onTimerTick), 1, 1, TimeUnit.SECONDS);
-  }
-
-  /// A request either subscribes or closes its connection, so its call never ends.
-  private static final class CallMarker extends ChannelInboundHandlerAdapter {
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object request) {
-      ConnectionActivity.of(context.channel()).beginCall();
-      context.fireChannelRead(request);
-      context.pipeline().remove(this);
-    }
   }
 
   /// The bound address.
