@@ -125,13 +125,13 @@ class Subscription:
     PING = PONG = field(9, b"\x08\x07")
 
     @classmethod
-    async def open(cls, port):
+    async def open(cls, port, token=None):
         self = cls()
         self.reader, self.writer = await connect(port, b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         self.windows, self.initial_window, self.outcome = [65535, 65535], 65535, None
         self.write(4, 0, 0, struct.pack(">HI", 1, 0))  # no HPACK table, so that trailers are plain text
         headers = {":method": "POST", ":scheme": "http", ":path": "/geyser.Geyser/Subscribe", ":authority": "localhost",
-                   "content-type": "application/grpc", "te": "trailers"}
+                   "content-type": "application/grpc", "te": "trailers", **({"x-token": token} if token else {})}
         self.write(1, 4, 1, b"".join(b"\0%c%s%c%s" % (len(name), name.encode(), len(value), value.encode()) for name, value in headers.items()))
         return self
 
@@ -140,6 +140,7 @@ class Subscription:
             self.writer.write(struct.pack(">I", len(payload))[1:] + struct.pack(">BBI", kind, flags, stream) + payload)
 
     async def read(self):
+        """Handles a frame, and returns its payload if it is DATA."""
         head = await self.reader.readexactly(9)
         kind, flags, stream = struct.unpack(">BBI", head[3:])
         payload = await self.reader.readexactly(int.from_bytes(head[:3], "big"))
@@ -158,6 +159,19 @@ class Subscription:
             self.write(6, 1, 0, payload)
         elif kind == 8:
             self.windows[stream] += int.from_bytes(payload, "big")
+        return b"" if kind else payload
+
+    async def data(self):
+        """Accepts all further updates, and yields the bytes that follow the last frame read, until the call ends."""
+        unacknowledged, self.outcome = 1 << 30, "accepted"
+        while self.outcome == "accepted":
+            if unacknowledged >= MIB:
+                for stream in 0, 1:
+                    self.write(8, 0, stream, struct.pack(">I", unacknowledged))
+                unacknowledged = 0
+            payload = await self.read()
+            unacknowledged += len(payload)
+            yield payload
 
     async def answer_pings(self):
         """Keeps the connection alive without accepting more updates, until the task is cancelled."""
