@@ -219,7 +219,13 @@ final class ExamplesTest {
   void nodesOfAClusterAreListed() throws Exception {
     try (var entrypoint =
             ChildProcess.start(
-                Main.class, "gossip", "serve", "--bind", "127.0.0.1:24817", "--shred-version", 7);
+                Main.class,
+                "gossip",
+                "serve",
+                "--listen",
+                "127.0.0.1:24817",
+                "--shred-version",
+                7);
         var _ = entrypoint.port("127.0.0.1") > 0 ? entrypoint : null;
         var nodes = ChildProcess.start(ClusterNodes.class, "127.0.0.1:24817", 3)) {
       assertTrue(nodes.line("gossips on").endsWith("127.0.0.1:24817"));

@@ -59,7 +59,13 @@ final class LeavesNothingTest {
   void gossipDoesNotLeak() throws Exception {
     try (var entrypoint =
             ChildProcess.start(
-                Main.class, "gossip", "serve", "--bind", "127.0.0.1:24818", "--shred-version", 7);
+                Main.class,
+                "gossip",
+                "serve",
+                "--listen",
+                "127.0.0.1:24818",
+                "--shred-version",
+                7);
         var _ = entrypoint.port("127.0.0.1") > 0 ? entrypoint : null;
         var node = ChildProcess.start(OpenAndClose.class, "Gossip", "127.0.0.1:24818")) {
       assertNoLeaks(node, "gossip", "gossip-verify");

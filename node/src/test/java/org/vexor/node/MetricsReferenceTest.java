@@ -88,7 +88,7 @@ final class MetricsReferenceTest {
                 "--nodes=2",
                 "--tps=0",
                 "--slot-ms=500",
-                "--rpc=" + FreePorts.reserve());
+                "--rpc-port=" + FreePorts.reserve());
         var node =
             start(
                 "run",
@@ -120,7 +120,7 @@ final class MetricsReferenceTest {
             "udp",
             "--proxy=" + proxy,
             "--ca=" + ca,
-            "--http=3",
+            "--http-versions=3",
             "--target=" + proxy,
             "--listen=127.0.0.1:0",
             "--metrics=" + httpPort,

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.VexorCommand;
@@ -83,7 +84,8 @@ class ReleasedInterfaceTest {
       command.optionsMap().keySet().forEach(flag -> names.add(prefix + flag));
     }
     for (OptionTable table : OptionTable.all(root)) {
-      table.acceptedKeys().keySet().forEach(key -> names.add("key " + table.name() + "." + key));
+      Stream.concat(table.acceptedKeys().keySet().stream(), table.renamedKeys().keySet().stream())
+          .forEach(key -> names.add("key " + table.name() + "." + key));
     }
     return names;
   }

@@ -133,7 +133,7 @@ final class ConfigCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int show(
       @Option(
-              names = {"--config", "--file"},
+              names = "--config",
               paramLabel = "FILE",
               description = "Configuration file (default: the VEXOR_CONFIG environment variable)")
           @Nullable Path file,

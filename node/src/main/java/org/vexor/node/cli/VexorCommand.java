@@ -16,6 +16,7 @@ import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.ServiceLayout;
+import org.vexor.node.settings.Settings;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -110,6 +111,12 @@ public final class VexorCommand implements Callable<Integer> {
       return helpExitCode;
     }
     CommandLine command = parseResult.asCommandLineList().getLast();
+    for (String warning :
+        Settings.current(command.getCommandSpec())
+            .map(Settings::renameWarnings)
+            .orElse(List.of())) {
+      command.getErr().println("warning: " + warning);
+    }
     try {
       RequiredProxy.enforce(command.getCommandSpec());
     } catch (UserException | ConfigException e) {

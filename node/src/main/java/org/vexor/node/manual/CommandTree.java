@@ -45,7 +45,7 @@ public final class CommandTree {
   }
 
   /// Returns an option's documented name, which is its first long name. Further long names are
-  /// undocumented aliases.
+  /// Agave's.
   public static String name(OptionSpec option) {
     return Arrays.stream(option.names())
         .filter(name -> name.startsWith("--"))

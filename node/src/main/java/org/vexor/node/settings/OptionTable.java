@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,7 +67,15 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         .toList();
   }
 
-  /// Returns the options by every key that the table accepts, including aliases.
+  /// Returns the options by their former keys, which the table still accepts.
+  public Map<String, OptionSpec> renamedKeys() {
+    var renamed = new TreeMap<String, OptionSpec>();
+    FormerKeys.renamedIn(name)
+        .forEach((former, key) -> renamed.put(former, Objects.requireNonNull(options.get(key))));
+    return renamed;
+  }
+
+  /// Returns the options by the key of each of their names, including Agave's.
   public Map<String, OptionSpec> acceptedKeys() {
     var accepted = new TreeMap<String, OptionSpec>();
     options.values().forEach(option -> keys(option).forEach(key -> accepted.put(key, option)));
@@ -132,16 +141,18 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// and `VEXOR_MASQUE_PROXY_HOST`.
   Map<String, OptionSpec> optionsByVariable() {
     var optionsByVariable = new TreeMap<String, OptionSpec>();
-    acceptedKeys()
-        .forEach(
-            (key, option) ->
-                optionsByVariable.put(variablePrefix() + key.toUpperCase(Locale.ROOT), option));
+    acceptedKeys().forEach((key, option) -> optionsByVariable.put(variable(key), option));
     for (OptionSpec option : CommandTree.options(command)) {
       masqueKey(option)
           .ifPresent(
               key -> optionsByVariable.put("VEXOR_MASQUE_" + key.toUpperCase(Locale.ROOT), option));
     }
     return optionsByVariable;
+  }
+
+  /// The environment variable of one of this table's keys.
+  String variable(String key) {
+    return variablePrefix() + key.toUpperCase(Locale.ROOT);
   }
 
   /// The prefix of this command's environment variables.

@@ -2,6 +2,7 @@ package org.vexor.node.settings;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -91,7 +92,14 @@ public final class Settings {
   /// The setting with the highest precedence for each key.
   private final Map<String, Entry> entries;
 
-  private Settings(OptionTable optionTable, TomlTable tomlRoot, Map<String, Entry> entries) {
+  private final List<String> renameWarnings;
+
+  private Settings(
+      OptionTable optionTable,
+      TomlTable tomlRoot,
+      Map<String, Entry> entries,
+      List<String> renameWarnings) {
+    this.renameWarnings = new ArrayList<>(renameWarnings);
     this.optionTable = optionTable;
     this.tomlRoot = tomlRoot;
     this.entries = new TreeMap<>(entries);
@@ -126,10 +134,20 @@ public final class Settings {
   public static Settings of(
       OptionTable optionTable, TomlTable tomlRoot, Map<String, String> environment)
       throws ConfigException {
-    var settings = new Settings(optionTable, tomlRoot, Map.of());
+    var settings = new Settings(optionTable, tomlRoot, Map.of(), List.of());
     settings.addFileSettings();
+    var remaining = new TreeMap<>(environment);
+    for (Map.Entry<String, OptionSpec> renamed : optionTable.renamedKeys().entrySet()) {
+      String former = optionTable.variable(renamed.getKey());
+      String current = optionTable.variable(OptionTable.key(renamed.getValue()));
+      String value = remaining.remove(former);
+      if (value != null) {
+        settings.warnOfRename(former, current, environment.containsKey(current));
+        settings.addVariable(renamed.getValue(), former, value);
+      }
+    }
     Map<String, OptionSpec> variables = optionTable.optionsByVariable();
-    for (Map.Entry<String, String> entry : environment.entrySet()) {
+    for (Map.Entry<String, String> entry : remaining.entrySet()) {
       OptionSpec option = variables.get(entry.getKey());
       if (option != null && !isPortUrlLink(entry)) {
         settings.addVariable(option, entry.getKey(), entry.getValue());
@@ -194,33 +212,55 @@ public final class Settings {
   private void addFileSettings() throws ConfigException {
     TomlTable commandTable = readCommandTable();
     for (Map.Entry<String, OptionSpec> accepted : optionTable.acceptedKeys().entrySet()) {
-      String keyInFile = accepted.getKey();
-      String key = OptionTable.key(accepted.getValue());
-      Optional<List<String>> values = commandTable.arguments(keyInFile);
-      // In the [proxy] table, an option's alias can collide with a ProxyConfig key, which takes
-      // precedence. For example, "name" is a ProxyConfig key, so it does not set --cert-name (alias
-      // --name). isReloadable is true for exactly the ProxyConfig keys of that table.
-      boolean isShadowedAlias = !keyInFile.equals(key) && optionTable.isReloadable(keyInFile);
-      if (values.isPresent() && !isShadowedAlias) {
-        String source = tomlRoot.file() + ": " + optionTable.name() + "." + keyInFile;
-        if (entries.containsKey(key)) {
+      Optional<List<String>> values = commandTable.arguments(accepted.getKey());
+      if (values.isPresent()) {
+        if (entries.containsKey(OptionTable.key(accepted.getValue()))) {
           throw new ConfigException(
-              source
+              sourceOf(accepted.getKey())
                   + " is set twice, as "
                   + String.join(" and ", OptionTable.keys(accepted.getValue()))
                   + "; remove one");
         }
-        Setting setting = Setting.of(accepted.getValue(), values.get(), source);
-        // The options' converters resolve the paths of this process.
-        boolean isOwn = tomlRoot.paths().equals(PathResolver.PROCESS);
-        add(isOwn ? setting : setting.withPaths(tomlRoot.paths()), Origin.FILE);
+        addKey(accepted.getValue(), accepted.getKey(), values.get());
       }
     }
+    for (Map.Entry<String, OptionSpec> renamed : optionTable.renamedKeys().entrySet()) {
+      Optional<List<String>> values = commandTable.arguments(renamed.getKey());
+      // In the file, proxy.name is a key of ProxyConfig; only its variable means cert_name.
+      if (values.isPresent() && !optionTable.isReloadable(renamed.getKey())) {
+        boolean isOverridden = entries.containsKey(OptionTable.key(renamed.getValue()));
+        warnOfRename(
+            sourceOf(renamed.getKey()), optionTable.qualifiedKey(renamed.getValue()), isOverridden);
+        if (!isOverridden) {
+          addKey(renamed.getValue(), renamed.getKey(), values.get());
+        }
+      }
+    }
+  }
+
+  private void addKey(OptionSpec option, String key, List<String> values) throws ConfigException {
+    Setting setting = Setting.of(option, values, sourceOf(key));
+    // The options' converters resolve the paths of this process.
+    boolean isOwn = tomlRoot.paths().equals(PathResolver.PROCESS);
+    add(isOwn ? setting : setting.withPaths(tomlRoot.paths()), Origin.FILE);
+  }
+
+  private String sourceOf(String key) {
+    return tomlRoot.file() + ": " + optionTable.name() + "." + key;
+  }
+
+  private void warnOfRename(String former, String current, boolean isOverridden) {
+    renameWarnings.add(
+        isOverridden
+            ? "%s is ignored, because its new name %s is set too; remove one"
+                .formatted(former, current)
+            : "%s was renamed; write %s".formatted(former, current));
   }
 
   /// Returns this command's table of the file, after checking it for unknown keys.
   private TomlTable readCommandTable() throws ConfigException {
     Set<String> knownKeys = new TreeSet<>(optionTable.acceptedKeys().keySet());
+    knownKeys.addAll(optionTable.renamedKeys().keySet());
     if (optionTable.name().equals(VexorToml.PROXY)) {
       knownKeys.addAll(ProxyConfig.KEYS);
     }
@@ -239,7 +279,7 @@ public final class Settings {
   /// Returns these settings with the options of a command line added. Each option overrides its own
   /// setting, and removes the settings that are mutually exclusive with it.
   public Settings withCommandLine(ParseResult parsed) {
-    var settings = new Settings(optionTable, tomlRoot, entries);
+    var settings = new Settings(optionTable, tomlRoot, entries, renameWarnings);
     settings.entries.values().removeIf(each -> isExcluded(each.setting().option(), parsed));
     for (OptionSpec option : parsed.matchedOptionsSet()) {
       settings.add(Setting.matched(option), Origin.COMMAND_LINE);
@@ -265,7 +305,7 @@ public final class Settings {
     boolean isSpecialFile = Files.exists(tomlRoot.file()) && !Files.isRegularFile(tomlRoot.file());
     return tomlRoot.equals(TomlTable.EMPTY) || isSpecialFile
         ? this
-        : new Settings(optionTable, TomlTable.read(tomlRoot.file()), entries);
+        : new Settings(optionTable, TomlTable.read(tomlRoot.file()), entries, renameWarnings);
   }
 
   /// Throws the first parse error that one of these settings caused. Returns normally if there is
@@ -320,6 +360,11 @@ public final class Settings {
   /// The top-level table of the configuration file; [TomlTable#EMPTY] without a file.
   public TomlTable file() {
     return tomlRoot;
+  }
+
+  /// A warning with the current spelling for each former key or variable that is set.
+  public List<String> renameWarnings() {
+    return List.copyOf(renameWarnings);
   }
 
   /// The settings by key.

@@ -312,7 +312,7 @@ final class HostIntegrityTest {
             .findFirst()
             .orElseThrow();
     sh(lab.proxyHost, warning.substring(warning.indexOf("nft '")));
-    var _ = lab.startTunnel("ip --http 1.1");
+    var _ = lab.startTunnel("ip --http-versions 1.1");
     awaitTunneled();
     assertEquals(
         List.of(),

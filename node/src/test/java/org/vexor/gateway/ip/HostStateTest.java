@@ -71,7 +71,7 @@ final class HostStateTest {
               List.of("ip", "netns", "exec", server.namespace()),
               "tpu",
               "serve",
-              "--bind=0.0.0.0:8009",
+              "--listen=0.0.0.0:8009",
               "--backend=af_xdp");
       try (tpuServer) {
         String neighbours = sh(server, "ip neigh show nud permanent");

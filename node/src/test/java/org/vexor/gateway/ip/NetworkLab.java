@@ -231,7 +231,7 @@ final class NetworkLab implements AutoCloseable {
   private VexorProcess spawnProxy(String address, String pools) throws IOException {
     return spawnVexor(
         proxyHost,
-        ("proxy --listen %1$s:443 --name proxy.test --self-signed %2$s/pki --auth %2$s/auth"
+        ("proxy --listen %1$s:443 --cert-name proxy.test --self-signed %2$s/pki --auth %2$s/auth"
                 + " --allow 203.0.113.0/24 --allow 2001:db8:80::/64"
                 + " %3$s --ip-egress nat")
             .formatted(address, directory, pools));

@@ -143,7 +143,7 @@ final class EgressFirewallTest {
                 + " --masque-proxy-host %s --masque-proxy-port 4443 --masque-ca DIR/pki/ca.pem"
                 + " --masque-auth DIR/clients --masque-policy require --masque-bind"
                 + " --report-to https://proxy.example:9100 --report-token DIR/token --report-as %s"
-                + " --http 8080 --status-socket DIR/status.sock")
+                + " --metrics 8080 --status-socket DIR/status.sock")
             .formatted(entrypoint, proxy, name));
   }
 

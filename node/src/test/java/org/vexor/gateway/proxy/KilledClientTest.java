@@ -73,7 +73,7 @@ final class KilledClientTest {
                 "127.0.0.1:" + proxy.localAddress().getPort(),
                 "--ca",
                 ProxyFiles.caCertificate(directory).toString(),
-                "--http",
+                "--http-versions",
                 "3",
                 "--target",
                 "127.0.0.1:" + target.getLocalPort(),

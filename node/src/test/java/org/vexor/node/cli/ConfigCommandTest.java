@@ -274,9 +274,9 @@ final class ConfigCommandTest {
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nlink_mbps=10001 | link_mbps = 10001
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | ip_pool
-          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nhttp=9010 | proxy.listen and proxy.http both use TCP port 9010
+          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nhttp=9010 | proxy.listen and proxy.metrics both use TCP port 9010
           [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nmetrics="0.0.0.0:9010" | proxy.listen and proxy.metrics both use
-          [tpu.serve]\\nbind = "a"\\nlisten = "b" | is set twice, as listen and bind
+          [run]\\nurl = "a"\\nrpc = "b" | is set twice, as rpc and url
           [masque]\\npolicy = "require"    | masque.policy require has no effect without masque.enabled
           [run]\\nmasque_proxy_host = "h"  | is not a known key; write proxy_host in [masque]
           [run]\\ngossip_hst = "h"         | did you mean 'gossip_port'?
@@ -317,7 +317,7 @@ final class ConfigCommandTest {
   @Test
   void showPrintsTheSourceOfEachValue() throws Exception {
     Path file = writeConfig("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
-    CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
+    CliRun show = CliRun.of("config", "show", "--config", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("listen = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
     assertTrue(show.out().contains("\nidentity: not set\n"), show.out());
     assertTrue(CliRun.of("config", "show", "version").err().contains("choose one of: run"));
@@ -373,7 +373,7 @@ final class ConfigCommandTest {
     var keys =
         new StartupKeys(table, Optional.of(writeConfig("[proxy]\nhttp = '1'\nquiet = true")));
     writeConfig("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
-    assertEquals("; restart to apply http", keys.restartNotice());
+    assertEquals("; restart to apply metrics", keys.restartNotice());
   }
 
   @Test

@@ -67,7 +67,7 @@ final class PrecedenceTest {
           --self-signed=/a              | self_signed='/a'          | self_signed='/b'
           --auth=/a                     | auth='/a'                 | auth='/b'
           --client-ca=/a                | client_ca='/a'            | client_ca='/b'
-          --cert-name=a --name=b        | names=['a','b']           | names=['c']
+          --cert-name=a --cert-name=b        | names=['a','b']           | names=['c']
           --allow=10.0.0.0/8            | allow=['10.0.0.0/8']      | allow=['*:1']
           --deny=*:1 --deny=*:2         | deny=['*:1','*:2']        | deny=['*:3']
           --udp                         | transports=['udp']        | transports=['tcp']

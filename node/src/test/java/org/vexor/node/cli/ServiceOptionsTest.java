@@ -94,7 +94,7 @@ final class ServiceOptionsTest {
   @EffectOf({
     "aggregate --listen", "aggregate --token", "aggregate --read-token", "aggregate --state",
     "proxy --report-to", "proxy --report-as", "proxy --report-token", "proxy --report-proxy",
-    "proxy --metrics", "proxy --http"
+    "proxy --metrics"
   })
   void aProxyReportsToAnAggregator() throws Exception {
     Path reportToken = write("report.token", "report-secret");
@@ -121,17 +121,14 @@ final class ServiceOptionsTest {
               "--self-signed=" + directory,
               "--status-socket=none",
               "--metrics=127.0.0.2:0",
-              "--http=127.0.0.3:0",
               "--report-to=" + url,
               "--report-as=edge7",
               "--report-token=" + reportToken,
               "--report-proxy=" + httpProxy.allowAnonymous())) {
         proxy.await(() -> aggregator.toString().contains("node edge7 connected"));
         assertFalse(httpProxy.requestLines().isEmpty());
-        for (String host : List.of("127.0.0.2", "127.0.0.3")) {
-          String metricsUrl = proxy.awaitOut("(http://" + host + ":\\d+/metrics)").group(1);
-          assertEquals(200, HttpGet.of(metricsUrl).status());
-        }
+        String metricsUrl = proxy.awaitOut("(http://127.0.0.2:\\d+/metrics)").group(1);
+        assertEquals(200, HttpGet.of(metricsUrl).status());
       }
     }
   }

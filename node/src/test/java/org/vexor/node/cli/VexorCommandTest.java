@@ -212,10 +212,10 @@ final class VexorCommandTest {
 
   @Test
   void helpOmitsAliasesAndHiddenOptions() {
-    String help = CliRun.of("help", "proxy").out();
-    // `--least-stake` is an alias of `--min-stake`, and `--http` is hidden.
+    String help = CliRun.of("help", "run").out();
     assertTrue(
-        help.contains("--min-stake") && !help.contains("--least-stake") && !help.contains("--http"),
-        help);
+        help.contains("--shred-version") && !help.contains("--expected-shred-version"), help);
+    help = CliRun.of("help", "completion").out();
+    assertTrue(help.contains("SHELL") && !help.contains("--man-pages"), help);
   }
 }

@@ -36,8 +36,7 @@ record ListenAddress(String option, InetAddress address) {
           "--rpc-bind",
           "--grpc",
           "--sse",
-          "--metrics",
-          "--http");
+          "--metrics");
 
   /// Options whose value is `ADDR[=PUBLIC]`.
   private static final Set<String> WITHOUT_PORT = Set.of("--bind-address", "--bound-udp");

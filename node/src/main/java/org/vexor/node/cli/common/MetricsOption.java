@@ -4,9 +4,9 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.log.LineOutput;
 import org.vexor.node.log.ProcessLog;
@@ -17,6 +17,7 @@ import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
 import picocli.CommandLine.Option;
 
 /// The `--metrics` option, which opens an HTTP port for the dashboard, metrics and health checks.
@@ -28,18 +29,29 @@ public class MetricsOption implements Validated {
           "Serve the dashboard, /metrics, /livez and /readyz without authentication (default ADDR: 127.0.0.1)")
   private @Nullable String metricsListenAddress;
 
-  /// Returns the configured HTTP listen addresses, keyed by option name. This class has at most
-  /// one; a subclass may add more.
-  public Map<String, String> listenAddresses() {
-    return metricsListenAddress == null ? Map.of() : Map.of("--metrics", metricsListenAddress);
-  }
-
   @Override
   public List<?> validate() throws UserException {
-    for (Map.Entry<String, String> entry : listenAddresses().entrySet()) {
-      var _ = address(entry.getKey(), entry.getValue());
+    if (metricsListenAddress != null) {
+      var _ = address("--metrics", metricsListenAddress);
     }
     return List.of();
+  }
+
+  /// Creates the HTTP routes, if a port is configured.
+  public interface SiteFactory {
+    HttpSite create() throws IOException;
+  }
+
+  /// Serves `site` on the configured HTTP port, if there is one. The caller closes the result.
+  public final Optional<HttpPort> openPort(SiteFactory site) throws UserException {
+    if (metricsListenAddress == null) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(HttpPort.start(site.create(), address("--metrics", metricsListenAddress)));
+    } catch (IOException e) {
+      throw new UserException("--metrics " + metricsListenAddress + ": " + e.getMessage(), e);
+    }
   }
 
   /// Starts monitoring a command that has no event loops to supervise. See
@@ -49,7 +61,7 @@ public class MetricsOption implements Validated {
     return serve(sources, messages, new Components(), Map.of());
   }
 
-  /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP ports. The
+  /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP port. The
   /// command is reported as not ready while `Supervisor.notReadyReason()` reports that one of its
   /// event loops is stalled or has failed. If a loop terminates, the failure is passed to the
   /// uncaught exception handler, which in `vexor` ends the process.
@@ -88,8 +100,8 @@ public class MetricsOption implements Validated {
     };
   }
 
-  /// Opens the configured HTTP ports, and schedules a [HealthMonitor] on an existing supervisor.
-  /// The monitor logs unhealthy components and notifies systemd's watchdog.
+  /// Opens the configured HTTP port, and schedules a [HealthMonitor] on an existing supervisor. The
+  /// monitor logs unhealthy components and notifies systemd's watchdog.
   ///
   /// @param sources the data to serve; closing the returned handle also closes its dashboard feed
   /// @param messages receives the URLs of the dashboard and the metrics, and health warnings
@@ -98,27 +110,25 @@ public class MetricsOption implements Validated {
   public StatusOptions.ServiceHandle serve(
       MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
     var _ = validate();
-    List<HttpPort> ports = new ArrayList<>();
-    StatusOptions.ServiceHandle handle =
-        () -> {
-          ports.forEach(HttpPort::close);
-          sources.feed().close();
-        };
-    for (Map.Entry<String, String> entry : listenAddresses().entrySet()) {
-      try {
-        ports.add(HttpPort.start(sources.site(), address(entry.getValue())));
-      } catch (IOException e) {
-        handle.close();
-        throw new UserException(entry.getKey() + " " + entry.getValue() + ": " + e.getMessage(), e);
-      }
-      supervisor.watch("vexor-http", ports.getLast().executor());
-      Endpoint endpoint = Endpoint.of(ports.getLast().address());
+    Optional<HttpPort> port;
+    try {
+      port = openPort(sources::site);
+    } catch (UserException e) {
+      sources.feed().close();
+      throw e;
+    }
+    if (port.isPresent()) {
+      supervisor.watch("vexor-http", port.get().executor());
+      Endpoint endpoint = Endpoint.of(port.get().address());
       messages.println("  dashboard     http://%s/".formatted(endpoint));
       messages.println("  metrics       http://%s/metrics".formatted(endpoint));
       messages.flush();
     }
     HealthMonitor.attach(sources, supervisor, ProcessLog.of(messages));
-    return handle;
+    return () -> {
+      port.ifPresent(HttpPort::close);
+      sources.feed().close();
+    };
   }
 
   /// Creates the dashboard feed, which streams the status of `components` to browsers. Also adds

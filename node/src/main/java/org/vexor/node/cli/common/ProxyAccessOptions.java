@@ -52,7 +52,7 @@ public final class ProxyAccessOptions implements Validated {
   private @Nullable Path clientPrivateKeyFile;
 
   @Option(
-      names = {"--http-versions", "--http"},
+      names = "--http-versions",
       paramLabel = "V[,V]",
       split = ",",
       description =

@@ -45,7 +45,7 @@ final class GossipServeCommand implements Callable<Integer> {
   private static final long POLL_INTERVAL_NS = 100_000_000;
 
   @Option(
-      names = {"--listen", "--bind"},
+      names = "--listen",
       paramLabel = "ADDR:PORT",
       required = true,
       description = "Gossip address to bind and advertise; must not be 0.0.0.0")

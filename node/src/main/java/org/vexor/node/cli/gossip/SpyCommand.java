@@ -74,7 +74,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
   private int shredVersion;
 
   @Option(
-      names = {"--gossip-bind", "--bind"},
+      names = "--gossip-bind",
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:0",
       description = "UDP address for gossip, which peers must reach (default: any free port)")

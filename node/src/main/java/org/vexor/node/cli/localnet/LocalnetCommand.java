@@ -87,7 +87,7 @@ public final class LocalnetCommand implements Callable<Integer> {
   private long seed;
 
   @Option(
-      names = {"--rpc-port", "--rpc"},
+      names = "--rpc-port",
       paramLabel = "PORT",
       description =
           "JSON-RPC port on loopback, with WebSocket on the next port; 0 disables both (default: 8899, or the next two free ports)")

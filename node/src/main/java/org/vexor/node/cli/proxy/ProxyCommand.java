@@ -121,7 +121,7 @@ public final class ProxyCommand
       Optional<StakedNodes> stakedNodes = proxyOptions.stakedNodes();
       Optional<BindService> bindService = proxyOptions.bindService();
       AddressWait.of(spec).await();
-      Listeners.requireFreeTcp(spec, "--http", "--metrics");
+      Listeners.requireFreeTcp(spec, "--metrics");
       Listeners.requireFreeTcp("--listen", ProxySetup.listen(config).toSocketAddress());
       OpenFileLimit.check(
           spec,
@@ -353,9 +353,6 @@ public final class ProxyCommand
   private void requireDistinctPorts(ProxyConfig config) throws UserException, ConfigException {
     // The --listen address is passed explicitly, because it may come from the configuration file.
     Listeners.requireDistinctTcp(
-        spec,
-        Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),
-        "--http",
-        "--metrics");
+        spec, Map.of("--listen", ProxySetup.listen(config).toSocketAddress()), "--metrics");
   }
 }

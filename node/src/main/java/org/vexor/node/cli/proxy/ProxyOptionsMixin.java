@@ -51,7 +51,7 @@ final class ProxyOptionsMixin {
   private @Nullable Path selfSignedDirectory;
 
   @Option(
-      names = {"--cert-name", "--name"},
+      names = "--cert-name",
       paramLabel = "HOST",
       description = "Additional host name or address for the --self-signed certificate; repeatable")
   private List<String> certificateNames = List.of();
@@ -71,7 +71,7 @@ final class ProxyOptionsMixin {
   private @Nullable String stakesSource;
 
   @Option(
-      names = {"--min-stake", "--least-stake"},
+      names = "--min-stake",
       paramLabel = "SOL",
       defaultValue = "1",
       description =
@@ -104,7 +104,7 @@ final class ProxyOptionsMixin {
   private boolean tcp;
 
   @Option(
-      names = {"--bound-udp", "--bind-address"},
+      names = "--bound-udp",
       paramLabel = "ADDR[=PUBLIC]",
       description =
           "Offer clients public UDP ports on the local address ADDR, for NAT traversal (bound UDP); behind a one-to-one NAT, PUBLIC is its public address; repeatable (default: disabled)")

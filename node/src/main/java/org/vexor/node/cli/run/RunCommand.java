@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.vexor.node.cli.common.AddressWait;
@@ -57,9 +58,7 @@ public final class RunCommand
   /// does not compete with the proxy handshake for CPU.
   private static final Duration WARM_UP_DELAY_WITH_PROXY = Duration.ofSeconds(1);
 
-  private static final String[] TCP_OPTIONS = {
-    "--grpc", "--sse", "--rpc-bind", "--http", "--metrics"
-  };
+  private static final String[] TCP_OPTIONS = {"--grpc", "--sse", "--rpc-bind", "--metrics"};
 
   /// How long `--cluster localnet` waits for a localnet that is still starting.
   private static final Duration LOCALNET_WAIT = Duration.ofSeconds(60);
@@ -113,7 +112,7 @@ public final class RunCommand
       NodeConfig nodeConfig = config.build();
       OpenFileLimit.checkNode(spec);
       AddressWait addresses = AddressWait.of(spec);
-      addresses.awaitOptions(httpOptions.listenAddresses().keySet());
+      addresses.awaitOptions(Set.of("--metrics"));
       Listeners.requireFreeTcp(spec, TCP_OPTIONS);
       // Start-up may have to wait for a local address, gossip entrypoints, an RPC node or the
       // MASQUE proxy. If so, report the progress on the monitoring ports in the meantime.

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.StatusOptions;
@@ -15,7 +14,6 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
-import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;
 
@@ -51,16 +49,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
     uplink = http.startReporting(sources, messages);
-    // Each entry maps the name of an option, such as `--metrics`, to the address given with it.
-    for (Map.Entry<String, String> listenOption : http.listenAddresses().entrySet()) {
-      try {
-        servers.push(
-            HttpPort.start(site(sources), HttpOptions.address(listenOption.getValue()))::close);
-      } catch (IOException e) {
-        throw new UserException(
-            listenOption.getKey() + " " + listenOption.getValue() + ": " + e.getMessage(), e);
-      }
-    }
+    http.openPort(() -> site(sources)).ifPresent(port -> servers.push(port::close));
   }
 
   /// Returns the HTTP handlers for start-up. So that no script mistakes the node for a running one,

@@ -44,7 +44,7 @@ public final class StatusCommand implements Callable<Integer> {
   private boolean json;
 
   @Option(
-      names = {"--socket", "--status-socket"},
+      names = "--socket",
       paramLabel = "PATH",
       description =
           "Status socket of the process (default: status_socket of the configuration file, or else"

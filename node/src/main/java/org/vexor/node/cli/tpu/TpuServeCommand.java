@@ -51,7 +51,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
   @Spec private CommandSpec spec;
 
   @Option(
-      names = {"--listen", "--bind"},
+      names = "--listen",
       required = true,
       paramLabel = "ADDR:PORT",
       description = "UDP listen address; port 0 selects a free port")

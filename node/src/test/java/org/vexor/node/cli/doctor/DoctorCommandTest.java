@@ -97,12 +97,12 @@ final class DoctorCommandTest {
 
   @Test
   void diagnosesAProxyInsteadOfThisHost() throws Exception {
-    CliRun text = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http", "3,2");
+    CliRun text = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http-versions", "3,2");
     assertEquals(1, text.exitCode(), text.err());
     assertTrue(text.out().startsWith("proxy nobody.invalid\n  problem  dns "), text.out());
     assertTrue(text.out().contains("  not used HTTP/2 "), text.out());
     assertTrue(text.out().endsWith("\nresult: the proxy check found a problem\n"), text.out());
-    CliRun run = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http", "3", "--json");
+    CliRun run = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http-versions", "3", "--json");
     JsonNode json = new ObjectMapper().readTree(run.out());
     assertTrue(!json.path("best").asBoolean() && json.path("http").isNull());
     // "obstacle" is the topic of the check that failed for an HTTP version.

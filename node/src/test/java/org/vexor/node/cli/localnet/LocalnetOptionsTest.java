@@ -72,9 +72,16 @@ final class LocalnetOptionsTest {
 
   @Test
   @EffectOf({
-    "localnet --consensus", "localnet --seed", "localnet --slot-ms", "localnet --tps",
-    "localnet --rpc-port", "localnet --metrics", "localnet --http", "localnet --report-to",
-    "localnet --report-as", "localnet --report-token", "localnet --report-proxy"
+    "localnet --consensus",
+    "localnet --seed",
+    "localnet --slot-ms",
+    "localnet --tps",
+    "localnet --rpc-port",
+    "localnet --metrics",
+    "localnet --report-to",
+    "localnet --report-as",
+    "localnet --report-token",
+    "localnet --report-proxy"
   })
   void runsTheChosenClusterAndReportsToAnAggregator() throws Exception {
     Path token = Files.writeString(directory.resolve("token"), "secret");
@@ -92,7 +99,6 @@ final class LocalnetOptionsTest {
                 "--tps=0",
                 "--rpc-port=" + rpcPort,
                 "--metrics=127.0.0.2:0",
-                "--http=127.0.0.3:0",
                 "--report-to=" + aggregator.awaitOut("--report-to (\\S+)").group(1),
                 "--report-as=cluster7",
                 "--report-token=" + token,
@@ -108,11 +114,8 @@ final class LocalnetOptionsTest {
 
       aggregator.awaitErr("node cluster7 connected");
       assertFalse(httpProxy.requestLines().isEmpty());
-      for (String host : List.of("127.0.0.2", "127.0.0.3")) {
-        String line =
-            localnet.awaitErr(each -> each.matches(".* http://" + host + ":\\d+/metrics"));
-        assertEquals(200, HttpGet.of(line.replaceFirst(".* ", "")).status());
-      }
+      String line = localnet.awaitErr(each -> each.matches(".* http://127.0.0.2:\\d+/metrics"));
+      assertEquals(200, HttpGet.of(line.replaceFirst(".* ", "")).status());
 
       int _ = localnet.terminate();
       JsonNode summary = new ObjectMapper().readTree(localnet.out().getLast());

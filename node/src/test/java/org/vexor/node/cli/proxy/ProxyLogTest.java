@@ -48,7 +48,11 @@ final class ProxyLogTest {
     try (var reserved = new Socket()) {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       return run(
-          "tunnel", "socks", "--http=1.1", "--proxy=127.0.0.1:" + reserved.getLocalPort(), option);
+          "tunnel",
+          "socks",
+          "--http-versions=1.1",
+          "--proxy=127.0.0.1:" + reserved.getLocalPort(),
+          option);
     }
   }
 

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.run;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.URI;
@@ -8,8 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.EffectOf;
 
@@ -24,11 +23,10 @@ final class RunMonitoringOptionsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"--metrics", "--http"})
-  @EffectOf({"run --metrics", "run --http"})
-  void servesMetrics(String option) throws Exception {
-    try (var node = RunningNode.start(option + "=0")) {
+  @Test
+  @EffectOf("run --metrics")
+  void servesMetrics() throws Exception {
+    try (var node = RunningNode.start("--metrics=0")) {
       assertServesMetrics(node);
     }
   }
@@ -39,6 +37,15 @@ final class RunMonitoringOptionsTest {
     Path file = Files.writeString(directory.resolve("vexor.toml"), "[run]\nmetrics = \"0\"\n");
     try (var node = RunningNode.start("--config=" + file)) {
       assertServesMetrics(node);
+    }
+  }
+
+  @Test
+  void aFormerKeyAppliesAndItsNewNameIsLogged() throws Exception {
+    Path file = Files.writeString(directory.resolve("vexor.toml"), "[run]\nhttp = 0\n");
+    try (var node = RunningNode.start("--config=" + file)) {
+      assertServesMetrics(node);
+      assertEquals("run.metrics", node.awaitLog("run.http was renamed; write (\\S+)"));
     }
   }
 

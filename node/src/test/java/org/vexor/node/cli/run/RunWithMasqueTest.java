@@ -223,7 +223,7 @@ final class RunWithMasqueTest {
                 "run",
                 "--entrypoint=" + entrypoint.localEndpoint(),
                 "--status-socket=" + socket,
-                "--http=127.0.0.1:0",
+                "--metrics=127.0.0.1:0",
                 "--rpc=" + rpc.url(),
                 "--rpc-bind=127.0.0.1:0",
                 "--proxy=" + proxy.address(),

@@ -54,7 +54,7 @@ final class SendThroughFirewallTest {
                 "serve",
                 "--backend",
                 "udp", // AF_XDP would bypass the firewall
-                "--bind",
+                "--listen",
                 hosts.right().ipv4() + ":" + LEADER_PORT);
         VexorProcess proxy =
             startOnHost(

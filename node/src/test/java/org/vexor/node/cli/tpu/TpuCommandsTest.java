@@ -41,7 +41,7 @@ final class TpuCommandsTest {
         RunningCommand.start(
             "tpu",
             "serve",
-            "--bind",
+            "--listen",
             address,
             "--identity",
             serverKeyFile.toString(),
@@ -85,8 +85,8 @@ final class TpuCommandsTest {
       {"send", "--to", "xyz@127.0.0.1:9009"},
       {"send", "--to", "127.0.0.1:9009", "--size", "5000"},
       {"send", "--to", "127.0.0.1:9009", "--identity", directory.resolve("absent").toString()},
-      {"serve", "--bind", "127.0.0.1"},
-      {"serve", "--bind", "127.0.0.1:0", "--stakes", stakesFile.toString()},
+      {"serve", "--listen", "127.0.0.1"},
+      {"serve", "--listen", "127.0.0.1:0", "--stakes", stakesFile.toString()},
       {},
     };
     for (String[] arguments : invalidArguments) {

@@ -21,7 +21,7 @@ final class TunnelCommandTest {
             "udp",
             "--proxy",
             "127.0.0.1:9",
-            "--http",
+            "--http-versions",
             "1.1",
             "--target",
             "192.0.2.1:53",
@@ -82,7 +82,7 @@ final class TunnelCommandTest {
       {"--target", "192.0.2.1:53", "--listen", "nowhere"},
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--ca", "/absent.pem"},
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--auth", "hunter2"},
-      {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--http", "4"},
+      {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--http-versions", "4"},
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--tunnels", "0"},
     };
     for (String[] arguments : invalidArguments) {

@@ -34,7 +34,7 @@ final class TunnelReadinessTest {
             mode,
             "--proxy=" + proxy.address(),
             "--ca=" + proxy.ca(),
-            "--http=3",
+            "--http-versions=3",
             "--listen=127.0.0.1:0",
             "--metrics=" + httpPort,
             "--status-socket=" + directory.resolve("s"),
