@@ -46,7 +46,9 @@ final class FormerKeys {
           "shredstream_bind",
           SHREDSTREAM_STEP,
           "grpc_legacy_status_codes",
-          "it was removed in 0.8.0: delete it, and handle FAILED_PRECONDITION in your Yellowstone clients");
+          "it was removed in 0.8.0: delete it, and handle FAILED_PRECONDITION in your Yellowstone clients",
+          "v1",
+          "it was removed in 0.8.0: delete it, since version 1 transactions are always accepted");
 
   private FormerKeys() {}
 

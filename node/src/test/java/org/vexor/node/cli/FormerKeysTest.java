@@ -42,6 +42,7 @@ final class FormerKeysTest {
           shredstream_bind='0.0.0.0:1'   | run.shredstream_bind         | use a udp:// source
           source=['shredstream://h:1/a'] | source                       | use udp://ADDR:PORT
           grpc_legacy_status_codes=true  | run.grpc_legacy_status_codes | handle FAILED_PRECONDITION
+          [tpu.serve];v1=true            | tpu.serve.v1                 | delete it
           """)
   void aRemovedKeyIsNamedWithItsStep(String line, String key, String step) throws IOException {
     CliRun check = run(NODE + line, Map.of(), "config check");

@@ -95,12 +95,6 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
           "Number of event loops, which share the port with SO_REUSEPORT; each connection stays on one loop (default ${DEFAULT-VALUE})")
   private int cores;
 
-  @Option(
-      names = "--v1",
-      description = "Deprecated and ignored: version 1 transactions are always accepted")
-  @SuppressWarnings("UnusedVariable") // accepted only for compatibility
-  private boolean versionOne;
-
   @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
 
@@ -111,7 +105,6 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
 
   @Override
   public void checkEffects(OptionEffects effects) {
-    effects.warnUnless(false, "any more: version 1 transactions are always accepted", "--v1");
     effects.warnUnless(backendOptions.mayUseXdp(), "without AF_XDP", "--interface");
     effects.warnUnless(
         cores == 1,

@@ -47,8 +47,7 @@ final class TpuCommandsTest {
             serverKeyFile.toString(),
             "--stakes",
             stakesFile.toString(),
-            "--json",
-            "--v1")) {
+            "--json")) {
       server.awaitOut("\"event\":\"listening\"");
       CliRun sendRun =
           CliRun.of(

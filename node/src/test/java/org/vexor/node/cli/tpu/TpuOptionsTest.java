@@ -102,15 +102,13 @@ final class TpuOptionsTest {
   }
 
   @Test
-  @EffectOf({"tpu serve --connections-per-minute", "tpu serve --cores", "tpu serve --v1"})
+  @EffectOf({"tpu serve --connections-per-minute", "tpu serve --cores"})
   void limitsTheRateOfNewConnections() throws Exception {
-    try (var server =
-        RunningCommand.start(SERVE, "--connections-per-minute=1", "--cores=2", "--v1")) {
+    try (var server = RunningCommand.start(SERVE, "--connections-per-minute=1", "--cores=2")) {
       RunningCommand.runSuccessfully(SEND, "--to=" + address(server));
       assertEquals(1, RunningCommand.run(SEND, "--to=" + address(server), "--wait=1").exitCode());
 
       assertEquals(2, server.threads("tpu-serve").size());
-      server.awaitErr("warning: --v1 has no effect");
     }
   }
 
