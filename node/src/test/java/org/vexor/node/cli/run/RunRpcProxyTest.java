@@ -168,6 +168,7 @@ final class RunRpcProxyTest {
             upstream.slot(slot);
             return Long.toString(slot);
           });
+      upstream.stub("getEpochInfo", _ -> "{\"absoluteSlot\":10,\"blockHeight\":10}");
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
       try (RpcClient client = new RpcClient(url, Duration.ofSeconds(10))) {
