@@ -275,7 +275,7 @@ final class ArchitectureTest {
   @Test
   void onlyTheLinuxModuleCallsForeignFunctions() {
     noClasses()
-        .that(not(resideInAPackage("org.vexor.linux..")))
+        .that(not(resideInAnyPackage("org.vexor.linux..", "org.vexor.testkit..")))
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.lang.foreign.Linker")
@@ -324,7 +324,7 @@ final class ArchitectureTest {
     // that read only kernel files, system files or binary formats.
     String exemptClasses =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|host)|turbine\\.(store|capture))\\..*"
-            + "|.*\\.(BlsLibrary|CheckpointFile|FailedStarts|GenesisHash|HostCounters|LedgerImportCommand|ProcessMetrics|SystemTrust|TableFile|VectorWidth)(\\$.*)?";
+            + "|.*\\.(BlsLibrary|CheckpointFile|FailedStarts|HostCounters|LedgerImportCommand|ProcessMetrics|SystemTrust|TableFile|VectorWidth)(\\$.*)?";
     assertEquals(
         List.of(),
         vexorClasses.stream()

@@ -55,7 +55,6 @@ public enum Syscall {
   GETTID(186, 178),
   GETPID(39, 172),
   GETEUID(107, 175),
-  SETNS(308, 268),
   UNSHARE(272, 97),
   OPENAT(257, 56),
   FCNTL(72, 25),

@@ -58,7 +58,6 @@ final class SyscallTest {
       gettid              186  178
       getpid               39  172
       geteuid             107  175
-      setns               308  268
       unshare             272   97
       openat              257   56
       fcntl                72   25

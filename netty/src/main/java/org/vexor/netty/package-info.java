@@ -1,6 +1,6 @@
-/// A Netty transport on any [org.vexor.packet.PacketEngine]. The entry points are
-/// [PacketIoHandler], [PacketDatagramChannel] and [PacketTransport]. A UDP or QUIC application
-/// changes only its event loop group and channel class:
+/// A Netty transport on any [org.vexor.packet.PacketEngine]. The entry points are [PacketIoHandler]
+/// and [PacketDatagramChannel]. A UDP or QUIC application changes only its event loop group and
+/// channel class:
 ///
 /// ```java
 /// var group = new MultiThreadIoEventLoopGroup(cores, PacketIoHandler.newFactory(() -> engine()));

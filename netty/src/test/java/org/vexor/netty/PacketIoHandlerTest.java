@@ -145,11 +145,4 @@ final class PacketIoHandlerTest {
     assertInstanceOf(IllegalStateException.class, packetBind.cause());
     nioGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
   }
-
-  @Test
-  void isAvailableWhereAnyEngineOpens() {
-    assertTrue(PacketTransport.isAvailable());
-    assertEquals(null, PacketTransport.unavailabilityCause());
-    PacketTransport.ensureAvailability();
-  }
 }

@@ -3,9 +3,9 @@ package org.vexor.packet;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// A test fixture of two virtual hosts (network namespaces), called left and right. The left host

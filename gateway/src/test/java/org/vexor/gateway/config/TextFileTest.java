@@ -57,16 +57,9 @@ final class TextFileTest {
 
   private static void assertRefused(String expected, Path file) {
     String message =
-        String.valueOf(assertThrows(ConfigException.class, () -> TextFile.read(file)).getMessage());
+        String.valueOf(
+            assertThrows(ConfigException.class, () -> TextFile.lines(file)).getMessage());
     assertTrue(message.contains(expected) && message.contains(file.toString()), message);
-  }
-
-  @Test
-  void splitsOnUnicodeSpacesExceptInTheLastWord() {
-    assertEquals(
-        List.of("basic", "alice", "correct\u00a0horse  staple"),
-        TextFile.words("\u00a0basic\u00a0 alice\tcorrect\u00a0horse  staple \u202f", 3));
-    assertEquals(List.of(), TextFile.words(" \u00a0\t", 3));
   }
 
   @Test

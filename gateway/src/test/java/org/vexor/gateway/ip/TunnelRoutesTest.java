@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.proxy.policy.Network;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -23,10 +23,4 @@ public record Channels(
   public int transmitQueues() {
     return transmit + combined;
   }
-
-  /// Returns a copy with other queue counts and the same limits.
-  public Channels with(int receiveOnly, int transmitOnly, int combinedQueues) {
-    return new Channels(
-        maxReceive, maxTransmit, maxCombined, receiveOnly, transmitOnly, combinedQueues);
-  }
 }

@@ -15,9 +15,7 @@ import org.vexor.linux.KernelException;
 /// Queries and changes driver settings in the network namespace where it was opened. Thread-safe.
 ///
 /// Queries need no privileges, and return an empty result if the driver does not support them.
-/// Changes need CAP_NET_ADMIN, may reset the device, and are reverted by closing the returned
-/// [SettingChange]. Every method throws [KernelException] with ENODEV if the interface does not
-/// exist.
+/// Every method throws [KernelException] with ENODEV if the interface does not exist.
 @API(status = API.Status.MAINTAINED)
 public final class Ethtool implements AutoCloseable {
   private final EthtoolSocket socket;
@@ -54,27 +52,9 @@ public final class Ethtool implements AutoCloseable {
     return DriverSetting.QUEUES.get(socket, name);
   }
 
-  /// Sets the queue counts until the result is closed.
-  ///
-  /// @param wanted the new counts; its limits are ignored
-  /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL above the limits, EOPNOTSUPP if
-  ///   the driver cannot change them
-  public SettingChange<Channels> changeChannels(String name, Channels wanted) {
-    return DriverSetting.QUEUES.change(socket, name, wanted);
-  }
-
   /// Returns the interface's ring sizes.
   public Optional<Rings> rings(String name) {
     return DriverSetting.RING_SIZES.get(socket, name);
-  }
-
-  /// Sets the ring sizes until the result is closed.
-  ///
-  /// @param wanted the new sizes; its limits are ignored
-  /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL above the limits, EOPNOTSUPP if
-  ///   the driver cannot change them
-  public SettingChange<Rings> changeRings(String name, Rings wanted) {
-    return DriverSetting.RING_SIZES.change(socket, name, wanted);
   }
 
   /// Returns the offloads and other features, in the kernel's order.
@@ -116,8 +96,7 @@ public final class Ethtool implements AutoCloseable {
     }
   }
 
-  /// Closes the socket. Idempotent. Close each [SettingChange] first, because it cannot be reverted
-  /// afterwards.
+  /// Closes the socket. Idempotent.
   @Override
   public void close() {
     socket.close();

@@ -18,14 +18,12 @@ final class EthtoolLayouts {
 
   static final int ETHTOOL_GDRVINFO = 0x03;
   static final int ETHTOOL_GRINGPARAM = 0x10;
-  static final int ETHTOOL_SRINGPARAM = 0x11;
   static final int ETHTOOL_GSTRINGS = 0x1b;
   static final int ETHTOOL_GSSET_INFO = 0x37;
   static final int ETHTOOL_GRXFHINDIR = 0x38;
   static final int ETHTOOL_GFEATURES = 0x3a;
   static final int ETHTOOL_SFEATURES = 0x3b;
   static final int ETHTOOL_GCHANNELS = 0x3c;
-  static final int ETHTOOL_SCHANNELS = 0x3d;
 
   static final int ETH_SS_FEATURES = 4;
   static final int ETH_GSTRING_LEN = 32;

@@ -8,9 +8,4 @@ import org.apiguardian.api.API;
 /// @param maxReceive the device's limit for `receive`
 /// @param maxTransmit the device's limit for `transmit`
 @API(status = API.Status.MAINTAINED)
-public record Rings(int maxReceive, int maxTransmit, int receive, int transmit) {
-  /// Returns a copy with other sizes and the same limits.
-  public Rings with(int receivePackets, int transmitPackets) {
-    return new Rings(maxReceive, maxTransmit, receivePackets, transmitPackets);
-  }
-}
+public record Rings(int maxReceive, int maxTransmit, int receive, int transmit) {}

@@ -2,7 +2,6 @@
 /// offloads and the RSS table. Start with [Ethtool], which is thread-safe.
 ///
 /// Queries need no privileges, and an unsupported one gives an empty result rather than an error.
-/// Each change returns a [SettingChange] that reverts it when closed.
 @NullMarked
 package org.vexor.linux.ethtool;
 

@@ -17,10 +17,8 @@ import org.vexor.linux.KernelException;
 public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
   private static final int NETDEV_XDP_ACT_BASIC = 1;
   private static final int NETDEV_XDP_ACT_REDIRECT = 2;
-  private static final int NETDEV_XDP_ACT_NDO_XMIT = 4;
   private static final int NETDEV_XDP_ACT_XSK_ZEROCOPY = 8;
   private static final int NETDEV_XDP_ACT_RX_SG = 32;
-  private static final int NETDEV_XSK_FLAGS_TX_CHECKSUM = 2;
 
   private static final int GENL_ID_CTRL = 16;
   private static final byte CTRL_CMD_GETFAMILY = 3;
@@ -45,12 +43,6 @@ public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
     return (xdp & NETDEV_XDP_ACT_REDIRECT) != 0;
   }
 
-  /// Returns whether the device can transmit redirected frames. Some drivers report this only while
-  /// a program is attached.
-  public boolean isRedirectTarget() {
-    return (xdp & NETDEV_XDP_ACT_NDO_XMIT) != 0;
-  }
-
   /// Returns whether the driver supports AF_XDP zero-copy.
   public boolean hasZeroCopy() {
     return (xdp & NETDEV_XDP_ACT_XSK_ZEROCOPY) != 0;
@@ -59,11 +51,6 @@ public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
   /// Returns whether native programs can receive multi-buffer packets.
   public boolean hasFragments() {
     return (xdp & NETDEV_XDP_ACT_RX_SG) != 0;
-  }
-
-  /// Returns whether the device can offload the checksums of AF_XDP packets.
-  public boolean hasTransmitChecksum() {
-    return (xsk & NETDEV_XSK_FLAGS_TX_CHECKSUM) != 0;
   }
 
   /// Queries an interface in the calling thread's network namespace. Needs no privileges.

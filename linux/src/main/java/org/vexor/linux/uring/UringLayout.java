@@ -92,7 +92,6 @@ final class UringLayout {
 
   static final int OP_NOP = 0;
   static final int OP_POLL_ADD = 6;
-  static final int OP_SENDMSG = 9;
   static final int OP_RECVMSG = 10;
 
   static final int SQE_BUFFER_SELECT = 1 << 5;

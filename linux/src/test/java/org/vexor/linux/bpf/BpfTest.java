@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

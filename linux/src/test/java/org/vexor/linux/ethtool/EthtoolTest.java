@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.HostFiles;
-import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -83,44 +83,6 @@ final class EthtoolTest {
   }
 
   @Test
-  @RequiresRoot
-  void closeRestoresQueueCounts() {
-    try (VirtualHosts hosts = VirtualHosts.create("linux-ethtool", TWO_QUEUES);
-        var _ = NetworkNamespace.enter(hosts.left().path());
-        Ethtool ethtool = Ethtool.open()) {
-      Channels before = ethtool.channels("v0").orElseThrow();
-      SettingChange<Channels> change = ethtool.changeChannels("v0", before.with(1, 1, 0));
-      assertEquals(before, change.former());
-      assertEquals(1, ethtool.channels("v0").orElseThrow().receiveQueues());
-      change.close();
-      assertEquals(before, ethtool.channels("v0").orElseThrow());
-      // A second close must not revert later changes.
-      hosts.left().run("ethtool", "-L", "v0", "rx", "1");
-      change.close();
-      assertEquals(1, ethtool.channels("v0").orElseThrow().receiveQueues());
-      KernelException e =
-          assertThrows(
-              KernelException.class, () -> ethtool.changeChannels("v0", before.with(9, 9, 0)));
-      assertEquals(Errno.EINVAL, e.errno());
-    }
-  }
-
-  @Test
-  void unsupportedChangeFailsWithReason() {
-    try (Ethtool ethtool = Ethtool.open()) {
-      KernelException queues =
-          assertThrows(
-              KernelException.class,
-              () -> ethtool.changeChannels("lo", new Channels(1, 1, 0, 1, 1, 0)));
-      assertEquals(Errno.EOPNOTSUPP, queues.errno());
-      KernelException rings =
-          assertThrows(
-              KernelException.class, () -> ethtool.changeRings("lo", new Rings(1, 1, 1, 1)));
-      assertTrue(rings.toString().contains("ring sizes of lo"), rings::toString);
-    }
-  }
-
-  @Test
   void ringSizesAndRssTableOfRealNicAreWithinLimits() {
     try (Ethtool ethtool = Ethtool.open()) {
       // Virtual devices have neither rings nor RSS, but the host's NIC may.
@@ -132,7 +94,6 @@ final class EthtoolTest {
       Rings rings = found.get();
       assertTrue(rings.receive() > 0 && rings.receive() <= rings.maxReceive(), rings::toString);
       assertTrue(rings.transmit() > 0 && rings.transmit() <= rings.maxTransmit(), rings::toString);
-      assertEquals(new Rings(rings.maxReceive(), rings.maxTransmit(), 7, 9), rings.with(7, 9));
       for (String name : HostFiles.here().names("sys/class/net")) {
         int queues = ethtool.channels(name).map(Channels::receiveQueues).orElse(Integer.MAX_VALUE);
         assertTrue(Arrays.stream(ethtool.indirection(name)).allMatch(q -> q >= 0 && q < queues));

@@ -18,8 +18,8 @@ import org.vexor.linux.bpf.BpfProgram;
 import org.vexor.linux.bpf.Register;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.process.PollSet;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

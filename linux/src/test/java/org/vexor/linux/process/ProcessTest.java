@@ -19,6 +19,7 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.host.KernelVersion;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -160,9 +161,7 @@ final class ProcessTest {
       }
       assertEquals(original, Files.readSymbolicLink(own).toString());
     }
-    KernelException e =
-        assertThrows(
-            KernelException.class, () -> NetworkNamespace.enter(Path.of("/run/netns/no-such")));
-    assertEquals(Errno.ENOENT, e.errno());
+    assertThrows(
+        IllegalStateException.class, () -> NetworkNamespace.enter(Path.of("/run/netns/no-such")));
   }
 }

@@ -2,7 +2,6 @@ package org.vexor.linux.uring;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -202,27 +201,6 @@ final class IoUringTest {
         again.bind(0, LOOPBACK, port);
         assertEquals(port, again.localPort());
       }
-    }
-  }
-
-  @Test
-  void sendsAMessage() {
-    try (Arena arena = Arena.ofConfined();
-        UdpSocket socket = UdpSocket.open(AddressFamily.INET);
-        IoUring ring = IoUring.open(8, 8)) {
-      socket.bind(0, LOOPBACK, 0);
-      socket.connect(0, LOOPBACK, socket.localPort());
-      MemorySegment vector = arena.allocate(16, 8);
-      vector.set(JAVA_LONG, 0, arena.allocate(33).address());
-      vector.set(JAVA_LONG, 8, 33);
-      MemorySegment message = arena.allocate(56, 8);
-      message.set(JAVA_LONG, 16, vector.address());
-      message.set(JAVA_LONG, 24, 1);
-      ring.enable();
-      assertTrue(ring.sendMessage(socket.number(), message.address(), 0, 9));
-      assertTrue(ring.enter(1, SECOND) >= 0);
-      assertEquals(33, ring.result(0));
-      assertEquals(9, ring.userData(0));
     }
   }
 

@@ -15,11 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.process.PollSet;
 import org.vexor.linux.xdp.program.XdpFilter;
 import org.vexor.linux.xdp.program.XdpFrames;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -15,7 +15,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.host.KernelVersion;
 import org.vexor.linux.netlink.NetdevQueues;
-import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

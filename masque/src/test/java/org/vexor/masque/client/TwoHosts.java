@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.proxy.MasqueProxy;
@@ -39,6 +38,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Two linked network namespaces: one for the proxy and its targets, one for the clients.

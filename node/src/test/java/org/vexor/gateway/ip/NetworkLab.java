@@ -25,9 +25,9 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 

@@ -27,11 +27,11 @@ import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.proxy.LocalProxy;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.MarkedRoutes;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.NoNameServers;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.ProxyFiles;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -8,7 +8,7 @@
 /// ```
 ///
 /// Reception uses [FrameLedger] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
-/// [FrameQueue] passes frames between threads by reference, and [ByteRing] passes copies of data.
+/// [ByteRing] passes copies of data between threads.
 ///
 /// Only the engine's thread calls `take`, `retain`, `give` and `reclaim` on receive frames, and
 /// reserves and commits send slots. Any thread may call `release`, which happens-before the

@@ -7,11 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.xdp.program.XdpFilter;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.Selection;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
@@ -24,6 +23,7 @@ import org.vexor.packet.doctor.State;
 import org.vexor.packet.internal.SendOnly;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevQueues;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
@@ -18,6 +17,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

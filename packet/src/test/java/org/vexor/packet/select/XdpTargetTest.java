@@ -13,11 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.linux.ethtool.DriverInfo;
 import org.vexor.linux.netlink.Link;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -1,12 +1,12 @@
 package org.vexor.packet.xdp;
 
 import java.nio.file.Path;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.testkit.net.NetworkNamespace;
 
 /// A decorator that opens ports in another network namespace.
 final class NamespacedEngine extends ForwardingEngine {

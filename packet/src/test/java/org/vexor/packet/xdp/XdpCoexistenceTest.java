@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
@@ -28,6 +27,7 @@ import org.vexor.packet.internal.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.packet.xdp.header.HeaderWriter;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 

@@ -8,7 +8,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -19,6 +18,7 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// A test fixture of two virtual hosts (network namespaces) that are joined by a veth pair, named

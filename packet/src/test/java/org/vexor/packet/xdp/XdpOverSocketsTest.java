@@ -2,12 +2,12 @@ package org.vexor.packet.xdp;
 
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.socket.SocketEngineContract;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -3,7 +3,6 @@ package org.vexor.packet.xdp;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -12,6 +11,7 @@ import org.vexor.packet.PacketPortContract;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

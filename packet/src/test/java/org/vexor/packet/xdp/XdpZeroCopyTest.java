@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -19,6 +18,7 @@ import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 
 /// Runs the port contract with AF_XDP in zero-copy mode. It needs a NIC that is cabled to a second
 /// one in another network namespace: `-Dvexor.nic=INTERFACE,ADDRESS,PEER_NAMESPACE,PEER_ADDRESS`.

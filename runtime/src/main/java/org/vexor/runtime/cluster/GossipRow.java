@@ -6,10 +6,10 @@ import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
-import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.RejectedSources;
 
 /// The status of gossip: degraded without peers, without traffic, or with a known fault.
@@ -28,21 +28,21 @@ public final class GossipRow implements ComponentSource {
     State state = State.READY;
     String why = "port " + membership.node().port().localEndpoint();
     String action = "";
-    Optional<ReceiveHealth.Trouble> diagnosis = membership.diagnosis();
+    Optional<Problem> diagnosis = membership.diagnosis();
     if (!membership.isRunning()) {
       state = State.OFF;
       why = "the gossip service failed; see the log";
       action = "restart the node";
     } else if (diagnosis.isPresent()) {
       state = State.DEGRADED;
-      why += ", " + diagnosis.get().why();
+      why += ", " + diagnosis.get().reason();
       action = diagnosis.get().action();
     } else if (contacts.isEmpty() || membership.isSilent()) {
       state = State.DEGRADED;
       why += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
       action = "check that UDP passes between this port and the entrypoints, and the system time";
     }
-    why += membership.sharedAddress().map(shared -> "; " + shared.why()).orElse("");
+    why += membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse("");
     why += RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources);
     // A pong stays valid for minutes, so the number of verified peers outlives the peers.
     String activity =

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.NodeLog;
-import org.vexor.runtime.status.ReceiveHealth;
 
 /// Chooses the gossip port, and logs what a joining node advertises.
 final class GossipStartup {
@@ -27,7 +27,7 @@ final class GossipStartup {
   }
 
   /// Describes an advertised address that the peers of a public cluster ignore.
-  static Optional<ReceiveHealth.Trouble> privateAddress(
+  static Optional<Problem> privateAddress(
       Map<SocketKey, Endpoint> sockets, Predicate<Endpoint> isContactable) {
     return Stream.of(SocketKey.GOSSIP, SocketKey.TVU)
         .flatMap(key -> Stream.ofNullable(sockets.get(key)))
@@ -35,7 +35,7 @@ final class GossipStartup {
         .findFirst()
         .map(
             address ->
-                new ReceiveHealth.Trouble(
+                new Problem(
                     "the node advertises the private address %s, which a public cluster ignores"
                         .formatted(address),
                     "set --public-address to this host's public address, and do not bind to loopback"));

@@ -6,6 +6,7 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ReceiveHealth;
 
 /// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.
@@ -43,7 +44,7 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
   }
 
   @Override
-  public Optional<ReceiveHealth.Trouble> diagnosis() {
+  public Optional<Problem> diagnosis() {
     return membership.diagnosis().or(membership::sharedAddress);
   }
 

@@ -14,7 +14,7 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.internal.UnverifiedContacts;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.status.ReceiveHealth;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.AddressSpace;
 
@@ -44,12 +44,12 @@ final class SharedAddressCheck {
   /// @param wallclockMs the Unix time of its latest contact info
   /// @param isStopped whether it is a staked node that no longer renews its contact info
   record Neighbor(Pubkey identity, Endpoint tvu, long wallclockMs, boolean isStopped) {
-    ReceiveHealth.Trouble describe(boolean isOursAdvertised) {
+    Problem describe(boolean isOursAdvertised) {
       String why =
           "node %s has its TVU on the same IP address (%s), and turbine serves one node per address"
               .formatted(identity, tvu);
       if (isStopped) {
-        return new ReceiveHealth.Trouble(
+        return new Problem(
             why
                 + "; that validator stopped at %s, but Agave keeps serving a staked node for 48 hours"
                     .formatted(Instant.ofEpochMilli(wallclockMs).truncatedTo(ChronoUnit.SECONDS)),
@@ -57,8 +57,8 @@ final class SharedAddressCheck {
       }
       String fix = "use another IP address, or have that node forward its shreds to this one";
       return isOursAdvertised
-          ? new ReceiveHealth.Trouble(why + ", so one of the two gets no shreds", fix)
-          : new ReceiveHealth.Trouble(
+          ? new Problem(why + ", so one of the two gets no shreds", fix)
+          : new Problem(
               why + ", so this node's TVU is not advertised",
               fix + "; --advertise-shared-tvu overrides this, and may cut that node off");
     }

@@ -3,8 +3,8 @@ package org.vexor.runtime.cluster;
 import java.util.Optional;
 import org.vexor.gossip.node.GossipNode;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.NodeLog;
-import org.vexor.runtime.status.ReceiveHealth;
 
 /// Runs the [SharedAddressCheck] on a node's peers, logs a neighbor, and keeps the [TvuRecord] up
 /// to date. Not thread-safe, except for [#trouble].
@@ -48,7 +48,7 @@ final class TvuAdvertising implements AutoCloseable {
     Optional<Boolean> state = check.neighbor().map(SharedAddressCheck.Neighbor::isStopped);
     if (!state.equals(neighborState)) {
       neighborState = state;
-      trouble().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
+      trouble().ifPresent(trouble -> log.warn(trouble.reason() + "; " + trouble.action()));
     }
     // Write no record soon after seeing a neighbor: an outage also removes it from the table.
     if (state.isPresent() || (check.isAlone() && !isGossipHealthy)) {
@@ -63,7 +63,7 @@ final class TvuAdvertising implements AutoCloseable {
   }
 
   /// Describes the neighbor, if there is one.
-  Optional<ReceiveHealth.Trouble> trouble() {
+  Optional<Problem> trouble() {
     return check.neighbor().map(neighbor -> neighbor.describe(sharesAddress));
   }
 

@@ -11,16 +11,7 @@ import org.vexor.runtime.status.ConfigException;
 /// UTF-8, or UTF-16 with a byte-order mark, and has any line endings. A pipe works too.
 @API(status = API.Status.INTERNAL)
 public final class TextFile {
-  private static final String SPACES = "[\\h\\s]+";
-
   private TextFile() {}
-
-  /// The text of a file of up to 64 MiB, with `\n` line endings and no byte-order mark.
-  ///
-  /// @throws ConfigException if it cannot be read, is too large or is not text
-  public static String read(Path file) throws ConfigException {
-    return read(file, UserFile.CLUSTER_DATA);
-  }
 
   /// The lines of a settings file of up to 8 MiB, without their endings.
   ///
@@ -39,13 +30,7 @@ public final class TextFile {
     }
   }
 
-  /// Splits a line into at most `limit` words; the last keeps its inner spaces.
-  public static List<String> words(String line, int limit) {
-    String text = line.replaceAll("^" + SPACES + "|" + SPACES + "$", "");
-    return text.isEmpty() ? List.of() : List.of(text.split(SPACES, limit));
-  }
-
-  /// Decodes the content of a file; see [#read(Path)].
+  /// Decodes the content of a file to text with `\n` line endings and no byte-order mark.
   ///
   /// @param name of the file, for messages
   /// @throws ConfigException if it is not text

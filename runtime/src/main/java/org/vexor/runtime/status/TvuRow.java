@@ -12,6 +12,7 @@ import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.ShedReason;
@@ -28,7 +29,7 @@ public final class TvuRow implements ComponentSource {
   /// The backend at start-up, against which a fallback is detected.
   private final Backend initialBackend;
 
-  private final Supplier<Optional<ReceiveHealth.Trouble>> trouble;
+  private final Supplier<Optional<Problem>> trouble;
 
   /// @param engine supplies the current status of the receiver's engine
   public TvuRow(TvuReceiver receiver, Supplier<EngineStatus> engine) {
@@ -38,9 +39,7 @@ public final class TvuRow implements ComponentSource {
   /// @param engine supplies the current status of the receiver's engine
   /// @param trouble supplies the diagnosis while no shreds arrive
   public TvuRow(
-      TvuReceiver receiver,
-      Supplier<EngineStatus> engine,
-      Supplier<Optional<ReceiveHealth.Trouble>> trouble) {
+      TvuReceiver receiver, Supplier<EngineStatus> engine, Supplier<Optional<Problem>> trouble) {
     this(receiver, engine, trouble, () -> engine.get().drops());
   }
 
@@ -48,7 +47,7 @@ public final class TvuRow implements ComponentSource {
   public TvuRow(
       TvuReceiver receiver,
       Supplier<EngineStatus> engine,
-      Supplier<Optional<ReceiveHealth.Trouble>> trouble,
+      Supplier<Optional<Problem>> trouble,
       Supplier<Map<DropReason, Long>> recentDrops) {
     this.recentDrops = recentDrops;
     this.trouble = trouble;
@@ -73,7 +72,7 @@ public final class TvuRow implements ComponentSource {
       action = lost.remedy();
     } else if (problem.isPresent()) {
       state = State.DEGRADED;
-      why += ", " + problem.get().why();
+      why += ", " + problem.get().reason();
       action = problem.get().action();
     } else if (dropsPerSecond > 0) {
       Map<DropReason, Long> drops = recentDrops.get();

@@ -66,7 +66,7 @@ final class JoinPlanTest {
     Map<SocketKey, Endpoint> sockets = Map.of(SocketKey.GOSSIP, GOSSIP);
     assertEquals(Optional.empty(), GossipStartup.privateAddress(sockets, _ -> true));
     var trouble = GossipStartup.privateAddress(sockets, _ -> false).orElseThrow();
-    assertTrue(trouble.why().contains("private address 10.0.0.5:8001"), trouble::why);
+    assertTrue(trouble.reason().contains("private address 10.0.0.5:8001"), trouble::reason);
     assertTrue(trouble.action().contains("--public-address"), trouble::action);
   }
 }

@@ -27,9 +27,9 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.ReceiveHealth;
-import org.vexor.runtime.status.ReceiveHealth.Trouble;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
@@ -152,8 +152,9 @@ final class TvuWatchTest {
     assertTrue(watch.receiveHealth().diagnosis().orElseThrow().action().contains("--entrypoint"));
     watch.receiveHealth().joined(new FakeGossip(3, Optional.empty()));
     runOneSecond(0);
-    Trouble unreached = watch.receiveHealth().diagnosis().orElseThrow();
-    assertTrue(unreached.why().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
+    Problem unreached = watch.receiveHealth().diagnosis().orElseThrow();
+    assertTrue(
+        unreached.reason().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
     assertTrue(unreached.action().contains("firewalls"), unreached::action);
     watch.receiveHealth().joined(new FakeGossip(3, Optional.of("Twin")));
     runOneSecond(0);
@@ -162,7 +163,7 @@ final class TvuWatchTest {
             .receiveHealth()
             .diagnosis()
             .orElseThrow()
-            .why()
+            .reason()
             .contains("node Twin advertises the same"));
   }
 
@@ -193,7 +194,7 @@ final class TvuWatchTest {
     assertEquals(isWorking, watch.receiveHealth().problem().isEmpty());
   }
 
-  private Trouble diagnose(Optional<Boolean> portCheck, Duration standstill) {
+  private Problem diagnose(Optional<Boolean> portCheck, Duration standstill) {
     watch.receiveHealth().joined(new FakeGossip(3, Optional.empty(), portCheck));
     watch.receiveHealth().compareWith(() -> 0, () -> Optional.of(standstill));
     for (int i = 0; i < 30; i++) {
@@ -204,18 +205,18 @@ final class TvuWatchTest {
 
   @Test
   void blamesTheFirewallOnlyIfThePortCheckDidNotPass() {
-    Trouble closed = diagnose(Optional.of(false), Duration.ZERO);
-    assertTrue(closed.why().endsWith("could not reach UDP port 9004 at start"), closed::why);
+    Problem closed = diagnose(Optional.of(false), Duration.ZERO);
+    assertTrue(closed.reason().endsWith("could not reach UDP port 9004 at start"), closed::reason);
     assertTrue(closed.action().contains("firewall"), closed::action);
 
-    Trouble open = diagnose(Optional.of(true), Duration.ZERO);
+    Problem open = diagnose(Optional.of(true), Duration.ZERO);
     assertEquals(
         "no current block completed yet: no shreds received: the cause is unknown (3 gossip peers, advertised TVU address 192.0.2.1:9004, the RPC node's slot advances, the entrypoint reached UDP port 9004 at start)",
-        open.why());
+        open.reason());
     assertFalse(open.action().contains("firewall"), open::action);
 
-    Trouble halted = diagnose(Optional.of(true), Duration.ofSeconds(25));
-    assertTrue(halted.why().contains("the cluster has stalled"), halted::why);
+    Problem halted = diagnose(Optional.of(true), Duration.ofSeconds(25));
+    assertTrue(halted.reason().contains("the cluster has stalled"), halted::reason);
     assertFalse(halted.action().contains("firewall"), halted::action);
 
     runOneSecond(20);

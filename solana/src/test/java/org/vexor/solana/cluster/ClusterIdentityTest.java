@@ -4,32 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Hash;
 import org.vexor.testkit.Fixtures;
 
 final class ClusterIdentityTest {
   @Test
   void computesDevnetGenesisHashAndShredVersion() throws IOException {
-    Hash hash = GenesisHash.of(Fixtures.solana("sig/devnet_genesis.bin"));
-    assertEquals(hash, GenesisHash.of(Fixtures.solanaBytes("sig/devnet_genesis.bin")));
+    Hash hash = GenesisHash.of(Fixtures.solanaBytes("sig/devnet_genesis.bin"));
     assertEquals("EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG", hash.toString());
     assertEquals(23305, ShredVersion.of(hash, List.of()));
   }
 
   /// The input and digest are from FIPS 180-2, appendix B.3. The input spans several read buffers.
   @Test
-  void genesisHashIsTheSha256OfTheFile(@TempDir Path directory) throws IOException {
+  void genesisHashIsTheSha256OfTheFile() {
     byte[] content = "a".repeat(1_000_000).getBytes(StandardCharsets.US_ASCII);
     String digest = "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0";
     Hash expected = Hash.of(HexFormat.of().parseHex(digest));
     assertEquals(expected, GenesisHash.of(content));
-    assertEquals(expected, GenesisHash.of(Files.write(directory.resolve("genesis.bin"), content)));
   }
 
   @Test

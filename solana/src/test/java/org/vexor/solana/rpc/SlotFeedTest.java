@@ -17,10 +17,11 @@ final class SlotFeedTest {
   @Test
   void derivesWebSocketUrl() {
     assertEquals(
-        URI.create("ws://127.0.0.1:8900"), SlotFeed.besides(URI.create("http://127.0.0.1:8899")));
+        URI.create("ws://127.0.0.1:8900"),
+        RpcUrl.of(URI.create("http://127.0.0.1:8899")).webSocket());
     assertEquals(
         URI.create("wss://node.example.org/?key=k"),
-        SlotFeed.besides(URI.create("https://node.example.org/?key=k")));
+        RpcUrl.of(URI.create("https://node.example.org/?key=k")).webSocket());
     assertThrows(
         IllegalArgumentException.class,
         () -> new SlotFeed(URI.create("http://127.0.0.1:1"), slot -> {}).close());

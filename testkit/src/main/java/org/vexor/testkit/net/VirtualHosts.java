@@ -16,8 +16,7 @@ import org.vexor.testkit.Await;
 /// Namespace names are unique per process and call, so instances can coexist. [#close] or a
 /// shutdown hook removes both namespaces. Requires root: annotate the test with [RequiresRoot].
 ///
-/// To open sockets in a host, move the calling thread into [Host#path()] with
-/// `org.vexor.linux.process.NetworkNamespace`.
+/// To open sockets in a host, move the calling thread into [Host#path()] with [NetworkNamespace].
 public final class VirtualHosts implements AutoCloseable {
   private static final AtomicInteger SERIAL = new AtomicInteger();
 

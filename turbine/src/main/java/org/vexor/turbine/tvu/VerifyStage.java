@@ -4,7 +4,6 @@ import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.vexor.packet.frame.FrameQueue;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
@@ -35,7 +34,7 @@ final class VerifyStage {
   private final LongSupplier clockNs;
   private final ShredSources sources;
   private final ShredView unfiltered = new ShredView();
-  private final FrameQueue.Taker onAdditionalSourceShred = this::onAdditionalSourceShred;
+  private final ShredSources.Handler onAdditionalSourceShred = this::onAdditionalSourceShred;
   private int currentSourceIndex;
   private long nextPlanNs;
 

@@ -189,9 +189,9 @@ final class TrialNode implements Service {
         turbineShredCount.sum()
             + " verified shreds from turbine"
             + (drops.isEmpty() ? "" : "; dropped " + drops);
-    Optional<ReceiveHealth.Trouble> addressConflict = membership.sharedAddress();
+    Optional<Problem> addressConflict = membership.sharedAddress();
     if (addressConflict.isPresent()) {
-      report.addProblem("shreds", addressConflict.get().why(), addressConflict.get().action());
+      report.addProblem("shreds", addressConflict.get().reason(), addressConflict.get().action());
     } else if (turbineShredCount.sum() > 0) {
       report.addOk("shreds", shredSummary);
     } else if (drops.isEmpty()) {

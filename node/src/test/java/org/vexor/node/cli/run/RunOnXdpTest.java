@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.node.GeneratedCapture;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.EffectOf;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

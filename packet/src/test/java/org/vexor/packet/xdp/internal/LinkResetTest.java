@@ -13,11 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.netlink.NetworkReader;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.netlink.NetworkSnapshot;
-import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.xdp.header.FrameHeader;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 

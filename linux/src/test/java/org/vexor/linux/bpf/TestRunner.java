@@ -6,11 +6,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 
 /// Runs an XDP program on synthetic frames with BPF_PROG_TEST_RUN. It reuses its buffers, so a
 /// million frames take only seconds. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class TestRunner implements AutoCloseable {
   /// The kernel rejects frames shorter than an Ethernet header.
   public static final int MIN_FRAME_BYTES = 14;
