@@ -76,7 +76,7 @@ public final class Cluster {
                 .putLong(seed)
                 .putLong(creationMs)
                 .array());
-    shredVersion = ShredVersion.of(genesis, List.of());
+    shredVersion = ShredVersion.of(genesis);
   }
 
   static Keypair keypair(SplittableRandom random) {

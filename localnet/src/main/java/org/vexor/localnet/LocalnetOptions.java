@@ -39,29 +39,7 @@ public record LocalnetOptions(
 
   /// Five nodes, 400 ms slots until the schedule ends, 200 transfers per second and no loss.
   public static final LocalnetOptions DEFAULT =
-      new LocalnetOptions(5, MAX_SLOTS, 400_000_000L, 200, 0, 1, 64, false);
-
-  /// Creates options with [LocalnetRules#DEFAULT].
-  public LocalnetOptions(
-      int nodes,
-      long slots,
-      long slotNs,
-      int transactionsPerSecond,
-      double loss,
-      long seed,
-      int hashesPerTick,
-      boolean byQuic) {
-    this(
-        nodes,
-        slots,
-        slotNs,
-        transactionsPerSecond,
-        loss,
-        seed,
-        hashesPerTick,
-        byQuic,
-        LocalnetRules.DEFAULT);
-  }
+      new LocalnetOptions(5, MAX_SLOTS, 400_000_000L, 200, 0, 1, 64, false, LocalnetRules.DEFAULT);
 
   /// @throws IllegalArgumentException if a value is out of range
   public LocalnetOptions {

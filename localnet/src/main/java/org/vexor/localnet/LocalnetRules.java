@@ -24,7 +24,7 @@ public record LocalnetRules(
     LeaderFaults leaderFaults) {
   /// Tower, no accounts, no faults.
   public static final LocalnetRules DEFAULT =
-      new LocalnetRules(Consensus.TOWER, false, false, false, List.of());
+      new LocalnetRules(Consensus.TOWER, false, false, false, List.of(), LeaderFaults.NONE);
 
   /// @throws IllegalArgumentException for faults with Tower, or repair without the tree
   public LocalnetRules {
@@ -38,16 +38,6 @@ public record LocalnetRules(
     if (repairs && !byTree) {
       throw new IllegalArgumentException("repair requires the turbine tree");
     }
-  }
-
-  /// Creates rules without [LeaderFaults].
-  public LocalnetRules(
-      Consensus consensus,
-      boolean keepsAccounts,
-      boolean byTree,
-      boolean repairs,
-      List<Fault> faults) {
-    this(consensus, keepsAccounts, byTree, repairs, faults, LeaderFaults.NONE);
   }
 
   public LocalnetRules withConsensus(Consensus other) {

@@ -43,38 +43,6 @@ public record LocalnetSummary(
   /// @param slots the number of finalized slots
   public record Finality(long slots, long medianNs, long longestNs) {}
 
-  /// Creates a summary without finality latency.
-  public LocalnetSummary(
-      int nodes,
-      long slots,
-      long skipped,
-      long completeSlots,
-      List<SlotReport> incomplete,
-      long recovered,
-      long transactionsSent,
-      long votes,
-      List<Long> transactionsFound,
-      long medianCompleteNs,
-      long longestCompleteNs,
-      ShredAccount shreds,
-      Optional<ClientAccount> client) {
-    this(
-        nodes,
-        slots,
-        skipped,
-        completeSlots,
-        incomplete,
-        recovered,
-        transactionsSent,
-        votes,
-        transactionsFound,
-        medianCompleteNs,
-        longestCompleteNs,
-        shreds,
-        client,
-        Optional.empty());
-  }
-
   public LocalnetSummary {
     incomplete = List.copyOf(incomplete);
     transactionsFound = List.copyOf(transactionsFound);

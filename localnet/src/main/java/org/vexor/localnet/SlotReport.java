@@ -30,32 +30,6 @@ public record SlotReport(
     List<Integer> missingOn,
     List<Integer> differentOn,
     Optional<SlotFinality> finality) {
-  /// Creates a report without finality.
-  public SlotReport(
-      long slot,
-      int leader,
-      int shreds,
-      int recovered,
-      int transactions,
-      int completeOn,
-      int nodes,
-      long completeNs,
-      List<Integer> missingOn,
-      List<Integer> differentOn) {
-    this(
-        slot,
-        leader,
-        shreds,
-        recovered,
-        transactions,
-        completeOn,
-        nodes,
-        completeNs,
-        missingOn,
-        differentOn,
-        Optional.empty());
-  }
-
   /// Returns whether every reachable node has exactly the leader's block and, with Alpenglow, has
   /// finalized it.
   public boolean isGood() {

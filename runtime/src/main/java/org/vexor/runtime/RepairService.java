@@ -51,7 +51,8 @@ final class RepairService extends ReportingService {
                           gossip::repairPeers,
                           host::nanoTime,
                           host::currentTimeMillis,
-                          new SplittableRandom(host.random().nextLong()))));
+                          new SplittableRandom(host.random().nextLong()),
+                          List::of)));
       node.leaders()
           .ifPresent(
               schedule ->

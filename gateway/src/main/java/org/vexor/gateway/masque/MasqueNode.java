@@ -73,18 +73,9 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     var _ = client.connectionLoops().scheduleWithFixedDelay(drops::sample, 1, 1, TimeUnit.SECONDS);
   }
 
-  /// Starts connecting and checking the proxy's health.
-  ///
-  /// @param healthListener receives each change of health with a log line, on an event loop
-  /// @throws ConfigException if the configuration is invalid
-  /// @throws org.vexor.packet.PortException if no packet engine can be opened
-  public static MasqueNode start(
-      MasqueConfig config, BiConsumer<ProxyVerdict, String> healthListener) throws ConfigException {
-    return start(config, Optional.empty(), healthListener);
-  }
-
   /// Starts a client that presents the node's identity if the proxy requests a certificate.
   ///
+  /// @param healthListener receives each change of health with a log line, on an event loop
   /// @throws ConfigException if the configuration is invalid
   /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static MasqueNode start(

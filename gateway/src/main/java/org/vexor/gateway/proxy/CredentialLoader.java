@@ -29,10 +29,7 @@ public final class CredentialLoader {
   private boolean loaded;
 
   /// Creates a loader that does not admit staked nodes automatically.
-  public CredentialLoader() {
-    this(Optional.empty());
-  }
-
+  ///
   /// @param staked nodes that are admitted in addition to those in the credentials file
   public CredentialLoader(Optional<StakedNodes> staked) {
     this.staked = staked;

@@ -56,7 +56,7 @@ public final class ProxySetup {
   ///
   /// @throws ConfigException if a file is unusable, or there is no certificate
   public static ProxyOptions options(ProxyConfig config) throws ConfigException {
-    return options(config, new CredentialLoader(), ProxyCertificate.open(config));
+    return options(config, new CredentialLoader(Optional.empty()), ProxyCertificate.open(config));
   }
 
   /// The options that are fixed at start-up, with a certificate that the caller keeps reloading.
@@ -165,7 +165,7 @@ public final class ProxySetup {
   ///
   /// @throws ConfigException if a file is unusable, or a public listener has no authentication
   public static ProxySettings settings(ProxyConfig config) throws ConfigException {
-    return settings(config, new CredentialLoader());
+    return settings(config, new CredentialLoader(Optional.empty()));
   }
 
   /// The settings that can be reloaded, read with a loader that remembers credentials from a pipe.

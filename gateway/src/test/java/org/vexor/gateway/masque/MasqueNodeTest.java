@@ -47,13 +47,13 @@ final class MasqueNodeTest {
 
   private MasqueNode node(int port, Optional<String> auth, boolean withEcho) throws Exception {
     return MasqueNode.start(
-        config(port, auth, List.of(), withEcho), (_, line) -> logLines.add(line));
+        config(port, auth, List.of(), withEcho), Optional.empty(), (_, line) -> logLines.add(line));
   }
 
   /// Starts a node without TCP fallback, whose verdict does not depend on the handshake's speed.
   private MasqueNode http3Node(int port, Optional<String> auth) throws Exception {
     return MasqueNode.start(
-        config(port, auth, List.of("3"), true), (_, line) -> logLines.add(line));
+        config(port, auth, List.of("3"), true), Optional.empty(), (_, line) -> logLines.add(line));
   }
 
   private MasqueConfig config(

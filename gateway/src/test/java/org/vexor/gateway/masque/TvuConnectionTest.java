@@ -51,7 +51,7 @@ final class TvuConnectionTest {
             MasqueConfig.Policy.DIRECT,
             Optional.empty(),
             true);
-    return MasqueNode.start(config, (_, _) -> {});
+    return MasqueNode.start(config, Optional.empty(), (_, _) -> {});
   }
 
   private static PacketEngine engine(MasqueNode node, String role) {

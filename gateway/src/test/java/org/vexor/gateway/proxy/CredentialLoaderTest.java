@@ -63,12 +63,12 @@ final class CredentialLoaderTest {
             TomlTable.read(
                     Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"))
                 .table("proxy"));
-    var clients = new CredentialLoader();
+    var clients = new CredentialLoader(Optional.empty());
     assertEquals(1, clients.read(config).size());
     Files.writeString(auth, "");
     assertEquals(0, clients.read(config).size());
     assertFalse(clients.read(config).isOpen());
-    assertThrows(ConfigException.class, () -> new CredentialLoader().read(config));
+    assertThrows(ConfigException.class, () -> new CredentialLoader(Optional.empty()).read(config));
   }
 
   @Test

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.text.PathResolver;
+import org.vexor.gateway.config.FileWatcher;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.policy.Rule;
@@ -58,7 +59,13 @@ final class ProxyReloadTest {
     Path first = writeCredentials("first");
     Path file = write("auth = 'first'");
     try (MasqueProxy proxy = start(read(file))) {
-      var reload = new ProxyReload(proxy, read(file), () -> read(file), List.of(file, first));
+      var reload =
+          new ProxyReload(
+              proxy,
+              read(file),
+              () -> read(file),
+              new FileWatcher(List.of(file, first)),
+              new CredentialLoader(Optional.empty()));
       Path second = writeCredentials("second");
       write("auth = 'second'");
       assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
@@ -86,7 +93,13 @@ final class ProxyReloadTest {
   void loadsACredentialsFileThatIsCreatedAfterItWasConfigured() throws Exception {
     Path file = write("");
     try (MasqueProxy proxy = start(read(file))) {
-      var reload = new ProxyReload(proxy, read(file), () -> read(file), List.of(file));
+      var reload =
+          new ProxyReload(
+              proxy,
+              read(file),
+              () -> read(file),
+              new FileWatcher(List.of(file)),
+              new CredentialLoader(Optional.empty()));
       write("auth = 'clients2'");
       assertTrue(reload.poll().orElseThrow().startsWith("warning"));
       assertEquals(Optional.empty(), reload.poll());
@@ -104,7 +117,13 @@ final class ProxyReloadTest {
     Path file = write("auth = 'clients'");
     ProxyReload.Source source = () -> ProxyConfig.of(TomlTable.read(file, paths).table("proxy"));
     try (MasqueProxy proxy = start(source.read())) {
-      var reload = new ProxyReload(proxy, source.read(), source, List.of(file, used));
+      var reload =
+          new ProxyReload(
+              proxy,
+              source.read(),
+              source,
+              new FileWatcher(List.of(file, used)),
+              new CredentialLoader(Optional.empty()));
       Files.delete(used);
       assertEquals(Optional.empty(), reload.poll());
       assertTrue(reload.poll().orElseThrow().endsWith(used + " is missing"));
@@ -121,7 +140,13 @@ final class ProxyReloadTest {
     Path file = write("");
     ProxyConfig started = read(file);
     try (MasqueProxy proxy = start(started)) {
-      var reload = new ProxyReload(proxy, started, () -> read(file), List.of(file));
+      var reload =
+          new ProxyReload(
+              proxy,
+              started,
+              () -> read(file),
+              new FileWatcher(List.of(file)),
+              new CredentialLoader(Optional.empty()));
       assertEquals(Optional.empty(), reload.poll());
 
       write("allow = [\"10.0.0.0/8\"]\n[proxy.limits]\ntunnels = 7\n");

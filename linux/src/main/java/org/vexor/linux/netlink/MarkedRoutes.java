@@ -66,17 +66,12 @@ public final class MarkedRoutes implements AutoCloseable {
     this.number = number;
   }
 
-  /// Installs the rules and routes.
+  /// Installs the rules and routes. They compare only the bits of `mask` in a mark.
   ///
   /// @param number the routing table's number and the first rule's priority; must be unused
   /// @param ownRoutes whether marked packets still follow the main table's non-default routes
   /// @param ipv6 whether to route IPv6 too
   /// @throws KernelException if a request fails; nothing remains installed
-  public static MarkedRoutes open(int mark, int number, boolean ownRoutes, boolean ipv6) {
-    return open(mark, -1, number, ownRoutes, ipv6);
-  }
-
-  /// Like [#open(int, int, boolean, boolean)], but compares only the bits of `mask` in a mark.
   @API(status = API.Status.INTERNAL)
   public static MarkedRoutes open(int mark, int mask, int number, boolean ownRoutes, boolean ipv6) {
     var routes = new MarkedRoutes(mark, mask, number, ownRoutes, ipv6);

@@ -29,16 +29,11 @@ public final class TestRunner implements AutoCloseable {
   /// Runs the program on a frame, and returns the XDP action (2 is XDP_PASS, 4 is XDP_REDIRECT) or
   /// `-errno`.
   public int run(byte[] bytes, int length) {
-    return run(bytes, length, 1);
-  }
-
-  /// Like [#run(byte[], int)], but runs it `repeat` times; see [#durationNs()].
-  public int run(byte[] bytes, int length, int repeat) {
     MemorySegment.copy(bytes, 0, frame, JAVA_BYTE, 0, length);
     attribute.set(JAVA_INT, Bpf.TestRun.DATA_SIZE_IN, length);
     // The kernel stored the last output size here, and would read it as the output buffer's size.
     attribute.set(JAVA_INT, Bpf.TestRun.DATA_SIZE_OUT, 0);
-    attribute.set(JAVA_INT, Bpf.TestRun.REPEAT, repeat);
+    attribute.set(JAVA_INT, Bpf.TestRun.REPEAT, 1);
     long result = Bpf.call(Bpf.BPF_PROG_TEST_RUN, attribute);
     return result < 0 ? (int) result : attribute.get(JAVA_INT, Bpf.TestRun.RETVAL);
   }

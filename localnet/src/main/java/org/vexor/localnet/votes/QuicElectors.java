@@ -28,16 +28,6 @@ public final class QuicElectors implements Electors {
   /// @param loops closed with this object
   /// @param bind the address for all nodes, with port 0
   /// @param listeners the listener by node, called on that voter's thread
-  public QuicElectors(
-      Electorate electorate,
-      PortLoops loops,
-      InetSocketAddress bind,
-      IntFunction<VotorListener> listeners) {
-    this(electorate, loops, bind, listeners, _ -> {});
-  }
-
-  /// Opens the ports of each node.
-  ///
   /// @param beforeBind called with a node's number before its ports are opened
   public QuicElectors(
       Electorate electorate,

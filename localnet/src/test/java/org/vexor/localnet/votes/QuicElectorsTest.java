@@ -56,7 +56,8 @@ final class QuicElectorsTest {
                     slot -> Optional.of(electorate.ranks()),
                     VotorSetup.UNKNOWN_ROOT),
                 listener)) {
-      var voters = new QuicElectors(electorate, loops("voters"), ANY, _ -> VotorListener.NONE);
+      var voters =
+          new QuicElectors(electorate, loops("voters"), ANY, _ -> VotorListener.NONE, _ -> {});
       try {
         voters.follow(links(voters, Map.of(external.publicKey(), node.server().localAddress())));
         byte[] id = new byte[Hash.LENGTH];

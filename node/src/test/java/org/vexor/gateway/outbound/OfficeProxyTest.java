@@ -30,7 +30,6 @@ import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
-import org.vexor.solana.rpc.WebSockets;
 import org.vexor.testkit.ProxyFiles;
 
 /// Tests access to an RPC node whose name only a corporate HTTP proxy can resolve. [OfficeProxy] is
@@ -53,7 +52,8 @@ final class OfficeProxyTest {
           HttpClient http = Connector.SYSTEM.httpClient(/* usesTls= */ false, TIMEOUT)) {
         System.out.println("slot " + client.call("getSlot"));
         WebSocket socket =
-            WebSockets.open(
+            Connector.SYSTEM
+                .webSocket(
                     http,
                     URI.create("ws://" + arguments[0]),
                     TIMEOUT,

@@ -33,7 +33,6 @@ import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.nats.NatsProbe;
 import org.vexor.solana.rpc.RpcClient;
-import org.vexor.solana.rpc.WebSockets;
 
 /// The client process of [OutboundRoutesTest]. It repeatedly uses every kind of outbound
 /// connection, and prints `KIND: RESULT` whenever a result changes. The result is `ok` or the
@@ -71,7 +70,7 @@ final class OutboundClients {
     MasqueConfig masque =
         MasqueConfig.of(TomlTable.read(directory.resolve("client.toml")).table("masque"));
     if (masque.enabled()) {
-      var proxy = new ProxyUse(MasqueNode.start(masque, (_, _) -> {}), _ -> {});
+      var proxy = new ProxyUse(MasqueNode.start(masque, Optional.empty(), (_, _) -> {}), _ -> {});
       router.useTunnel(CompletableFuture.completedFuture(proxy), masque.isRequired());
     }
     Map<String, Client> clients = new LinkedHashMap<>();
@@ -129,7 +128,8 @@ final class OutboundClients {
   private static Client webSocketClient(String url) {
     HttpClient http = Connector.SYSTEM.httpClient(url.startsWith("wss"), TIMEOUT);
     return () ->
-        WebSockets.open(
+        Connector.SYSTEM
+            .webSocket(
                 http, URI.create(url), TIMEOUT, Optional.empty(), new WebSocket.Listener() {})
             .join()
             .abort();

@@ -175,7 +175,8 @@ final class TunnelTransparentTest {
           runOn(
               clientHost,
               () ->
-                  assertThrows(KernelException.class, () -> MarkedRoutes.open(1, 99, true, true)));
+                  assertThrows(
+                      KernelException.class, () -> MarkedRoutes.open(1, -1, 99, true, true)));
       assertTrue(refused.remedy().contains("disable_ipv6"), refused::toString);
       try (MasqueProxy proxy =
               runOn(

@@ -31,17 +31,12 @@ public final class Doctor {
     this.environment = environment;
   }
 
-  /// Checks the process, the host and its interfaces, and predicts which backends are available.
-  /// The firewall rules are checked only if the bind address of `selection` has a port other than
-  /// 0.
+  /// Checks the process, the host and its interfaces, and predicts which backends are available for
+  /// a group of engines. The firewall rules are checked only if the bind address of `selection` has
+  /// a port other than 0.
   ///
   /// @param selection the criteria for selecting a backend. If they name no interface, the
   ///   non-loopback interfaces that are up are checked, or those that are down if none is up
-  public Diagnosis examine(Selection selection) {
-    return examine(selection, 1);
-  }
-
-  /// Like [#examine(Selection)], for a group of engines.
   public Diagnosis examine(Selection selection, int receiveThreads) {
     List<XdpOptions> engines = PacketEngines.xdpOptions(selection, receiveThreads);
     List<Finding> findings = new ArrayList<>();

@@ -23,7 +23,7 @@ final class DoctorTest {
 
   /// Runs the doctor on the interface `v0`, and returns the finding with this topic.
   private static Finding find(String topic) {
-    List<Finding> findings = new Doctor(Surroundings.here()).examine(V0_SELECTION).findings();
+    List<Finding> findings = new Doctor(Surroundings.here()).examine(V0_SELECTION, 1).findings();
     return findings.stream()
         .filter(finding -> finding.topic().equals(topic))
         .findFirst()
@@ -33,7 +33,7 @@ final class DoctorTest {
   @Test
   void reportsMissingInterface() {
     Selection missingInterface = V0_SELECTION.withInterface("no-such-0");
-    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(missingInterface);
+    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(missingInterface, 1);
     Finding result = diagnosis.findings().getLast();
     assertEquals("interface", result.topic());
     assertEquals(State.PROBLEM, result.state());

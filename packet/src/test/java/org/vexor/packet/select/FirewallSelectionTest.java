@@ -117,7 +117,7 @@ final class FirewallSelectionTest {
     assertEquals(
         List.of(expected),
         new Doctor(Surroundings.here())
-            .examine(AUTOMATIC).findings().stream()
+            .examine(AUTOMATIC, 1).findings().stream()
                 .filter(finding -> finding.topic().equals("firewall"))
                 .map(Finding::state)
                 .toList());

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.packet.Endpoint;
@@ -38,11 +39,6 @@ public final class ClusterStartup {
   private final Sleeper sleeper;
   private final NodeLog log;
   private final Consumer<Optional<String>> onWait;
-
-  public ClusterStartup(
-      ClusterConfig config, Supplier<Entrypoints.Survey> query, Sleeper sleeper, NodeLog log) {
-    this(config, query, sleeper, log, _ -> {});
-  }
 
   /// @param onWait receives the reason of each failed attempt, and empty when a step has succeeded
   public ClusterStartup(
@@ -78,24 +74,11 @@ public final class ClusterStartup {
     }
   }
 
-  /// Learns the shred version and the public address, and checks the ports.
+  /// Plans the join of a node that may be behind a proxy or NAT.
   ///
   /// @param tvu the TVU address, not bound yet
   /// @param pinned the configured shred version
   /// @param contacts the file of known peers
-  /// @throws ConfigException if the entrypoints contradict `pinned`
-  public JoinPlan plan(
-      Keypair identity,
-      Endpoint tvu,
-      OptionalInt pinned,
-      Optional<Path> contacts,
-      Optional<EpochFollower> follower)
-      throws ConfigException, InterruptedException {
-    return plan(identity, tvu, pinned, contacts, follower, false, ProxyUsage.NONE);
-  }
-
-  /// Plans the join of a node that may be behind a proxy or NAT.
-  ///
   /// @param hasPublicAddress whether the address to advertise is configured
   /// @throws ConfigException if the entrypoints contradict `pinned`
   public JoinPlan plan(
@@ -151,7 +134,15 @@ public final class ClusterStartup {
             () -> follower.flatMap(EpochFollower::clockSkew),
             proxy.isRequired() && !proxy.hasBoundPorts());
     return new JoinPlan(
-        identity, version, gossip, seen, survey.resolved(), contacts, Optional.of(supervision));
+        identity,
+        version,
+        gossip,
+        seen,
+        survey.resolved(),
+        contacts,
+        Optional.of(supervision),
+        UnaryOperator.identity(),
+        false);
   }
 
   private Entrypoints.Survey awaitEntrypoints(

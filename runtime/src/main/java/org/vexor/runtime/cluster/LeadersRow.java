@@ -22,10 +22,7 @@ public final class LeadersRow implements ComponentSource {
   private final LongSupplier newestShredSlot;
 
   /// Creates a row that does not report the RPC node's lag.
-  public LeadersRow(EpochFollower follower) {
-    this(follower, () -> -1);
-  }
-
+  ///
   /// @param newestShredSlot the highest slot of a verified shred; negative before the first
   public LeadersRow(EpochFollower follower, LongSupplier newestShredSlot) {
     this.follower = follower;

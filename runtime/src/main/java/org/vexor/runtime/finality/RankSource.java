@@ -18,11 +18,6 @@ public interface RankSource extends LongFunction<Optional<RankMap>> {
 
   /// Returns a source that uses the file's validator set for its epoch, and the RPC node's for all
   /// others.
-  static RankSource of(Optional<RankMap> file, Optional<EpochFollower> rpc) {
-    return of(file, OptionalLong.empty(), rpc);
-  }
-
-  /// Like [#of(Optional, Optional)], for a cluster whose epoch schedule may differ from mainnet's.
   ///
   /// @param firstSlot the first slot of the file's epoch; used only without an RPC node
   static RankSource of(

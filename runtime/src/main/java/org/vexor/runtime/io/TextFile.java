@@ -20,6 +20,9 @@ public final class TextFile {
     return read(file, UserFile.SETTINGS).lines().toList();
   }
 
+  /// The text of a file of up to 64 MiB, with `\n` line endings and no byte-order mark.
+  ///
+  /// @throws ConfigException if it cannot be read, is too large or is not text
   private static String read(Path file, UserFile kind) throws ConfigException {
     try {
       return decode(file.toString(), kind.bytes(file));

@@ -75,22 +75,15 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   /// @param maxBytes the maximum size on disk
   /// @throws IOException if the directory is not writable, or another process has locked it
   public Ledger(Path directory, long maxBytes) throws IOException {
-    this(directory, maxBytes, OptionalInt.empty(), System::nanoTime, System::currentTimeMillis);
+    this(
+        directory,
+        maxBytes,
+        OptionalInt.empty(),
+        Optional.empty(),
+        System::nanoTime,
+        System::currentTimeMillis);
     standalone.add(worker());
     standalone.start();
-  }
-
-  /// Opens a ledger that its [#worker] writes and closes.
-  ///
-  /// @param shredVersion of the cluster; a ledger of another one is set aside
-  public Ledger(
-      Path directory,
-      long maxBytes,
-      OptionalInt shredVersion,
-      LongSupplier clockNs,
-      LongSupplier unixMs)
-      throws IOException {
-    this(directory, maxBytes, shredVersion, Optional.empty(), clockNs, unixMs);
   }
 
   /// Opens a ledger that its [#worker] writes and closes.

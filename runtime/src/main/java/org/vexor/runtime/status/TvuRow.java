@@ -32,17 +32,7 @@ public final class TvuRow implements ComponentSource {
   private final Supplier<Optional<Problem>> trouble;
 
   /// @param engine supplies the current status of the receiver's engine
-  public TvuRow(TvuReceiver receiver, Supplier<EngineStatus> engine) {
-    this(receiver, engine, Optional::empty);
-  }
-
-  /// @param engine supplies the current status of the receiver's engine
   /// @param trouble supplies the diagnosis while no shreds arrive
-  public TvuRow(
-      TvuReceiver receiver, Supplier<EngineStatus> engine, Supplier<Optional<Problem>> trouble) {
-    this(receiver, engine, trouble, () -> engine.get().drops());
-  }
-
   /// @param recentDrops supplies the engine's drops in the last minute
   public TvuRow(
       TvuReceiver receiver,

@@ -46,7 +46,8 @@ final class ClusterStartupTest {
                   config,
                   config.entrypoints()::query,
                   _ -> rpc.silent(false),
-                  NodeLog.to(new PrintWriter(log)))
+                  NodeLog.to(new PrintWriter(log)),
+                  _ -> {})
               .follow(config.rpcClients(slow).open(), System::nanoTime)) {
         assertTrue(log.toString().contains("503"), log.toString());
         assertTrue(follower.clockSkew().orElseThrow().contains("s behind"));
@@ -66,7 +67,8 @@ final class ClusterStartupTest {
               _ -> {
                 throw new AssertionError(log);
               },
-              NodeLog.to(new PrintWriter(log)));
+              NodeLog.to(new PrintWriter(log)),
+              _ -> {});
       assertThrows(
           ConfigException.class,
           () -> startup.follow(config.rpcClients(InstantSource.system()).open(), System::nanoTime));
@@ -85,7 +87,8 @@ final class ClusterStartupTest {
               config(names, List.of(), Optional.empty()),
               new Entrypoints(names)::query,
               _ -> stale.close(),
-              NodeLog.to(new PrintWriter(log)));
+              NodeLog.to(new PrintWriter(log)),
+              _ -> {});
       assertEquals(
           7,
           startup
@@ -94,7 +97,9 @@ final class ClusterStartupTest {
                   Endpoint.loopback(0),
                   OptionalInt.empty(),
                   Optional.empty(),
-                  Optional.empty())
+                  Optional.empty(),
+                  false,
+                  ProxyUsage.NONE)
               .shredVersion());
       assertTrue(
           log.toString().contains("[6, 7]") && log.toString().contains("does not resolve"),
@@ -107,7 +112,9 @@ final class ClusterStartupTest {
                   Endpoint.loopback(0),
                   OptionalInt.of(6),
                   Optional.empty(),
-                  Optional.empty()));
+                  Optional.empty(),
+                  false,
+                  ProxyUsage.NONE));
     } finally {
       stale.close();
     }

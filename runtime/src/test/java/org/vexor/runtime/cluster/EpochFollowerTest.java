@@ -92,12 +92,14 @@ final class EpochFollowerTest {
     rpc.silent(true);
     follower.follow();
     assertTrue(follower.leaders().leader(127, key));
-    ComponentStatus row = new LeadersRow(follower).status().getFirst();
+    ComponentStatus row = new LeadersRow(follower, () -> -1).status().getFirst();
     assertEquals(ComponentStatus.State.DEGRADED, row.state());
     assertTrue(row.reason().contains("503"), row.reason());
     rpc.silent(false);
     follower.follow();
-    assertEquals(ComponentStatus.State.READY, new LeadersRow(follower).status().getFirst().state());
+    assertEquals(
+        ComponentStatus.State.READY,
+        new LeadersRow(follower, () -> -1).status().getFirst().state());
   }
 
   @Test
@@ -106,14 +108,16 @@ final class EpochFollowerTest {
     followAt(130);
     assertTrue(follower.leaders().leader(130, key));
     assertFalse(follower.leaders().leader(191, key));
-    ComponentStatus row = new LeadersRow(follower).status().getFirst();
+    ComponentStatus row = new LeadersRow(follower, () -> -1).status().getFirst();
     assertEquals(ComponentStatus.State.DEGRADED, row.state());
     assertTrue(row.reason().contains("is incomplete"), row.reason());
     rpc.assignedSlots(StubRpc.SLOTS);
     nowNs += TimeUnit.SECONDS.toNanos(1);
     follower.follow();
     assertTrue(follower.leaders().leader(191, key));
-    assertEquals(ComponentStatus.State.READY, new LeadersRow(follower).status().getFirst().state());
+    assertEquals(
+        ComponentStatus.State.READY,
+        new LeadersRow(follower, () -> -1).status().getFirst().state());
   }
 
   @Test
@@ -197,7 +201,7 @@ final class EpochFollowerTest {
     pollAfterSeconds(1, 510);
     assertEquals(Optional.empty(), follower.problem());
     nowNs += TimeUnit.SECONDS.toNanos(31);
-    String silent = new LeadersRow(follower).status().getFirst().reason();
+    String silent = new LeadersRow(follower, () -> -1).status().getFirst().reason();
     assertTrue(silent.matches(".*from the RPC node for \\d+ s: .* does not respond"), silent);
   }
 
@@ -208,7 +212,7 @@ final class EpochFollowerTest {
     pollAfterSeconds(15, 11);
     assertEquals(Optional.of(Duration.ofSeconds(15)), follower.standstill());
     assertEquals(Optional.empty(), follower.problem());
-    String reason = new LeadersRow(follower).status().getFirst().reason();
+    String reason = new LeadersRow(follower, () -> -1).status().getFirst().reason();
     assertTrue(reason.endsWith("the cluster's slot has not advanced for 15 s"), reason);
 
     follower.compareWith(() -> 50);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +26,8 @@ final class JoinPlanTest {
             false,
             List.of(GOSSIP),
             List.of(TVU),
-            Optional::empty);
+            Optional::empty,
+            false);
     return new JoinPlan(
         Keypair.generate(),
         1,
@@ -33,7 +35,9 @@ final class JoinPlanTest {
         Endpoint.parse(seen + ":0"),
         List.of(),
         Optional.empty(),
-        Optional.of(supervision));
+        Optional.of(supervision),
+        UnaryOperator.identity(),
+        false);
   }
 
   @ParameterizedTest

@@ -41,7 +41,8 @@ final class MembershipTest {
             Map.of(SocketKey.TVU, TVU),
             () -> stakes,
             NodeLog.to(new PrintWriter(log, true)),
-            ousted::countDown);
+            ousted::countDown,
+            vote -> {});
     members.add(member);
     return member;
   }
@@ -57,13 +58,13 @@ final class MembershipTest {
             Map.of(first.publicKey(), 5L));
     Await.until(
         () -> {
-          member.tick();
+          member.tick(System.nanoTime());
           return !entrypoint.node().contacts().isEmpty()
               && member.node().contacts().stream().anyMatch(peer -> peer.stakeLamports() == 5);
         });
     assertEquals(
         Optional.of(TVU), entrypoint.node().contacts().getFirst().info().socket(SocketKey.TVU));
-    member.tick();
+    member.tick(System.nanoTime());
     assertTrue(log.toString().contains("gossip: 1 peers"), log.toString());
     ComponentStatus row = new GossipRow(member).status().getFirst();
     assertEquals(ComponentStatus.State.READY, row.state());

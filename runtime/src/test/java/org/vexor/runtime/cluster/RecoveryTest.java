@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.gossip.bootstrap.EchoAnswer;
@@ -52,7 +53,10 @@ final class RecoveryTest {
         List.of(),
         Optional.empty(),
         Optional.of(
-            new JoinPlan.Supervision(() -> survey, isPinned, false, List.of(), Optional::empty)));
+            new JoinPlan.Supervision(
+                () -> survey, isPinned, false, List.of(), List.of(), Optional::empty, false)),
+        UnaryOperator.identity(),
+        false);
   }
 
   private Membership join(Entrypoints.Survey survey, boolean isPinned) {
@@ -61,7 +65,8 @@ final class RecoveryTest {
         Map.of(),
         Map::of,
         NodeLog.to(new PrintWriter(Writer.nullWriter())),
-        exits::incrementAndGet);
+        exits::incrementAndGet,
+        vote -> {});
   }
 
   private static void tickUntil(Membership member, BooleanSupplier done)

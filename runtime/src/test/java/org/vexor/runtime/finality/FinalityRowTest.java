@@ -11,7 +11,7 @@ import org.vexor.solana.entry.BlockComponent;
 final class FinalityRowTest extends FinalityFixture {
   @Test
   void onlyALastingStallMakesTheNodeNotReady() {
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    var row = new FinalityRow(tracker.metrics(), source, () -> head, Optional::empty);
     receive(block(10, forgedCertificate(9)));
     receive(11, 12);
     advanceMs(14_000);
@@ -25,7 +25,7 @@ final class FinalityRowTest extends FinalityFixture {
 
   @Test
   void blocksWithoutAValidCertificateAreAFailureAfter30Seconds() {
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    var row = new FinalityRow(tracker.metrics(), source, () -> head, Optional::empty);
     for (long slot = 10; slot < 170; slot++) {
       assertEquals(slot > 160, row.failure().isPresent(), "slot " + slot);
       receive(block(slot, slot % 50 == 0 ? forgedCertificate(slot - 1) : Optional.empty()));
@@ -38,7 +38,7 @@ final class FinalityRowTest extends FinalityFixture {
   @Test
   void blocksFarBehindTheShredsAreNoSuccess() {
     tracker.metrics().compareWith(() -> head);
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    var row = new FinalityRow(tracker.metrics(), source, () -> head, Optional::empty);
     receive(10, 12);
     head = 500;
     receive(13, 100);
@@ -50,7 +50,7 @@ final class FinalityRowTest extends FinalityFixture {
 
   @Test
   void unreadableBlocksAreNotTakenForTower() {
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    var row = new FinalityRow(tracker.metrics(), source, () -> head, Optional::empty);
     for (long slot = 10; slot < 170; slot++) {
       receive(block(slot, new BlockComponent.Unknown(9, 0)));
     }

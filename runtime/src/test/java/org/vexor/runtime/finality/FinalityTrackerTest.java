@@ -21,7 +21,7 @@ import org.vexor.turbine.tvu.ChainProgress;
 final class FinalityTrackerTest extends FinalityFixture {
   @Test
   void towerBlocksHaveNoFinality() {
-    var row = new FinalityRow(tracker.metrics(), source, () -> head);
+    var row = new FinalityRow(tracker.metrics(), source, () -> head, Optional::empty);
     assertTrue(row.notReadyReason().orElseThrow().startsWith("no current block finalized yet"));
     receive(block(7, new BlockComponent.Entries(1, 0)));
     assertEquals(List.of(), row.status());
@@ -208,7 +208,7 @@ final class FinalityTrackerTest extends FinalityFixture {
 
   @Test
   void aRankMapFileExpiresWithItsEpoch() {
-    RankSource file = RankSource.of(Optional.of(ranks), Optional.empty());
+    RankSource file = RankSource.of(Optional.of(ranks), OptionalLong.empty(), Optional.empty());
     assertEquals(Optional.of(ranks), file.apply(431_999));
     assertEquals(Optional.empty(), file.apply(432_000));
   }

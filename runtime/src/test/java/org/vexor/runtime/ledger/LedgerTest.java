@@ -23,7 +23,14 @@ final class LedgerTest {
   @Test
   void reportsWarningsThatCoincide(@TempDir Path directory) throws Exception {
     var disk = new FaultyFileSystem();
-    var ledger = new Ledger(disk.wrap(directory), 64 << 20, OptionalInt.empty(), () -> 0, () -> 0);
+    var ledger =
+        new Ledger(
+            disk.wrap(directory),
+            64 << 20,
+            OptionalInt.empty(),
+            Optional.empty(),
+            () -> 0,
+            () -> 0);
     try {
       ledger.finalized(new ChainEntry.Gap(1, 2, ChainEntry.Reason.UNAVAILABLE));
       ledger.finalized(new ChainEntry.Gap(3, 4, ChainEntry.Reason.UNAVAILABLE));
@@ -59,6 +66,7 @@ final class LedgerTest {
             disk.wrap(directory),
             64 << 20,
             OptionalInt.empty(),
+            Optional.empty(),
             () -> nowNs += 1_000_000_000,
             System::currentTimeMillis);
     try {
@@ -83,7 +91,13 @@ final class LedgerTest {
       throws Exception {
     var disk = new FaultyFileSystem();
     var ledger =
-        new Ledger(disk.wrap(directory), 64 << 20, OptionalInt.empty(), () -> nowNs, () -> 0);
+        new Ledger(
+            disk.wrap(directory),
+            64 << 20,
+            OptionalInt.empty(),
+            Optional.empty(),
+            () -> nowNs,
+            () -> 0);
     try {
       runSeconds(ledger, 20);
       disk.inject(

@@ -46,7 +46,7 @@ final class TvuRowTest {
               ShredSink.NONE));
 
   private EngineStatus now = status(0, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
-  private final TvuRow row = new TvuRow(receiver, () -> now);
+  private final TvuRow row = new TvuRow(receiver, () -> now, Optional::empty, () -> now.drops());
 
   @AfterEach
   void close() {

@@ -1,13 +1,10 @@
 package org.vexor.solana.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apiguardian.api.API;
-import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.internal.JsonInput;
 
@@ -24,13 +21,6 @@ public final class StakesJson {
   private static final String VALIDATORS = "validators";
 
   private StakesJson() {}
-
-  /// Reads a file of up to 64 MiB into memory. A blank file has no stakes.
-  ///
-  /// @throws IllegalArgumentException if it is invalid
-  public static Map<Pubkey, Long> read(Path file) throws IOException {
-    return parse(UserFile.CLUSTER_DATA.read(file));
-  }
 
   /// Parses JSON or a table.
   ///

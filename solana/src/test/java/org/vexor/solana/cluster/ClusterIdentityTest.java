@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Hash;
 import org.vexor.testkit.Fixtures;
@@ -15,7 +14,7 @@ final class ClusterIdentityTest {
   void computesDevnetGenesisHashAndShredVersion() throws IOException {
     Hash hash = GenesisHash.of(Fixtures.solanaBytes("sig/devnet_genesis.bin"));
     assertEquals("EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG", hash.toString());
-    assertEquals(23305, ShredVersion.of(hash, List.of()));
+    assertEquals(23305, ShredVersion.of(hash));
   }
 
   /// The input and digest are from FIPS 180-2, appendix B.3. The input spans several read buffers.
@@ -35,9 +34,8 @@ final class ClusterIdentityTest {
   }
 
   @Test
-  void hardForksChangeTheVersion() {
-    assertEquals(1, ShredVersion.of(Hash.ZERO, List.of()));
-    assertEquals(55551, ShredVersion.of(Hash.ZERO, List.of(new HardFork(1, 1))));
+  void isNeverZero() {
+    assertEquals(1, ShredVersion.of(Hash.ZERO));
   }
 
   @Test
@@ -45,10 +43,10 @@ final class ClusterIdentityTest {
     byte[] bytes = new byte[32];
     bytes[0] = (byte) 0xff;
     bytes[31] = (byte) 0xff;
-    assertEquals(0xffff, ShredVersion.of(Hash.of(bytes), List.of()));
+    assertEquals(0xffff, ShredVersion.of(Hash.of(bytes)));
   }
 
   private static int version(String genesis) {
-    return ShredVersion.of(Hash.fromBase58(genesis), List.of());
+    return ShredVersion.of(Hash.fromBase58(genesis));
   }
 }

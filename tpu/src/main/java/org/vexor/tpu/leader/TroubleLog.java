@@ -26,15 +26,11 @@ public final class TroubleLog {
     this.logger = logger;
   }
 
-  /// Logs the problems that have begun or been resolved since the previous call.
+  /// Logs the problems that have begun or been resolved since the previous call. Those in
+  /// `messages` are identified by their text.
   ///
   /// @param troubles all current problems
   /// @return the number of messages logged
-  public int update(List<Trouble> troubles) {
-    return update(troubles, List.of());
-  }
-
-  /// Like [#update(List)], with further problems that are identified by their message.
   public int update(List<Trouble> troubles, List<String> messages) {
     Map<String, String> current = new LinkedHashMap<>();
     troubles.forEach(trouble -> current.putIfAbsent(key(trouble), trouble.toString()));

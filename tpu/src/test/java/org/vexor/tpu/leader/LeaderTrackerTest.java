@@ -72,7 +72,7 @@ final class LeaderTrackerTest {
   private LeaderPlan planAtSlot(long slot) {
     clock.observe(SlotSource.SHREDS, slot, slot * SLOT_NS);
     LeaderPlan plan = tracker.plan(slot * SLOT_NS);
-    troubleLog.update(plan.problems());
+    troubleLog.update(plan.problems(), List.of());
     return plan;
   }
 
@@ -174,12 +174,12 @@ final class LeaderTrackerTest {
     scheduleBook.add(schedule(0));
     clock.observe(SlotSource.RPC, 8, 8 * SLOT_NS);
     LeaderPlan laterPlan = tracker.plan(28 * SLOT_NS);
-    troubleLog.update(laterPlan.problems());
+    troubleLog.update(laterPlan.problems(), List.of());
     assertEquals(leaderKey(7), identities(laterPlan.targets()).getFirst());
     assertEquals(1, loggedMessages.size());
     assertTrue(loggedMessages.getFirst().contains("no new slot"), loggedMessages.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
-    troubleLog.update(tracker.plan(29 * SLOT_NS).problems());
+    troubleLog.update(tracker.plan(29 * SLOT_NS).problems(), List.of());
     assertEquals(2, loggedMessages.size(), "the recovery must be logged");
   }
 

@@ -24,7 +24,7 @@ public record BlockChecks(
     Optional<SignatureVerifier> verifier) {
   /// No optional checks.
   public static final BlockChecks NONE =
-      new BlockChecks(false, 0, Optional.empty(), Optional.empty());
+      new BlockChecks(false, 0, Optional.empty(), Optional.empty(), Optional.empty());
 
   /// Rejects a negative `maxPohHashes`.
   public BlockChecks {
@@ -34,18 +34,9 @@ public record BlockChecks(
     }
   }
 
-  /// Creates checks without a batch verifier.
-  public BlockChecks(
-      boolean digests,
-      long maxPohHashes,
-      Optional<SignatureCheck> signatures,
-      Optional<TransactionVisitor> visitor) {
-    this(digests, maxPohHashes, signatures, visitor, Optional.empty());
-  }
-
   /// Creates checks without a visitor or a batch verifier.
   public BlockChecks(boolean digests, long maxPohHashes, Optional<SignatureCheck> signatures) {
-    this(digests, maxPohHashes, signatures, Optional.empty());
+    this(digests, maxPohHashes, signatures, Optional.empty(), Optional.empty());
   }
 
   /// Returns a copy with a transaction visitor.

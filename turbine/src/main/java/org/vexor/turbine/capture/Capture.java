@@ -31,12 +31,6 @@ public sealed interface Capture {
       datagrams = List.copyOf(datagrams);
     }
 
-    /// Creates the result for a file without truncation.
-    public Recognised(
-        CaptureFormat format, List<byte[]> datagrams, int framesSkipped, boolean gzipped) {
-      this(format, datagrams, framesSkipped, gzipped, 0, Optional.empty());
-    }
-
     Recognised withDatagrams(List<byte[]> newDatagrams) {
       return new Recognised(format, newDatagrams, framesSkipped, gzipped, framesCut, endsShort);
     }

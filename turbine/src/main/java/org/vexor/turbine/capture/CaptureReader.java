@@ -151,7 +151,8 @@ public final class CaptureReader {
       switch (read(format, content)) {
         case ParseResult.Parsed(var read, var skipped) -> {
           read.forEach(datagrams::datagram);
-          return new Capture.Recognised(format, List.of(), skipped, compressed);
+          return new Capture.Recognised(
+              format, List.of(), skipped, compressed, 0, Optional.empty());
         }
         case ParseResult.Mismatch(var reason) -> reasons.put(format, reason);
       }

@@ -112,16 +112,6 @@ public final class EntryStream implements ShredSink, BlockListener {
   private final ShredView view = new ShredView();
   private final StreamedSlots slots;
 
-  /// Creates a stream whose owner polls [#doWork].
-  public EntryStream(EntryListener listener) {
-    this(listener, work -> {});
-  }
-
-  /// Creates a stream that calls [#doWork] through `thread` whenever there may be work.
-  public EntryStream(EntryListener listener, Executor thread) {
-    this(listener, thread, Optional.empty());
-  }
-
   /// Creates a stream that calls [#doWork] through `thread` whenever there may be work.
   ///
   /// @param store if empty, every block with dropped shreds is reported as a gap

@@ -98,18 +98,12 @@ public final class LedgerRepair implements Agent {
   private long nextCheckNs;
   private long nextPollNs;
 
-  /// Creates the agent.
+  /// Creates an agent that suspends repair, and its timeouts, while `diskKeepsUp` returns false.
   ///
   /// @param content the ledger to check
   /// @param store receives the shreds of repaired blocks
   /// @param desk the connection to the repair client; if empty, damage is only logged and counted
   /// @param clockNs a monotonic clock in nanoseconds
-  public LedgerRepair(
-      StoreContent content, ShredSink store, Optional<RepairDesk> desk, LongSupplier clockNs) {
-    this(content, store, () -> true, desk, clockNs);
-  }
-
-  /// Creates an agent that suspends repair, and its timeouts, while `diskKeepsUp` returns false.
   public LedgerRepair(
       StoreContent content,
       ShredSink store,

@@ -22,7 +22,7 @@ public record RepairPlan(
     List<BlockRef> blocks,
     long recentSlot,
     List<Long> requiredSlots) {
-  static final RepairPlan EMPTY = new RepairPlan(List.of(), List.of(), List.of(), 0);
+  static final RepairPlan EMPTY = new RepairPlan(List.of(), List.of(), List.of(), 0, List.of());
 
   /// The missing shreds among up to 32 consecutive data shreds of a slot.
   ///
@@ -39,11 +39,6 @@ public record RepairPlan(
     backlog = List.copyOf(backlog);
     blocks = List.copyOf(blocks);
     requiredSlots = List.copyOf(requiredSlots);
-  }
-
-  /// Creates a plan without required slots.
-  public RepairPlan(List<Need> urgent, List<Need> backlog, List<BlockRef> blocks, long recentSlot) {
-    this(urgent, backlog, blocks, recentSlot, List.of());
   }
 
   boolean isEmpty() {

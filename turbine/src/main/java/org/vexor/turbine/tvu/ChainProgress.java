@@ -23,7 +23,7 @@ public record ChainProgress(
     List<ChainEntry.Gap> gaps) {
   /// The progress before any certificate has been verified.
   public static final ChainProgress UNKNOWN =
-      new ChainProgress(Long.MAX_VALUE, Long.MAX_VALUE, -1, List.of());
+      new ChainProgress(Long.MAX_VALUE, Long.MAX_VALUE, -1, List.of(), List.of());
 
   /// A range of slots whose finalized blocks are missing.
   ///
@@ -35,11 +35,6 @@ public record ChainProgress(
   public ChainProgress {
     holes = List.copyOf(holes);
     gaps = List.copyOf(gaps);
-  }
-
-  /// Creates the progress of a chain without gaps.
-  public ChainProgress(long firstSlot, long nextSlot, long finalizedSlot, List<Hole> holes) {
-    this(firstSlot, nextSlot, finalizedSlot, holes, List.of());
   }
 
   /// Returns whether the slot lies in one of the [#gaps], so it may have a finalized block.

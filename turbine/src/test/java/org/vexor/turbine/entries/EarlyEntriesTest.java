@@ -60,7 +60,7 @@ final class EarlyEntriesTest {
   /// A stream that runs only when it asks to be woken, and what its listener has received.
   private static final class Receiver implements EntryListener {
     final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    final EntryStream stream = new EntryStream(this, tasks::add);
+    final EntryStream stream = new EntryStream(this, tasks::add, Optional.empty());
     final Map<Integer, List<Entry>> entries = new TreeMap<>();
     final List<String> events = new ArrayList<>();
 

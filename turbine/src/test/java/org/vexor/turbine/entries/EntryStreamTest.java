@@ -37,7 +37,7 @@ import org.vexor.turbine.store.ChainEntry;
 /// same blocks.
 final class EntryStreamTest {
   private final Recorder recorder = new Recorder();
-  private final EntryStream stream = new EntryStream(recorder);
+  private final EntryStream stream = new EntryStream(recorder, work -> {}, Optional.empty());
   private final BlockAssembler assembler =
       new BlockAssembler(
           AssemblerOptions.live(new BlockChecks(false, 0, Optional.empty())),
@@ -162,7 +162,7 @@ final class EntryStreamTest {
   void aBacklogIsProcessedInBoundedTasks() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
     ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    var scheduled = new EntryStream(recorder, tasks::add);
+    var scheduled = new EntryStream(recorder, tasks::add, Optional.empty());
     for (int i = 0; i < 1_000; i++) {
       scheduled.accept(shred, 0, shred.length);
     }
@@ -201,7 +201,8 @@ final class EntryStreamTest {
             work -> {
               wakeUps[0]++;
               work.run();
-            });
+            },
+            Optional.empty());
     for (byte[] shred : shreds) {
       scheduledStream.accept(shred, 0, shred.length);
       stream.accept(shred, 0, shred.length);

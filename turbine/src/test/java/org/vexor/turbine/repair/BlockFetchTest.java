@@ -32,6 +32,7 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -76,7 +77,9 @@ final class BlockFetchTest {
             },
             ShredSink.NONE,
             ShredSink.NONE,
-            Optional.of(desk)));
+            Optional.of(desk),
+            ShredSink.NONE,
+            ShredSources.none()));
   }
 
   /// The leader produced two blocks for one slot: Turbine delivered one, and the cluster certified

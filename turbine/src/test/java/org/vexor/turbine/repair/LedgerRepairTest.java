@@ -86,7 +86,8 @@ final class LedgerRepairTest {
                 () -> List.of(peer.asPeer(1)),
                 () -> nowNs,
                 () -> RepairNode.START_MS + nowNs / 1_000_000,
-                new Random(1)));
+                new Random(1),
+                List::of));
     network.impair(Impairment.NONE.withLoss(0.05).withDelay(1_000_000, 30_000_000));
   }
 
@@ -192,7 +193,8 @@ final class LedgerRepairTest {
     StoreContent content = StoreContent.open(directory);
     var _ = content.currentShreds(103);
     assertFalse(content.isBeingRepaired(103), "nothing repairs this store");
-    var repair = new LedgerRepair(content, ShredSink.NONE, Optional.of(desk), () -> nowNs);
+    var repair =
+        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(desk), () -> nowNs);
     for (int second = 0; second <= 60; second++, nowNs += 1_000_000_000) {
       assertTrue(content.isBeingRepaired(103));
       repair.doWork();
@@ -259,7 +261,8 @@ final class LedgerRepairTest {
   void aReadErrorIsRetriedBeforeTheBlockCountsAsLost() throws IOException {
     var disk = new FaultyFileSystem();
     StoreContent content = StoreContent.open(disk.wrap(directory));
-    var repair = new LedgerRepair(content, ShredSink.NONE, Optional.of(desk), () -> nowNs);
+    var repair =
+        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(desk), () -> nowNs);
     disk.inject(
         (_, file) -> {
           if (file.toString().endsWith(".shreds")) {
@@ -279,7 +282,11 @@ final class LedgerRepairTest {
   void aMissingBlockThatIsStoredIsSuppliedOnce() throws IOException {
     var repair =
         new LedgerRepair(
-            StoreContent.open(directory), ShredSink.NONE, Optional.of(desk), () -> nowNs);
+            StoreContent.open(directory),
+            ShredSink.NONE,
+            () -> true,
+            Optional.of(desk),
+            () -> nowNs);
     repair.supplyIfStored(List.of(new BlockRef(109, Hash.ZERO), finalizedBlock(110)));
     repair.doWork();
     nowNs += 1_000_000_000;

@@ -40,6 +40,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.Shredder;
+import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.ChainProgress;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -75,7 +76,9 @@ final class RepairClientTest {
             },
             ShredSink.NONE,
             ShredSink.NONE,
-            Optional.of(desk)));
+            Optional.of(desk),
+            ShredSink.NONE,
+            ShredSources.none()));
   }
 
   private RepairClient client(List<RepairPeer> peers) {
@@ -89,7 +92,8 @@ final class RepairClientTest {
             () -> peers,
             () -> nowNs[0],
             () -> RepairNode.START_MS + nowNs[0] / 1_000_000,
-            new Random(1)));
+            new Random(1),
+            List::of));
   }
 
   /// After an outage of 300 slots, the peers have purged the first 100 blocks. With `keepsLast`,
@@ -118,7 +122,7 @@ final class RepairClientTest {
     RepairClient client = client(servers.stream().map(server -> server.asPeer(1)).toList());
     TvuReceiver receiver = receiver();
     var hole = new ChainProgress.Hole(FIRST_SLOT, new BlockRef(399, Hash.ZERO));
-    receiver.follow(new ChainProgress(FIRST_SLOT, FIRST_SLOT, 420, List.of(hole)));
+    receiver.follow(new ChainProgress(FIRST_SLOT, FIRST_SLOT, 420, List.of(hole), List.of()));
     network.impair(Impairment.NONE.withDelay(10_000_000, 20_000_000));
     Runnable step =
         () -> {
@@ -141,13 +145,14 @@ final class RepairClientTest {
             FIRST_SLOT,
             FIRST_SLOT,
             420,
-            List.of(new ChainProgress.Hole(FIRST_SLOT, new BlockRef(199, Hash.ZERO)))));
+            List.of(new ChainProgress.Hole(FIRST_SLOT, new BlockRef(199, Hash.ZERO))),
+            List.of()));
     for (long endNs = nowNs[0] + 8_000_000_000L; nowNs[0] < endNs; ) {
       step.run();
     }
     String stall = client.stallReason().orElseThrow();
     assertTrue(stall.matches("no progress on slots 1\\d\\d to 199 for \\d s: peers.*"), stall);
-    receiver.follow(new ChainProgress(FIRST_SLOT, 421, 420, List.of()));
+    receiver.follow(new ChainProgress(FIRST_SLOT, 421, 420, List.of(), List.of()));
     for (long endNs = nowNs[0] + 1_100_000_000L; nowNs[0] < endNs; ) {
       step.run();
     }

@@ -30,6 +30,7 @@ import org.vexor.turbine.shred.ShredKind;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.shredder.Shredder;
+import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tree.TreeNode;
 import org.vexor.turbine.tree.TurbineTree;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -80,7 +81,8 @@ final class RetransmitterTest {
                   queue,
                   ShredSink.NONE,
                   Optional.empty(),
-                  queue));
+                  queue,
+                  ShredSources.none()));
       retransmitter =
           new Retransmitter(
               new Retransmitter.Wiring(

@@ -42,7 +42,7 @@ final class ReleasedLedgersTest {
 
   private static void assertWhole(StoreContent content, boolean hasChain) throws IOException {
     assertEquals(
-        new StoreContent.Check((long) SLOTS.size() * SHREDS_PER_BLOCK, 0, List.of()),
+        new StoreContent.Check((long) SLOTS.size() * SHREDS_PER_BLOCK, 0, List.of(), List.of()),
         content.verify());
     assertEquals(SLOTS, List.copyOf(content.shredCounts(0, 1_000).keySet()));
     List<ChainEntry> chain = new ArrayList<>();

@@ -72,7 +72,7 @@ final class ShredStoreTest {
     for (long slot : content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).keySet()) {
       assertShredsEqual(slot(slot), read(content, slot));
     }
-    assertEquals(new StoreContent.Check(9 * 64, 0, List.of()), content.verify());
+    assertEquals(new StoreContent.Check(9 * 64, 0, List.of(), List.of()), content.verify());
     assertEquals(List.of(), read(content, 99));
   }
 

@@ -51,7 +51,7 @@ final class SlotWindowTest {
   @Test
   void aCertificateMovesTheHeadAndABackfillHoldsTheRoot() {
     advanceSlots(1_000, 1);
-    window.follow(new ChainProgress(900, 1_001, 9_000, List.of()));
+    window.follow(new ChainProgress(900, 1_001, 9_000, List.of(), List.of()));
     window.tick(nowNs);
     advanceSlots(2_000, 50); // replayed old shreds
     assertEquals(9_000, window.head());

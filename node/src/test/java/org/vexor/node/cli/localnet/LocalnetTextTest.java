@@ -41,7 +41,8 @@ final class LocalnetTextTest {
             0,
             0,
             shreds,
-            Optional.of(client));
+            Optional.of(client),
+            Optional.empty());
     return LocalnetText.summaryLines(summary, 16, LocalnetVerdict.failures(summary, 200, load, 2))
         .getLast();
   }
@@ -62,7 +63,8 @@ final class LocalnetTextTest {
 
   @Test
   void aFailedRunNamesEveryCause() {
-    var incomplete = new SlotReport(7, 0, 64, 0, 0, 1, 2, 0, List.of(1), List.of());
+    var incomplete =
+        new SlotReport(7, 0, 64, 0, 0, 1, 2, 0, List.of(1), List.of(), Optional.empty());
     var shreds = new ShredAccount(64, 0, Map.of(), 0, 0, 0, 0, Map.of());
     var summary =
         new LocalnetSummary(
@@ -78,6 +80,7 @@ final class LocalnetTextTest {
             0,
             0,
             shreds,
+            Optional.empty(),
             Optional.empty());
     assertEquals(
         List.of("incomplete slots: 7", "shred counters do not reconcile"),

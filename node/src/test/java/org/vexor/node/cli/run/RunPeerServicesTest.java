@@ -191,7 +191,8 @@ final class RunPeerServicesTest {
             () -> List.of(peer),
             System::nanoTime,
             System::currentTimeMillis,
-            new Random(1)));
+            new Random(1),
+            List::of));
   }
 
   /// Starts a gossip node on loopback that advertises `sockets` in addition to its gossip address.

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 
@@ -35,7 +36,7 @@ final class StakesReaderTest {
   @Test
   void onlyTheLibraryAcceptsABlankFile() throws IOException {
     Files.writeString(file, " \n");
-    assertEquals(Map.of(), StakesJson.read(file));
+    assertEquals(Map.of(), StakesJson.parse(UserFile.CLUSTER_DATA.read(file)));
     assertRefused(ORDINARY_HEAP_BYTES, "the file is empty");
   }
 
@@ -43,7 +44,7 @@ final class StakesReaderTest {
   void aLargeTableIsRefusedOnlyWithASmallHeap() throws IOException {
     String row = "\n" + Pubkey.ZERO + ",5";
     Files.writeString(file, "#".repeat(8 << 20) + row);
-    assertEquals(Map.of(Pubkey.ZERO, 5L), StakesJson.read(file));
+    assertEquals(Map.of(Pubkey.ZERO, 5L), StakesJson.parse(UserFile.CLUSTER_DATA.read(file)));
     assertEquals(Map.of(Pubkey.ZERO, 5L), StakesReader.read(file, ORDINARY_HEAP_BYTES));
     assertRefused(SMALL_HEAP_BYTES, "a table may have 8 MiB");
   }
@@ -61,6 +62,6 @@ final class StakesReaderTest {
     Files.writeString(file, "{\"current\":[],\"other\":[" + (values + ",").repeat(800) + "0]}");
     assertRefused(SMALL_HEAP_BYTES, "limit of 48 MiB");
     assertEquals(Map.of(), StakesReader.read(file, ORDINARY_HEAP_BYTES));
-    assertEquals(Map.of(), StakesJson.read(file));
+    assertEquals(Map.of(), StakesJson.parse(UserFile.CLUSTER_DATA.read(file)));
   }
 }
