@@ -55,7 +55,7 @@ public final class RetransmitRate {
                 new Ed25519Signer(SELF),
                 queue,
                 SlotLeaders.always(leader),
-                () -> tree(options.to()),
+                _ -> Optional.of(tree(options.to())),
                 Long.MAX_VALUE,
                 System::nanoTime,
                 1));

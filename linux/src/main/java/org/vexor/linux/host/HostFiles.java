@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /// Reads procfs and sysfs files below a root directory.
@@ -73,14 +71,5 @@ public record HostFiles(Path root) {
   /// Returns whether a file or directory exists and is visible to this process.
   public boolean has(String path) {
     return Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS);
-  }
-
-  /// Returns the sorted entries of a directory, or an empty list if it is missing or unreadable.
-  public List<String> names(String path) {
-    try (Stream<Path> entries = Files.list(root.resolve(path))) {
-      return entries.map(entry -> String.valueOf(entry.getFileName())).sorted().toList();
-    } catch (IOException e) {
-      return List.of();
-    }
   }
 }

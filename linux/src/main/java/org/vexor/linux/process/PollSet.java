@@ -16,9 +16,6 @@ import org.vexor.linux.Syscall;
 public final class PollSet implements AutoCloseable {
   public static final short POLLIN = 1;
   public static final short POLLOUT = 4;
-  public static final short POLLERR = 8;
-  public static final short POLLHUP = 16;
-  public static final short POLLNVAL = 32;
 
   private static final long ENTRY_BYTES = 8;
   private static final long EVENTS = 4;

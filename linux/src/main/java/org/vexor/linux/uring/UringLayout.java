@@ -13,14 +13,12 @@ final class UringLayout {
   // Within io_sqring_offsets.
   static final int SQ_HEAD = 0;
   static final int SQ_TAIL = 4;
-  static final int SQ_MASK = 8;
   static final int SQ_FLAGS = 16;
   static final int SQ_ARRAY = 24;
 
   // Within io_cqring_offsets.
   static final int CQ_HEAD = 0;
   static final int CQ_TAIL = 4;
-  static final int CQ_MASK = 8;
   static final int CQ_OVERFLOW = 16;
   static final int CQ_CQES = 20;
   static final int CQ_FLAGS = 24;
@@ -70,7 +68,6 @@ final class UringLayout {
   static final int REGISTER_ENABLE_RINGS = 12;
   static final int REGISTER_IOWQ_MAX_WORKERS = 19;
   static final int REGISTER_PBUF_RING = 22;
-  static final int UNREGISTER_PBUF_RING = 23;
   static final int REGISTER_SYNC_CANCEL = 24;
 
   static final int SYNC_CANCEL_BYTES = 64;

@@ -24,7 +24,6 @@ final class XdpLayouts {
   static final int XDP_OPTIONS = 8;
   static final int XDP_MAX_TX_SKB_BUDGET = 9; // since about 6.17
 
-  static final int XDP_SHARED_UMEM = 1;
   static final int XDP_USE_NEED_WAKEUP = 8;
   static final int XDP_OPTIONS_ZEROCOPY = 1;
 

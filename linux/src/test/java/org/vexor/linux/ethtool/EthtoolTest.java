@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.host.HostFiles;
 import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
@@ -83,18 +84,20 @@ final class EthtoolTest {
   }
 
   @Test
-  void ringSizesAndRssTableOfRealNicAreWithinLimits() {
+  void ringSizesAndRssTableOfRealNicAreWithinLimits() throws SocketException {
     try (Ethtool ethtool = Ethtool.open()) {
       // Virtual devices have neither rings nor RSS, but the host's NIC may.
       Optional<Rings> found =
-          HostFiles.here().names("sys/class/net").stream()
+          NetworkInterface.networkInterfaces()
+              .map(NetworkInterface::getName)
               .flatMap(name -> ethtool.rings(name).stream())
               .findFirst();
       assumeTrue(found.isPresent(), "no interface of this host tells its ring sizes");
       Rings rings = found.get();
       assertTrue(rings.receive() > 0 && rings.receive() <= rings.maxReceive(), rings::toString);
       assertTrue(rings.transmit() > 0 && rings.transmit() <= rings.maxTransmit(), rings::toString);
-      for (String name : HostFiles.here().names("sys/class/net")) {
+      for (String name :
+          NetworkInterface.networkInterfaces().map(NetworkInterface::getName).toList()) {
         int queues = ethtool.channels(name).map(Channels::receiveQueues).orElse(Integer.MAX_VALUE);
         assertTrue(Arrays.stream(ethtool.indirection(name)).allMatch(q -> q >= 0 && q < queues));
       }

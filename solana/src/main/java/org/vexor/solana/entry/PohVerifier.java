@@ -10,8 +10,6 @@ import org.vexor.solana.Hash;
 @API(status = API.Status.MAINTAINED)
 public final class PohVerifier {
   private final Poh poh = new Poh(Hash.ZERO);
-  private final SignatureMixin mixin = new SignatureMixin();
-  private final byte[] root = new byte[Hash.LENGTH];
   private final long maximumHashes;
   private boolean started;
   private long hashes;
@@ -42,21 +40,6 @@ public final class PohVerifier {
   /// Forgets the start: the next entry gets [PohVerdict#UNKNOWN_START].
   public void startUnknown() {
     started = false;
-  }
-
-  /// Verifies the reader's current entry, consuming its transactions. A malformed transaction gives
-  /// [PohVerdict#INVALID], with the reason in the reader's refusal.
-  public PohVerdict verify(EntryBatchReader entry) {
-    mixin.clear();
-    while (entry.nextTransaction()) {
-      mixin.add(entry.transaction());
-    }
-    if (entry.refusal() != EntryRefusal.NONE) {
-      return PohVerdict.INVALID;
-    }
-    mixin.root(root, 0);
-    boolean isTick = entry.transactionCount() == 0;
-    return verify(entry.numHashes(), entry.bytes(), entry.hashOffset(), isTick, root, 0);
   }
 
   /// Verifies an entry whose hash is at `hashOffset`, and whose [SignatureMixin] is at

@@ -3,7 +3,6 @@ package org.vexor.solana.entry;
 import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.internal.SignatureTrees;
-import org.vexor.solana.transaction.TransactionView;
 
 /// Computes an entry's PoH mixin: the Merkle root of all its transactions' signatures (agave
 /// merkle-tree/src/merkle_tree.rs).
@@ -18,11 +17,6 @@ public final class SignatureMixin {
   /// Discards all signatures.
   public void clear() {
     trees.clear();
-  }
-
-  /// Adds every signature of a parsed transaction.
-  public void add(TransactionView transaction) {
-    trees.add(transaction);
   }
 
   /// Adds the 64-byte signature at `offset`.

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.entry.internal.SignatureTrees;
 import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionConfig;
@@ -51,7 +52,7 @@ final class EntryBatchReaderTest {
       assertEquals(component.get("entries").asInt(), reader.entryCount());
       int transactions = 0;
       while (reader.nextEntry()) {
-        assertEquals(PohVerdict.VALID, poh.verify(reader));
+        assertEquals(PohVerdict.VALID, verify(poh, reader));
         transactions += reader.transactionCount();
         last = Hash.of(batch, reader.hashOffset());
         if (reader.transactionCount() > 0) {
@@ -86,7 +87,7 @@ final class EntryBatchReaderTest {
       assertEquals(described.get("entries").asInt(), reader.entryCount());
       while (reader.nextEntry()) {
         PohVerdict wanted = entries == 0 ? PohVerdict.UNKNOWN_START : PohVerdict.VALID;
-        assertEquals(wanted, poh.verify(reader), "entry " + entries);
+        assertEquals(wanted, verify(poh, reader), "entry " + entries);
         entries++;
         ticks += reader.transactionCount() == 0 ? 1 : 0;
         transactions += reader.transactionCount();
@@ -140,7 +141,7 @@ final class EntryBatchReaderTest {
     int invalid = 0;
     reader.wrap(batch, 0, batch.length);
     while (reader.nextEntry()) {
-      if (poh.verify(reader) == PohVerdict.INVALID) {
+      if (verify(poh, reader) == PohVerdict.INVALID) {
         assertEquals(forged, reader.hashOffset());
         invalid++;
       }
@@ -173,7 +174,7 @@ final class EntryBatchReaderTest {
     EntryBatchReader reader = new EntryBatchReader();
     reader.wrap(batch, 0, batch.length);
     assertTrue(reader.nextEntry());
-    assertEquals(PohVerdict.INVALID, poh.verify(reader));
+    assertEquals(PohVerdict.INVALID, verify(poh, reader));
     assertEquals(0, poh.hashesVerified());
   }
 
@@ -210,5 +211,22 @@ final class EntryBatchReaderTest {
       EntryRefusal refusal = walk(data);
       assertEquals(refusal, walk(data));
     }
+  }
+
+  /// Verifies the reader's current entry, consuming its transactions.
+  static PohVerdict verify(PohVerifier poh, EntryBatchReader entry) {
+    var trees = new SignatureTrees(1);
+    while (entry.nextTransaction()) {
+      trees.add(entry.transaction());
+    }
+    trees.endTree();
+    boolean isTick = entry.transactionCount() == 0;
+    return poh.verify(
+        entry.numHashes(),
+        entry.bytes(),
+        entry.hashOffset(),
+        isTick,
+        trees.computeRoots(),
+        trees.rootOffset(0));
   }
 }

@@ -52,7 +52,7 @@ final class EntryBatchesTest {
     poh.start(Hash.ZERO);
     reader.wrap(bytes, 0, bytes.length);
     while (reader.nextEntry()) {
-      assertEquals(PohVerdict.VALID, poh.verify(reader));
+      assertEquals(PohVerdict.VALID, EntryBatchReaderTest.verify(poh, reader));
     }
     assertEquals(EntryRefusal.NONE, reader.refusal());
   }

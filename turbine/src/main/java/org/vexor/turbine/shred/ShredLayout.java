@@ -36,9 +36,6 @@ public final class ShredLayout {
   public static final int VERSION_OFFSET = 77;
   public static final int FEC_SET_INDEX_OFFSET = 79;
 
-  /// The size of the header that data and coding shreds share.
-  public static final int COMMON_HEADER_BYTES = 83;
-
   // The header of a data shred. Its "parent offset" field is the distance to the parent slot.
   public static final int PARENT_OFFSET_OFFSET = 83;
   public static final int FLAGS_OFFSET = 85;

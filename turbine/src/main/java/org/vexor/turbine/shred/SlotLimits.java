@@ -13,9 +13,6 @@ public record SlotLimits(int shreds, int entryBytes) {
   private static final int STEP_MS = 50;
   private static final int MAX_ENTRY_BYTES = 20 << 20;
 
-  /// The limits of the longest slots, which are an upper bound for every cluster.
-  public static final SlotLimits LONGEST = ofSlotTime(MAX_SLOT_MS);
-
   /// Returns the limits for a slot duration. The duration is first clamped to 200..400 ms and
   /// rounded up to a multiple of 50 ms, because clusters use only those values.
   ///

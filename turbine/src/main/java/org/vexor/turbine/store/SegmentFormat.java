@@ -23,7 +23,6 @@ final class SegmentFormat {
   static final int RECORD_HEADER_BYTES = 16;
   static final int TRAILER_BYTES = 16;
   static final int INDEX_ENTRY_BYTES = 24;
-  static final int MAX_RECORD_BYTES = 0xffffff;
 
   static final int KIND_SHRED = 1;
   static final int KIND_INDEX = 2;
