@@ -349,22 +349,6 @@ final class ArchitectureTest {
   }
 
   @Test
-  void everyPublicLibraryTypeHasAnApiStatus() {
-    assertEquals(
-        Set.of(),
-        ApiStatusRule.typesWithoutStatus(vexorClasses),
-        "move a shared type to an internal package; annotate it with @API only if users need it");
-  }
-
-  @Test
-  void supportedSignaturesHaveNoInternalTypes() {
-    assertEquals(
-        Set.of(),
-        ApiStatusRule.internalTypesInSupportedSignatures(vexorClasses),
-        "mark the member INTERNAL, or support the type");
-  }
-
-  @Test
   void classNamesHaveNoGenericSuffix() {
     classes()
         .should()

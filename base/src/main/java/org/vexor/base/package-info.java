@@ -2,8 +2,6 @@
 /// Internal, and not thread-safe unless documented otherwise. Limiters take the time as a
 /// parameter.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.base;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,9 @@
 package org.vexor.linux;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /// The supported CPU architectures. Both are 64-bit little-endian, and differ mainly in their
 /// system call numbers.
-@API(status = API.Status.MAINTAINED)
 public enum Arch {
   X86_64,
   AARCH64;

@@ -1,9 +1,7 @@
 package org.vexor.linux;
 
-import org.apiguardian.api.API;
 
 /// The kernel's error numbers; the same on x86_64 and aarch64 (asm-generic/errno.h).
-@API(status = API.Status.MAINTAINED)
 public final class Errno {
   public static final int EPERM = 1;
   public static final int ENOENT = 2;

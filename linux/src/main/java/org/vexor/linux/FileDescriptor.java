@@ -1,14 +1,12 @@
 package org.vexor.linux;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apiguardian.api.API;
 
 /// Owns an open file descriptor. Closing is idempotent, so a number that the kernel has since
 /// reused is never closed by mistake.
 ///
 /// Any thread may close it, but the owner must ensure that no other thread is still using the
 /// number.
-@API(status = API.Status.MAINTAINED)
 public final class FileDescriptor implements AutoCloseable {
   private static final int CLOSED = -1;
 

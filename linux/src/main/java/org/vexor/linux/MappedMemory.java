@@ -3,11 +3,9 @@ package org.vexor.linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.apiguardian.api.API;
 
 /// Creates mmap(2) mappings owned by an arena. Closing the arena unmaps them, and later access
 /// throws instead of crashing the process.
-@API(status = API.Status.MAINTAINED)
 public final class MappedMemory {
   public static final int PROT_READ = 1;
   public static final int PROT_WRITE = 2;

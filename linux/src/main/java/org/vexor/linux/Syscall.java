@@ -1,7 +1,6 @@
 package org.vexor.linux;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /// The system calls that Vexor uses, with their numbers on x86_64 (asm/unistd_64.h) and aarch64
 /// (asm-generic/unistd.h).
@@ -12,7 +11,6 @@ import org.apiguardian.api.API;
 /// call.
 ///
 /// Thread-safe. Allocates only on a thread's first call.
-@API(status = API.Status.MAINTAINED)
 public enum Syscall {
   READ(0, 63),
   WRITE(1, 64),

@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.LeaderStatistics;
@@ -14,7 +13,6 @@ import org.vexor.tpu.history.TransactionHistory;
 /// @param ended abandoned for another reason
 /// @param open still pending at the end of the run
 /// @param landP50Ns the median time from submission to inclusion, for the slowest leader
-@API(status = API.Status.MAINTAINED)
 public record ClientAccount(
     long sent, long landed, long expired, long ended, long open, long landP50Ns) {
   static ClientAccount of(TransactionHistory history) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.apiguardian.api.API;
 import org.vexor.localnet.votes.Electorate;
 import org.vexor.localnet.votes.Pace;
 import org.vexor.solana.Epochs;
@@ -22,7 +21,6 @@ import org.vexor.solana.cluster.StakedLeader;
 import org.vexor.solana.crypto.Keypair;
 
 /// The validators, stakes and leader schedule of a localnet, derived from a seed. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class Cluster {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 

@@ -1,9 +1,7 @@
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 
 /// The consensus protocol of a localnet.
-@API(status = API.Status.MAINTAINED)
 public enum Consensus {
   /// Tower BFT, used by the public clusters until 2026: 64 ticks per block, and votes as
   /// transactions.

@@ -1,10 +1,8 @@
 package org.vexor.localnet;
 
 import java.util.Set;
-import org.apiguardian.api.API;
 
 /// An injected fault. Times are in nanoseconds from the start of the first slot.
-@API(status = API.Status.MAINTAINED)
 public sealed interface Fault {
   /// Permanently stops the node that is the leader at that time.
   record LeaderKilled(long atNs) implements Fault {}

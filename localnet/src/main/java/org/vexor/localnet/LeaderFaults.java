@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 
 /// How often leaders abort a block or change its parent, as Agave leaders do. Periods are in leader
@@ -10,7 +9,6 @@ import org.vexor.solana.Epochs;
 /// @param updateParentEvery the period of the windows whose first block starts on the last block of
 ///   the previous window, which is skipped, and then changes its parent. It takes precedence over
 ///   an abort of that last block
-@API(status = API.Status.MAINTAINED)
 public record LeaderFaults(int abortEvery, int updateParentEvery) {
   /// Every block is completed on its first parent.
   public static final LeaderFaults NONE = new LeaderFaults(0, 0);

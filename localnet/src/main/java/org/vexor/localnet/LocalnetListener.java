@@ -1,9 +1,7 @@
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 
 /// Receives a localnet's progress in slot order, on the thread that calls [Localnet#run].
-@API(status = API.Status.MAINTAINED)
 public interface LocalnetListener {
   /// Called when all nodes have discovered each other and the first slot begins.
   ///

@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 
 /// The configuration of a localnet. Equal options give the same identities, stakes, schedule,
 /// transactions and random loss.
@@ -17,7 +16,6 @@ import org.apiguardian.api.API;
 /// @param byQuic whether transfers reach the leaders over QUIC, on ports that external clients can
 ///   also use; otherwise they are inserted directly, which keeps a run deterministic
 /// @param rules the protocol features and faults
-@API(status = API.Status.MAINTAINED)
 public record LocalnetOptions(
     int nodes,
     long slots,

@@ -1,7 +1,6 @@
 package org.vexor.localnet;
 
 import java.util.List;
-import org.apiguardian.api.API;
 
 /// The protocol features and faults of a localnet.
 ///
@@ -14,7 +13,6 @@ import org.apiguardian.api.API;
 ///   serve repair
 /// @param faults the faults to inject; requires [Consensus#ALPENGLOW]
 /// @param leaderFaults the aborted blocks and parent changes; requires [Consensus#ALPENGLOW]
-@API(status = API.Status.MAINTAINED)
 public record LocalnetRules(
     Consensus consensus,
     boolean keepsAccounts,

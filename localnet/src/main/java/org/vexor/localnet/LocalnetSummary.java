@@ -2,7 +2,6 @@ package org.vexor.localnet;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The results of a run.
 ///
@@ -22,7 +21,6 @@ import org.apiguardian.api.API;
 /// @param client the outcomes of transactions sent over QUIC
 /// @param finality the finality latency of the good slots; empty with Tower, or if none was
 ///   finalized
-@API(status = API.Status.MAINTAINED)
 public record LocalnetSummary(
     int nodes,
     long slots,

@@ -1,7 +1,6 @@
 package org.vexor.localnet;
 
 import java.util.Map;
-import org.apiguardian.api.API;
 
 /// The shred counters of a run. A shred sent to four nodes counts four times.
 ///
@@ -14,7 +13,6 @@ import org.apiguardian.api.API;
 /// @param duplicates already received
 /// @param surplus valid, but for a slot that was already complete
 /// @param refused rejected by receivers, by reason
-@API(status = API.Status.MAINTAINED)
 public record ShredAccount(
     long sent,
     long lostByInjection,

@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-import org.apiguardian.api.API;
 
 /// The finalization of a slot. Times are from its first shred.
 ///
@@ -8,5 +7,4 @@ import org.apiguardian.api.API;
 /// @param medianNs the time until half of them had
 /// @param longestNs the time until all of them had
 /// @param isFast whether all of them used fast finalization, with one round of votes
-@API(status = API.Status.MAINTAINED)
 public record SlotFinality(int finalOn, long medianNs, long longestNs, boolean isFast) {}

@@ -2,7 +2,6 @@ package org.vexor.localnet;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The outcome of one produced slot.
 ///
@@ -17,7 +16,6 @@ import org.apiguardian.api.API;
 /// @param missingOn the indexes of nodes without the block
 /// @param differentOn the indexes of nodes whose block differs from the leader's
 /// @param finality the slot's finalization; empty with Tower
-@API(status = API.Status.MAINTAINED)
 public record SlotReport(
     long slot,
     int leader,

@@ -47,7 +47,8 @@ import org.vexor.quic.tls.TlsOptions;
 @API(status = API.Status.STABLE)
 public final class ProxyClient implements AutoCloseable {
   /// The largest datagram of a channel of [#transport]. Any QUIC packet on Ethernet fits.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public static final int MAX_DATAGRAM_BYTES = 2_048;
 
   /// The receive buffers and the send queue absorb a burst of a few milliseconds.
@@ -132,7 +133,8 @@ public final class ProxyClient implements AutoCloseable {
   }
 
   /// Starts a client that avoids HTTP/3 while the path MTU does not allow `minPayloadBytes`.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public static ProxyClient start(ClientOptions options, int minPayloadBytes) {
     return new ProxyClient(options, Optional.empty(), ProxyResolver.SYSTEM, minPayloadBytes);
   }
@@ -144,7 +146,7 @@ public final class ProxyClient implements AutoCloseable {
   /// @param sockets provides the mark and the marked TCP sockets; the caller must close it after
   ///   closing the client
   /// @param resolver resolves the proxy's host name; it must work while the tunnel is down
-  @API(status = API.Status.INTERNAL)
+  /// @hidden
   public static ProxyClient start(
       ClientOptions options, MarkedSockets sockets, ProxyResolver resolver) {
     return new ProxyClient(options, Optional.of(sockets), resolver, 0);
@@ -178,7 +180,8 @@ public final class ProxyClient implements AutoCloseable {
   }
 
   /// Returns the event loop group of the TCP connections to the proxy.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public EventLoopGroup connectionLoops() {
     return tcpTransport.loops();
   }
@@ -201,7 +204,8 @@ public final class ProxyClient implements AutoCloseable {
   }
 
   /// Returns how many datagrams from or for local programs have exceeded [#MAX_DATAGRAM_BYTES].
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public long oversizedDatagrams() {
     return engine.counters().dropped(DropReason.RECEIVE_TRUNCATED)
         + engine.counters().dropped(DropReason.SEND_TOO_LARGE);

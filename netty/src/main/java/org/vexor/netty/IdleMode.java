@@ -3,7 +3,7 @@ package org.vexor.netty;
 import org.apiguardian.api.API;
 
 /// The idle strategy of an event loop.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum IdleMode {
   /// Blocks until a datagram, task or timer is ready. The first datagram after a pause is delayed
   /// by the thread's wakeup, which takes some tens of microseconds.

@@ -11,7 +11,7 @@ import org.vexor.packet.PacketPort;
 ///
 /// Call [#begin], then [#reserve] and either [#commit] or [#cancel] for each datagram, then [#end].
 /// The datagrams are sent in the current loop iteration, after messages that were flushed earlier.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class PortWriter {
   /// Returned by [#reserve] when the send queue is full.
   public static final long FULL = 0;

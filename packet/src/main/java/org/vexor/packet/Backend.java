@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /// The I/O mechanisms that a [PacketEngine] can use. [#AF_XDP], [#IO_URING] and [#UDP] reach the
 /// network directly, and are declared in order of preference, fastest first.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum Backend {
   /// AF_XDP sockets, which bypass the kernel's network stack.
   AF_XDP("AF_XDP"),

@@ -1,12 +1,10 @@
 package org.vexor.packet;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 
 /// A device, such as a TUN interface, that the thread of a [PacketEngine] polls along with the
 /// engine's UDP ports, so that the device's packets need no handoff between threads. Register it
 /// with [PacketEngine#attend]. The methods are called only on the engine's thread.
-@API(status = API.Status.INTERNAL)
 public interface Companion {
   /// Returns a file descriptor that is readable when the device has work for [#doWork].
   FileDescriptor file();

@@ -3,7 +3,7 @@ package org.vexor.packet;
 import org.apiguardian.api.API;
 
 /// The reason why a datagram was dropped. Every observable loss is counted under one of these.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum DropReason {
   /// The received datagram exceeded the port's maximum payload size.
   RECEIVE_TRUNCATED,

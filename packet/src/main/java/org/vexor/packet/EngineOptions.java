@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
 /// @param receiveFrames the number of receive frames, including those that the application keeps
 ///   with [Datagram#retain]
 /// @param sendFrames the capacity of each port's send queue, in datagrams
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record EngineOptions(int maxPayloadBytes, int receiveFrames, int sendFrames) {
   /// The largest UDP payload over IPv4: 65535 minus the 20-byte IP and 8-byte UDP headers.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_507;

@@ -1,12 +1,10 @@
 package org.vexor.packet;
 
 import java.util.List;
-import org.apiguardian.api.API;
 
 /// A base class for decorators, which forwards every call to a delegate engine.
 ///
 /// It has the delegate's threading rules, and closing it closes the delegate.
-@API(status = API.Status.MAINTAINED)
 public abstract class ForwardingEngine implements PacketEngine {
   private final PacketEngine delegate;
 
@@ -43,13 +41,11 @@ public abstract class ForwardingEngine implements PacketEngine {
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public boolean attend(Companion companion) {
     return delegate.attend(companion);
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public void leave(Companion companion) {
     delegate.leave(companion);
   }

@@ -4,7 +4,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// Blocks an engine's thread between duty cycles (calls of [PacketEngine#doWork]), and batches
 /// wake-ups at high packet rates, as a NIC's interrupt moderation does.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
 /// therefore pauses for up to 50 µs, plus the kernel's timer slack, instead of waking for the next
 /// packet. At lower rates, or if no packet arrived during the last pause, it waits in
 /// [PacketEngine#await], which returns as soon as a packet arrives. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 

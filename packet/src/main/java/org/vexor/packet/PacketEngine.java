@@ -36,13 +36,14 @@ public interface PacketEngine extends AutoCloseable {
   /// call [#leave] before closing it. Allocates.
   ///
   /// @return false if this engine cannot poll devices
-  @API(status = API.Status.INTERNAL)
+  /// @hidden
   default boolean attend(Companion companion) {
     return false;
   }
 
   /// Unregisters a device that was passed to [#attend]. Allocates.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   default void leave(Companion companion) {}
 
   /// Enables generic receive offload (UDP_GRO) for one of this engine's ports: the kernel then

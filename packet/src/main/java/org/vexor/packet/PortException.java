@@ -1,12 +1,10 @@
 package org.vexor.packet;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 
 /// Thrown when a [PacketPort] or a [PacketEngine] cannot be opened, or an operation on it fails.
 /// The message consists of a description of the failure ([#outcome]), followed by a suggested fix
 /// ([#remedy]) if there is one.
-@API(status = API.Status.MAINTAINED)
 public final class PortException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
 /// @param senders the allowed source networks; an empty list allows all sources. Datagrams from
 ///   other sources are dropped and counted as [DropReason#RECEIVE_NOT_ALLOWED]. With AF_XDP, the
 ///   XDP program drops them in the kernel
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record PortOptions(
     Endpoint bind,
     int receiveBufferBytes,

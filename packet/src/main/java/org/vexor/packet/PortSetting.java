@@ -3,7 +3,7 @@ package org.vexor.packet;
 import org.apiguardian.api.API;
 
 /// A socket option of an open port, for [PacketPort#set]. Boolean options take 0 or 1.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum PortSetting {
   /// Allows sending to broadcast addresses.
   BROADCAST,

@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// @param kind which side and layer closed it
 /// @param code the error code that was sent or received, or 0
 /// @param text the reason phrase or a description of a local failure; may be empty
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record CloseReason(Kind kind, long code, String text) {
   /// Which side and layer closed a connection.
   public enum Kind {

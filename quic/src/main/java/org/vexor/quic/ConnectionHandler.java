@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.apiguardian.api.API;
 
 /// Receives the events of one connection. Methods are called on its event loop and must not block.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface ConnectionHandler {
   /// Called when the handshake is complete and the peer is authenticated.
   default void opened(QuicConnection connection) {}

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
 /// @param pathMtuBytes the current maximum UDP payload size
 /// @param deliveryRateBytes the latest estimate of the delivery rate, in bytes per second
 /// @param datagrams the counters of unreliable datagrams (RFC 9221)
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ConnectionStatistics(
     long packetsSent,
     long packetsReceived,

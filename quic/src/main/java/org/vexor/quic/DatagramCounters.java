@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
 /// @param unsupported datagrams dropped because the peer has not enabled datagrams
 /// @param closed datagrams dropped because the connection was closed
 /// @param received incoming datagrams delivered to the application
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record DatagramCounters(
     long offered,
     long sent,

@@ -20,7 +20,7 @@ import org.vexor.netty.PacketDatagramChannel;
 /// @param segments the allocator for generic segmentation offload (GSO), which sends equal-sized
 ///   packets to one peer as one message. Use `NONE` with Vexor's packet engines, which apply GSO
 ///   themselves
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record DatagramTransport(
     String name,
     EventLoopGroup loops,

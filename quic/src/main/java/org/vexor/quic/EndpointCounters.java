@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apiguardian.api.API;
 
 /// The connection counters of an endpoint. Thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class EndpointCounters {
   private final LongAdder started = new LongAdder();
   private final LongAdder established = new LongAdder();

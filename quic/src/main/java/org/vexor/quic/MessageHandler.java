@@ -6,7 +6,7 @@ import org.vexor.quic.message.MessageSink;
 
 /// Receives the events of a connection whose peer sends one message per unidirectional stream.
 /// Methods are called on its event loop and must not block.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface MessageHandler extends MessageSink {
   /// Called when the handshake is complete and the peer is authenticated.
   ///

@@ -13,7 +13,7 @@ import org.vexor.packet.PacketEngine;
 
 /// A group of event loops that run on Vexor's packet engines, with a [DatagramTransport] for them.
 /// It lets an application use QUIC without using Netty's API.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class PortLoops implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_MS = 2_000;
 
@@ -65,7 +65,8 @@ public final class PortLoops implements AutoCloseable {
 
   /// Returns a semaphore that limits concurrent handshakes, for callers that connect to many peers
   /// at once.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public Turns handshakes() {
     return handshakes;
   }

@@ -100,7 +100,7 @@ public final class QuicClient extends QuicEndpoint {
   /// a resumed session keeps the certificates of its first handshake.
   ///
   /// @throws IllegalArgumentException if the options are not supported
-  @API(status = API.Status.INTERNAL)
+  /// @hidden
   public void updateTls(TlsOptions newTls) {
     tls = TlsContext.client(newTls);
   }

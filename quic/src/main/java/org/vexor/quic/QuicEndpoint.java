@@ -5,7 +5,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /// One or more UDP ports that carry QUIC: a [QuicServer] or a [QuicClient]. Thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicServer, QuicClient {
   private final DatagramTransport transport;
   private final EndpointCounters counters = new EndpointCounters();

@@ -4,7 +4,7 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import org.apiguardian.api.API;
 
 /// The direction of a QUIC stream.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum StreamKind {
   /// Both endpoints send.
   BIDIRECTIONAL(QuicStreamType.BIDIRECTIONAL),

@@ -22,7 +22,7 @@ import org.vexor.solana.rpc.RpcClients;
 
 /// Everything that a node takes from its host. Replace parts of it to route a node through a proxy,
 /// to inject faults, or to simulate it.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface NodeEnvironment {
   /// The host's clocks and sockets.
   NodeEnvironment SYSTEM = new NodeEnvironment() {};
@@ -65,7 +65,8 @@ public interface NodeEnvironment {
   }
 
   /// Why the node's MASQUE proxy does not carry its traffic. Thread-safe; does not block.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   default Optional<Problem> proxyOutage() {
     return Optional.empty();
   }

@@ -19,7 +19,7 @@ import org.vexor.packet.PortException;
 /// @param publicTvu the TVU address to advertise, for NAT with port mapping
 /// @param advertiseSharedTvu whether to advertise the TVU even if another node has one on the same
 ///   IP address
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record PortConfig(
     Optional<Range> range,
     Optional<InetAddress> publicAddress,
@@ -53,7 +53,8 @@ public record PortConfig(
 
   /// Returns the ports that sockets on the `bound` addresses deny to a socket on the IP address of
   /// `host`.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public static Set<Integer> portsTakenOn(Endpoint host, Collection<Endpoint> bound) {
     return bound.stream()
         .filter(each -> each.isIpv4() == host.isIpv4())

@@ -22,7 +22,7 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Where a service subscribes to a node's data, in [Service#prepare]. Consumers run on the node's
 /// threads and must not block.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Subscriptions {
   /// If nothing else needs the entries, one block in this many is decoded to check its format.
   private static final int FORMAT_SAMPLE_INTERVAL = 16;

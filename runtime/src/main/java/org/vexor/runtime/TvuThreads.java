@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// @param receive the number of receive threads; on AF_XDP at most one per NIC queue
 /// @param verify the number of verification threads; with several receive threads, 0 is treated as
 ///   1
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record TvuThreads(int receive, int verify) {
   /// No additional threads.
   public static final TvuThreads DEFAULT = new TvuThreads(1, 0);

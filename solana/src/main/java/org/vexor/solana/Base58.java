@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
 ///
 /// It converts five digits (58^5 < 2^30) at a time, so a 32-byte key takes about 72 divisions. The
 /// cost is quadratic, so both directions are limited to [#MAX_BYTES].
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Base58 {
   /// The maximum input of [#encode] and output of [#decode]. Solana never uses base58 for anything
   /// longer than a packet.

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
 ///
 /// @param slotsPerEpoch the epoch length after warm-up; at least [#WARM_UP_FIRST_SLOTS]
 /// @param warmUp whether the first epochs are shorter
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Epochs(long slotsPerEpoch, boolean warmUp) {
   /// The length of epoch 0 with warm-up.
   public static final int WARM_UP_FIRST_SLOTS = 32;

@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 
 /// The base class of [Pubkey], [Hash] and [Signature]: an immutable byte string of fixed length.
 /// Equality is by type and content.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public abstract sealed class FixedBytes permits Pubkey, Hash, Signature {
   private final byte[] bytes;
 

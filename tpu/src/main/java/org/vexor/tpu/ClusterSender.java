@@ -150,7 +150,6 @@ public final class ClusterSender implements AutoCloseable {
   /// Serializes a signed transaction and sends it.
   ///
   /// @return the history, as described for `send(byte[])`
-  @API(status = API.Status.MAINTAINED)
   public CompletableFuture<TransactionStory> send(Transaction transaction) {
     return send(transaction.toByteArray());
   }
@@ -162,7 +161,6 @@ public final class ClusterSender implements AutoCloseable {
   ///   which must not be blocked. It completes exceptionally if this sender has failed, or if later
   ///   transactions have evicted this one from the history.
   /// @throws IllegalArgumentException if the transaction is malformed
-  @API(status = API.Status.MAINTAINED)
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     TransactionView view = parseCopy(transaction);
     Signature signature = signatureOf(view);
@@ -244,7 +242,8 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   /// The underlying service, with the current leaders and the transaction history.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public Landing landing() {
     return landing;
   }

@@ -36,7 +36,7 @@ import org.vexor.tpu.server.TpuServer;
 /// The warm-up sends dummy transactions with a throwaway identity to a temporary server on
 /// loopback. It uses real sockets and not an in-memory network, because the code that makes the
 /// system calls is the slowest part while it is interpreted.
-@API(status = API.Status.INTERNAL)
+@API(status = API.Status.STABLE)
 public final class SendPathWarmUp {
   /// The number of dummy transactions in each round. Every round has its own sender and server.
   ///

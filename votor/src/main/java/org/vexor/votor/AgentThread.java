@@ -5,11 +5,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Shutdown;
 
 /// Runs a [VotorAgent] on its own thread with the system clock. Thread-safe; only [#close] blocks.
-@API(status = API.Status.MAINTAINED)
 public final class AgentThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentThread.class.getName());
   private static final int QUEUE_CAPACITY = 16_384;

@@ -22,7 +22,7 @@ import org.vexor.votor.voter.Voter;
 
 /// The state machine of Votor, Alpenglow's voting protocol. It has no network or clock: the caller
 /// supplies datagrams and the time. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class VotorAgent {
   private final VotorSetup setup;
   private final Consumer<byte[]> broadcast;

@@ -130,13 +130,15 @@ public final class VotorNode implements AutoCloseable {
   }
 
   /// Returns the server, which holds the inbound connections and their counters.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public VotorServer server() {
     return server;
   }
 
   /// Returns the client, which holds the outbound connections.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public VotorDialler dialler() {
     return dialler;
   }

@@ -8,8 +8,6 @@
 /// Invariants: a name is resolved for each connection, and by the proxy if there is one; no message
 /// contains proxy credentials.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.base.net;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

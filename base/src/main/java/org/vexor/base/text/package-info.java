@@ -2,8 +2,6 @@
 /// converts their paths, [Environment] holds their variables, and [Printable] and [Urls] format
 /// text for display. Internal.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.base.text;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

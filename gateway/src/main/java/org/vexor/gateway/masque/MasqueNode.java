@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
@@ -165,7 +164,6 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   }
 
   /// Why the proxy does not carry all of the node's traffic; empty if it does.
-  @API(status = API.Status.INTERNAL)
   public Optional<Problem> outage() {
     ProxyVerdict now = healthCheck.verdict();
     return now.isUsable()
@@ -217,7 +215,6 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   /// The TVU gets a connection of its own. On a lossy path, BBR limits a connection to the rate of
   /// its first traffic, such as gossip, and can take 15 s to raise that limit for the shreds.
   @Override
-  @API(status = API.Status.INTERNAL)
   public Optional<PacketEngine> publicPorts(String role, EngineOptions options) {
     if (!role.equals("tvu") || !config.hasBoundPorts()) {
       return publicPorts(options);

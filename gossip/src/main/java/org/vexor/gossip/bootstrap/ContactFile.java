@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.text.UserFile;
 import org.vexor.gossip.crds.CrdsReader;
@@ -15,7 +14,6 @@ import org.vexor.solana.codec.WireWriter;
 
 /// Persists contact infos across restarts in the format of Agave's `contact-info.bin`: a u64 count
 /// followed by serialized CRDS values. Does not verify signatures.
-@API(status = API.Status.MAINTAINED)
 public final class ContactFile {
   /// The serialized size of the smallest CRDS value.
   private static final int MIN_VALUE_BYTES = 115;

@@ -8,5 +8,5 @@ import org.vexor.gossip.crds.IpAddress;
 ///
 /// @param address the client's address as seen by the server
 /// @param shredVersion the server's shred version; old servers omit it
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record EchoAnswer(IpAddress address, OptionalInt shredVersion) {}

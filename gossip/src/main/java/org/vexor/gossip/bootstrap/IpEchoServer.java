@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apiguardian.api.API;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.internal.DeadlineInputStream;
 import org.vexor.base.internal.Shutdown;
@@ -21,7 +20,6 @@ import org.vexor.packet.Endpoint;
 
 /// An IP echo server. It returns the client's address and the shred version, and probes the ports
 /// that the client lists. Each connection runs on a virtual thread. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class IpEchoServer implements AutoCloseable {
   /// Maximum number of concurrent connections; further ones wait in the kernel's backlog.
   public static final int MAXIMUM_CONNECTIONS = 64;

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /// @param commit the first four bytes of the commit hash
 /// @param featureSet the first four bytes of the hash of all feature gates
 /// @param client the client id; see [#clientName]
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ClientVersion(
     int major, int minor, int patch, int commit, int featureSet, int client) {
   /// The version that Vexor advertises. Vexor has no assigned client id, so it uses 0x5658 (ASCII

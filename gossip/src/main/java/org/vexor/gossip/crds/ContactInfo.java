@@ -19,7 +19,7 @@ import org.vexor.solana.transaction.Octets;
 /// @param addresses the distinct IP addresses that `sockets` refer to
 /// @param sockets sorted by port number
 /// @param extensions in wire order; the protocol defines none yet
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ContactInfo(
     Pubkey owner,
     long wallclockMs,

@@ -7,5 +7,5 @@ import org.apiguardian.api.API;
 /// @param key the service, 0..255: the ordinal of a [SocketKey], or an unknown value
 /// @param addressIndex index into [ContactInfo#addresses]
 /// @param port 0..65535
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ContactSocket(int key, int addressIndex, int port) {}

@@ -9,7 +9,7 @@ import org.vexor.solana.transaction.Octets;
 
 /// The payload of a value in gossip's replicated table, the CRDS (cluster replicated data store).
 /// Slots and wallclocks (Unix milliseconds) are below [#LIMIT].
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public sealed interface CrdsData
     permits ContactInfo,
         CrdsData.Vote,

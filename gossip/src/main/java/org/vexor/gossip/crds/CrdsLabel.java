@@ -9,7 +9,7 @@ import org.vexor.solana.Pubkey;
 /// @param kind the value type
 /// @param owner the signer
 /// @param index distinguishes an owner's values of the same type
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record CrdsLabel(CrdsKind kind, Pubkey owner, int index) implements Comparable<CrdsLabel> {
   /// Compares all components. Written by hand because the record's generated `equals` is several
   /// times slower.

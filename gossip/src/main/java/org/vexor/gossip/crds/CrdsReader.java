@@ -3,7 +3,6 @@ package org.vexor.gossip.crds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsData.Bits;
 import org.vexor.gossip.crds.CrdsData.CompressedSlots;
 import org.vexor.gossip.crds.CrdsData.RestartLastVotedForkSlots.SlotOffsets;
@@ -22,7 +21,6 @@ import org.vexor.solana.transaction.TransactionView;
 /// An invalid value puts the [WireReader] into its failed state, so the caller can check once at
 /// the end and then get the reason from [#refusal]. The rules are those of `Sanitize` in agave
 /// gossip/src/crds_data.rs.
-@API(status = API.Status.MAINTAINED)
 public final class CrdsReader {
   private static final int MAX_PACKET_BYTES = 1232;
   private static final int MIN_SLOT_RANGE_BYTES =

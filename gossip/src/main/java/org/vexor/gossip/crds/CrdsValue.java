@@ -15,7 +15,7 @@ import org.vexor.solana.crypto.SignedMessage;
 
 /// A signed CRDS value: a signature followed by the serialized [CrdsData]. Holds both the wire
 /// bytes and the decoded record. Immutable; equality is by hash.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class CrdsValue {
   /// Maximum serialized size including the signature: Agave's limit, at which a value still fits in
   /// a push or pull response.

@@ -1,6 +1,5 @@
 package org.vexor.gossip.crds;
 
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsData.Bits;
 import org.vexor.gossip.crds.CrdsData.CompressedSlots;
 import org.vexor.gossip.crds.CrdsData.RestartLastVotedForkSlots.SlotOffsets;
@@ -9,7 +8,6 @@ import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.transaction.Octets;
 
 /// Serializes [CrdsData] to the bytes that its owner signs.
-@API(status = API.Status.MAINTAINED)
 public final class CrdsWriter {
   private CrdsWriter() {}
 

@@ -3,13 +3,11 @@ package org.vexor.gossip.crds;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Signature;
 
 /// A direct-mapped cache of recently decoded values, indexed by signature prefix. The same value
 /// arrives from several peers, and this avoids parsing and hashing it again. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class DecodedValues {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -3,7 +3,7 @@ package org.vexor.gossip.crds;
 import org.apiguardian.api.API;
 
 /// The reason why a packet was rejected as a gossip message.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum GossipRefusal {
   /// Accepted.
   NONE,

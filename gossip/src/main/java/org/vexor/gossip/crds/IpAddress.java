@@ -9,7 +9,7 @@ import org.vexor.packet.Endpoint;
 /// @param high the upper 64 bits, as in [Endpoint]
 /// @param low the lower 64 bits, as in [Endpoint]
 /// @param ipv6 whether it is serialized as IPv6
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record IpAddress(long high, long low, boolean ipv6) {
   private static final long IPV4_MULTICAST_NIBBLE = 0xe;
   private static final long IPV6_MULTICAST_BYTE = 0xff;

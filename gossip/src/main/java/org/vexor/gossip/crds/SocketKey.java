@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 
 /// The service behind a socket in a contact info. The ordinal is the wire value.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum SocketKey {
   GOSSIP,
   SERVE_REPAIR_QUIC,

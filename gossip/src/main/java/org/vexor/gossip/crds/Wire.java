@@ -1,6 +1,5 @@
 package org.vexor.gossip.crds;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -9,7 +8,6 @@ import org.vexor.solana.transaction.Octets;
 
 /// Reads keys, hashes, signatures and byte strings from a [WireReader]. If the reader fails, the
 /// result is all zeros or empty.
-@API(status = API.Status.INTERNAL)
 public final class Wire {
   private Wire() {}
 

@@ -1,7 +1,6 @@
 package org.vexor.gossip.filter;
 
 import java.util.Arrays;
-import org.apiguardian.api.API;
 import org.vexor.solana.FixedBytes;
 import org.vexor.solana.codec.WireFailure;
 import org.vexor.solana.codec.WireReader;
@@ -10,7 +9,6 @@ import org.vexor.solana.random.ChaCha;
 
 /// A Bloom filter compatible with Agave's bloom crate: each key seeds an FNV-1a hash of the item,
 /// which selects one bit. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class Bloom {
   private static final long FNV_PRIME = 0x100000001b3L;
   private static final int MAXIMUM_WORDS = 1232 / Long.BYTES;

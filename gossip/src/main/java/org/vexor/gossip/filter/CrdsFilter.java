@@ -1,6 +1,5 @@
 package org.vexor.gossip.filter;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 
@@ -10,7 +9,6 @@ import org.vexor.solana.codec.WireWriter;
 /// @param bloom the hashes that the requester already has or does not want
 /// @param mask the partition number in the high bits, with all other bits set
 /// @param maskBits the number of partition bits, unsigned
-@API(status = API.Status.MAINTAINED)
 public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
   /// The minimum `maskBits` that Agave 4 serves.
   public static final int MINIMUM_MASK_BITS = 6;

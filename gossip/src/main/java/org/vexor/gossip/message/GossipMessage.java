@@ -1,13 +1,11 @@
 package org.vexor.gossip.message;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.filter.CrdsFilter;
 import org.vexor.solana.Pubkey;
 
 /// A gossip protocol message. Each packet carries one.
-@API(status = API.Status.MAINTAINED)
 public sealed interface GossipMessage
     permits GossipMessage.PullRequest,
         GossipMessage.PullResponse,

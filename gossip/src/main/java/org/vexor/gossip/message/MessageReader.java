@@ -3,7 +3,6 @@ package org.vexor.gossip.message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsReader;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.DecodedValues;
@@ -15,7 +14,6 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.codec.WireReader;
 
 /// Decodes gossip packets. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class MessageReader {
   /// Maximum packet size.
   public static final int MAXIMUM_BYTES = 1232;

@@ -1,13 +1,11 @@
 package org.vexor.gossip.message;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
 /// Serializes gossip messages. If a message does not fit, the [WireWriter] enters its failed state.
-@API(status = API.Status.MAINTAINED)
 public final class MessageWriter {
   /// Header size of a push message or pull response.
   public static final int VALUES_OVERHEAD_BYTES = 4 + Pubkey.LENGTH + 8;

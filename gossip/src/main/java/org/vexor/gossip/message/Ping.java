@@ -1,6 +1,5 @@
 package org.vexor.gossip.message;
 
-import org.apiguardian.api.API;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -8,7 +7,6 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.SignedMessage;
 
 /// A challenge that verifies a peer's address. The signature covers the token.
-@API(status = API.Status.MAINTAINED)
 public record Ping(Pubkey from, Hash token, Signature signature) implements GossipMessage {
   /// Serialized size of a ping or a pong.
   public static final int MESSAGE_BYTES = 4 + Pubkey.LENGTH + Hash.LENGTH + Signature.LENGTH;

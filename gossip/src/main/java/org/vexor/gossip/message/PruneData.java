@@ -2,7 +2,6 @@ package org.vexor.gossip.message;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -16,7 +15,6 @@ import org.vexor.solana.crypto.SignedMessage;
 /// @param origins the origins whose values `destination` should stop pushing to the sender
 /// @param destination the receiver
 /// @param wallclockMs creation time by the sender's clock
-@API(status = API.Status.MAINTAINED)
 public record PruneData(
     Pubkey owner, List<Pubkey> origins, Signature signature, Pubkey destination, long wallclockMs) {
   /// Maximum number of origins per message.

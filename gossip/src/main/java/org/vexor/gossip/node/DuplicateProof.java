@@ -16,7 +16,7 @@ import org.vexor.solana.transaction.Octets;
 /// verified, because gossip has no leader schedule.
 ///
 /// @param witness the node that published the proof
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets second) {
   /// The offset of the slot number in a shred, after the signature and the variant byte.
   private static final int SLOT_OFFSET = 65;

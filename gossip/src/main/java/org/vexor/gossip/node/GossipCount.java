@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.apiguardian.api.API;
 
 /// The counters of a gossip node.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum GossipCount {
   /// Packets received. Each is also counted under one of the next five reasons, or under its
   /// message type if it was queued for verification.

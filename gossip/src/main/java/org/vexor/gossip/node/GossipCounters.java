@@ -13,7 +13,7 @@ import org.vexor.packet.overload.SourceKey;
 import org.vexor.packet.overload.TopSources;
 
 /// The counters of a [GossipNode]. Only the node's thread writes them; reads are thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class GossipCounters {
   private static final GossipCount[] COUNTS = GossipCount.values();
 

@@ -7,7 +7,7 @@ import org.vexor.solana.Pubkey;
 
 /// Receives the values that a node stores, after signature verification and admission. Called on
 /// the node's thread, so it must not block.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface GossipListener {
   /// Ignores all events.
   GossipListener NONE = new GossipListener() {};

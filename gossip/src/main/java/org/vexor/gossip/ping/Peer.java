@@ -1,12 +1,10 @@
 package org.vexor.gossip.ping;
 
 import java.util.Comparator;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
 /// An identity together with the address at which it is pinged.
-@API(status = API.Status.INTERNAL)
 public record Peer(Pubkey identity, Endpoint address) implements Comparable<Peer> {
   private static final Comparator<Peer> ORDER =
       Comparator.comparing(Peer::identity)

@@ -2,7 +2,6 @@ package org.vexor.gossip.pull;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.filter.Bloom;
 import org.vexor.gossip.filter.CrdsFilter;
 import org.vexor.gossip.message.MessageReader;
@@ -12,7 +11,6 @@ import org.vexor.solana.random.Uniform;
 
 /// Builds the filters of a pull round, for a random eighth of the table's partitions. Sizes follow
 /// agave gossip/src/crds_gossip_pull.rs.
-@API(status = API.Status.INTERNAL)
 public final class PullFilters {
   /// A table with fewer values is partitioned as if it had this many, because peers ignore a filter
   /// with too few mask bits.

@@ -2,7 +2,6 @@ package org.vexor.gossip.pull;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.filter.CrdsFilter;
 import org.vexor.gossip.table.CrdsTable;
@@ -10,7 +9,6 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 
 /// Selects the values with which to answer a pull request. Not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class PullServer {
   /// The maximum difference between local time and the wallclock of a requester that is served.
   public static final long CALLER_WINDOW_MS = 15_000;

@@ -5,7 +5,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apiguardian.api.API;
 import org.vexor.gossip.filter.Bloom;
 import org.vexor.gossip.table.Stakes;
 import org.vexor.solana.Pubkey;
@@ -15,7 +14,6 @@ import org.vexor.solana.random.WeightedShuffle;
 /// The peers to which values are pushed. There is one entry (a set of peers) per stake bucket, so
 /// that values signed by highly staked nodes, their "origins", travel through highly staked peers
 /// (agave gossip/src/push_active_set.rs). Not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class ActiveSet {
   /// Maximum number of peers to which a value is pushed.
   public static final int FANOUT = 9;

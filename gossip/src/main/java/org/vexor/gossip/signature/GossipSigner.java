@@ -7,7 +7,7 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
 /// Signs messages with a node's identity.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface GossipSigner {
   /// Returns the node's identity.
   Pubkey publicKey();

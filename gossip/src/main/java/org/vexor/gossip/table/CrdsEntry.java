@@ -1,10 +1,8 @@
 package org.vexor.gossip.table;
 
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 
 /// A stored value with its local metadata. Confined to the table's thread.
-@API(status = API.Status.INTERNAL)
 public final class CrdsEntry {
   private final CrdsValue value;
   private final long hashPrefix;

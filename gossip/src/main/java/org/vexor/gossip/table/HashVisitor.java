@@ -1,11 +1,9 @@
 package org.vexor.gossip.table;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// A callback for iterating over value hashes.
 @FunctionalInterface
-@API(status = API.Status.INTERNAL)
 public interface HashVisitor {
   /// Visits one hash.
   ///

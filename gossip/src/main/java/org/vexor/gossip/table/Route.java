@@ -1,9 +1,7 @@
 package org.vexor.gossip.table;
 
-import org.apiguardian.api.API;
 
 /// How a value was received, which determines the admission rules.
-@API(status = API.Status.INTERNAL)
 public enum Route {
   /// In a push message; the wallclock must be recent.
   PUSH,

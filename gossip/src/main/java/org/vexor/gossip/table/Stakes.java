@@ -6,7 +6,7 @@ import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The stake distribution by node identity. Immutable.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Stakes {
   /// The empty distribution, used while stakes are unknown.
   public static final Stakes NONE = new Stakes(Map.of());

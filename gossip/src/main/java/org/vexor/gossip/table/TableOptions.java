@@ -1,6 +1,5 @@
 package org.vexor.gossip.table;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The configuration of a [CrdsTable].
@@ -10,7 +9,6 @@ import org.vexor.solana.Pubkey;
 /// @param maximumOwners maximum number of identities; 8192 in Agave
 /// @param maximumDropped maximum number of remembered hashes of purged values, and separately of
 ///   rejected values
-@API(status = API.Status.INTERNAL)
 public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int maximumDropped) {
   private static final int DEFAULT_MAX_OWNERS = 8192;
   private static final int DEFAULT_MAX_DROPPED = 65_536;

@@ -1,7 +1,6 @@
 package org.vexor.gossip.verify;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.packet.Endpoint;
@@ -11,5 +10,4 @@ import org.vexor.packet.Endpoint;
 /// @param values the values of a push message or pull response that are not yet in the table; empty
 ///   for other messages
 /// @param source the sender's address
-@API(status = API.Status.INTERNAL)
 public record Unverified(GossipMessage message, List<CrdsValue> values, Endpoint source) {}

@@ -2,14 +2,12 @@ package org.vexor.gossip.verify;
 
 import java.util.Collections;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Hash;
 
 /// The hashes of recently verified values, since the same value arrives from several peers. A hash
 /// covers the signature and the data. Not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class VerifiedValues {
   private final Set<Hash> hashes;
 

@@ -1,11 +1,9 @@
 package org.vexor.gossip.verify;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.crypto.SignatureVerifier;
 
 /// Verifies the signatures of the messages in a [VerifyQueue]. Runs on one thread, which may be the
 /// node's.
-@API(status = API.Status.INTERNAL)
 public final class VerifierAgent {
   private static final int MAX_BATCH_SIZE = 64;
 

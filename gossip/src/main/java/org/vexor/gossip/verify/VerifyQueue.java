@@ -1,12 +1,10 @@
 package org.vexor.gossip.verify;
 
 import java.util.function.Consumer;
-import org.apiguardian.api.API;
 import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The single-producer, single-consumer queues between a node and its signature verifier.
-@API(status = API.Status.INTERNAL)
 public final class VerifyQueue {
   /// Below this backlog, messages keep their order, by which the node chooses the peers to prune.
   private static final int MAX_ORDERED = 64;

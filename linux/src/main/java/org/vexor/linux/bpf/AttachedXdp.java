@@ -1,7 +1,6 @@
 package org.vexor.linux.bpf;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.netlink.Link;
 
 /// The XDP program attached to an interface, by any process.
@@ -9,7 +8,6 @@ import org.vexor.linux.netlink.Link;
 /// @param mode [XdpMode#NATIVE] or [XdpMode#GENERIC]; offloaded and multi-mode attachments are
 ///   reported as native
 /// @param programId the kernel's program id
-@API(status = API.Status.MAINTAINED)
 public record AttachedXdp(XdpMode mode, int programId) {
   private static final int XDP_ATTACHED_NONE = 0;
   private static final int XDP_ATTACHED_SKB = 2;

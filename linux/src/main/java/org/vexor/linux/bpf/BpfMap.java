@@ -7,7 +7,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
@@ -16,7 +15,6 @@ import org.vexor.linux.Syscall;
 /// so it is not for the packet path.
 ///
 /// Thread-safe. A loaded program keeps its own reference, so the map outlives [#close].
-@API(status = API.Status.MAINTAINED)
 public final class BpfMap implements AutoCloseable {
   private static final String REMEDY =
       "run as root or with CAP_BPF (or sysctl kernel.unprivileged_bpf_disabled=0);"

@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -14,7 +13,6 @@ import org.vexor.linux.Syscall;
 
 /// A loaded and verified XDP program, which runs once an [XdpLink] attaches it. A link keeps its
 /// own reference, so it outlives [#close].
-@API(status = API.Status.MAINTAINED)
 public final class BpfProgram implements AutoCloseable {
   private static final int LOG_BYTES = 64 * 1024;
   private static final int LOG_TAIL = 2000;

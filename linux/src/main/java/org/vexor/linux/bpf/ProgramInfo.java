@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
@@ -17,7 +16,6 @@ import org.vexor.linux.Syscall;
 /// @param compiledBytes the size of the JIT-compiled code; 0 if it is interpreted
 ///   (net.core.bpf_jit_enable)
 /// @param instructionBytes the size of the verified bytecode; 0 without permission to see it
-@API(status = API.Status.MAINTAINED)
 public record ProgramInfo(int id, String name, int compiledBytes, int instructionBytes) {
 
   /// Looks up a program by id; empty if it does not exist or the process lacks CAP_SYS_ADMIN.

@@ -1,10 +1,8 @@
 package org.vexor.linux.bpf;
 
-import org.apiguardian.api.API;
 
 /// The eBPF registers: R0 holds the return value, R1 to R5 are arguments and are clobbered by
 /// calls, R6 to R9 are callee-saved, and R10 is the read-only frame pointer.
-@API(status = API.Status.MAINTAINED)
 public enum Register {
   R0(0),
   R1(1),

@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -13,7 +12,6 @@ import org.vexor.linux.Syscall;
 
 /// Attaches an XDP program to an interface. The link is not pinned, so the kernel detaches it on
 /// close or when the process ends for any reason.
-@API(status = API.Status.MAINTAINED)
 public final class XdpLink implements AutoCloseable {
   private final FileDescriptor file;
 

@@ -1,9 +1,7 @@
 package org.vexor.linux.bpf;
 
-import org.apiguardian.api.API;
 
 /// The XDP attach modes (include/uapi/linux/if_link.h).
-@API(status = API.Status.MAINTAINED)
 public enum XdpMode {
   /// Native if the driver supports it, otherwise generic. [AttachedXdp] reports the result.
   AUTOMATIC(0),

@@ -1,6 +1,5 @@
 package org.vexor.linux.ethtool;
 
-import org.apiguardian.api.API;
 
 /// The queue counts of an interface (ETHTOOL_GCHANNELS). A combined queue both receives and
 /// transmits.
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
 /// @param receive receive-only queues in use
 /// @param transmit transmit-only queues in use
 /// @param combined combined queues in use
-@API(status = API.Status.MAINTAINED)
 public record Channels(
     int maxReceive, int maxTransmit, int maxCombined, int receive, int transmit, int combined) {
   /// Returns the number of queues that receive.

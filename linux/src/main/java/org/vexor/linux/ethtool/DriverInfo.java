@@ -1,6 +1,5 @@
 package org.vexor.linux.ethtool;
 
-import org.apiguardian.api.API;
 
 /// The driver of an interface (ETHTOOL_GDRVINFO).
 ///
@@ -8,5 +7,4 @@ import org.apiguardian.api.API;
 /// @param version the driver's version; the kernel release for in-tree drivers
 /// @param firmware the vendor's firmware version; often empty
 /// @param bus the bus address, such as `0000:00:03.0`; empty for virtual devices
-@API(status = API.Status.MAINTAINED)
 public record DriverInfo(String driver, String version, String firmware, String bus) {}

@@ -9,14 +9,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 
 /// Queries and changes driver settings in the network namespace where it was opened. Thread-safe.
 ///
 /// Queries need no privileges, and return an empty result if the driver does not support them.
 /// Every method throws [KernelException] with ENODEV if the interface does not exist.
-@API(status = API.Status.MAINTAINED)
 public final class Ethtool implements AutoCloseable {
   private final EthtoolSocket socket;
 
@@ -63,7 +61,6 @@ public final class Ethtool implements AutoCloseable {
   }
 
   /// Returns the names of the offloads that are configured, whether or not they are in effect.
-  @API(status = API.Status.INTERNAL)
   public List<String> requestedOffloads(String name) {
     return OffloadTable.read(socket, name, "requested").stream()
         .filter(Offload::active)
@@ -72,7 +69,6 @@ public final class Ethtool implements AutoCloseable {
   }
 
   /// Turns an offload on, permanently.
-  @API(status = API.Status.INTERNAL)
   public void requestOffload(String name, String offload) {
     OffloadTable.request(socket, name, offload);
   }

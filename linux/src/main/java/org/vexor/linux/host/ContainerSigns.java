@@ -5,14 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 
 /// Heuristic evidence that this process runs in a container.
 ///
 /// @param signs human-readable descriptions of the evidence; empty outside containers
 /// @param ownUserNamespace whether the process is in a non-initial user namespace, where
 ///   capabilities apply only to resources that the namespace owns; empty if unknown
-@API(status = API.Status.MAINTAINED)
 public record ContainerSigns(List<String> signs, Optional<Boolean> ownUserNamespace) {
   private static final Pattern CGROUP =
       Pattern.compile(".*[:/](docker|kubepods|lxc|libpod|containerd|machine\\.slice).*");

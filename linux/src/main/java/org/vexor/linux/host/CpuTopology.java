@@ -5,10 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 
 /// The online CPUs with their sockets, cores and NUMA nodes.
-@API(status = API.Status.MAINTAINED)
 public record CpuTopology(List<Cpu> cpus) {
   private static final String CPU_DIRECTORY = "sys/devices/system/cpu/";
   private static final String NODE_DIRECTORY = "sys/devices/system/node/";

@@ -11,12 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.apiguardian.api.API;
 
 /// Reads procfs and sysfs files below a root directory.
 ///
 /// @param root `/`, or a fake root in tests
-@API(status = API.Status.MAINTAINED)
 public record HostFiles(Path root) {
   private static final int BUFFER_BYTES = 1 << 16;
 

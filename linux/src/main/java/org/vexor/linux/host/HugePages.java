@@ -3,7 +3,6 @@ package org.vexor.linux.host;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 
 /// The state of 2 MiB huge pages.
 ///
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
 /// @param free the number not in use
 /// @param transparent the transparent huge page mode: `always`, `madvise`, `never`, or empty if
 ///   unknown
-@API(status = API.Status.MAINTAINED)
 public record HugePages(long total, long free, String transparent) {
   private static final String DIRECTORY = "sys/kernel/mm/hugepages/hugepages-2048kB/";
   private static final Pattern SELECTED_MODE = Pattern.compile(".*\\[(\\w+)].*");

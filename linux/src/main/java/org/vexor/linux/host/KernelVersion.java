@@ -3,12 +3,10 @@ package org.vexor.linux.host;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 
 /// A Linux kernel version.
 ///
 /// @param release as printed by `uname -r`, such as `6.1.0-18-amd64`
-@API(status = API.Status.MAINTAINED)
 public record KernelVersion(int major, int minor, String release) {
   private static final Pattern NUMBERS = Pattern.compile("(\\d{1,4})\\.(\\d{1,4}).*");
 

@@ -1,10 +1,8 @@
 package org.vexor.linux.host;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The result of reading a procfs or sysfs file.
-@API(status = API.Status.MAINTAINED)
 public sealed interface Reading {
   /// The file's content, stripped of surrounding whitespace.
   record Value(String text) implements Reading {}

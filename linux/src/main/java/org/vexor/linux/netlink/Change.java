@@ -1,9 +1,7 @@
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 
 /// The kernel table that a netlink event concerns. Sets of these are `int` bit masks.
-@API(status = API.Status.MAINTAINED)
 public enum Change {
   LINKS,
   ADDRESSES,

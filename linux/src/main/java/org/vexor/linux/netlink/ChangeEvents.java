@@ -1,6 +1,5 @@
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
@@ -9,7 +8,6 @@ import org.vexor.linux.Syscall;
 /// namespace where it was opened.
 ///
 /// Open it before reading the first snapshot, so that no change is missed. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class ChangeEvents implements AutoCloseable {
   private static final int RTMGRP_LINK = 1;
   private static final int RTMGRP_NEIGH = 4;

@@ -1,13 +1,11 @@
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketAddress;
 
 /// An address prefix. IPv4 is mapped, as in [SocketAddress].
 ///
 /// @param bits prefix length out of 128
-@API(status = API.Status.MAINTAINED)
 public record IpPrefix(long high, long low, int bits) {
   private static final int MAPPED_BITS = 96;
 

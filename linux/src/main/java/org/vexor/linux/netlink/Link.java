@@ -5,7 +5,6 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
@@ -20,7 +19,6 @@ import org.vexor.linux.KernelException;
 /// @param master the index of its bond, team, bridge or VRF, or 0
 /// @param kind the type of a virtual device, such as `bond` or `vlan`; empty for a physical NIC
 /// @param alternativeNames as set by `ip link property add altname`
-@API(status = API.Status.MAINTAINED)
 public record Link(
     int index,
     String name,

@@ -1,14 +1,12 @@
 package org.vexor.linux.netlink;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// Whether a link carries traffic, also in the view of its bond (include/uapi/linux/if_link.h).
 ///
 /// @param carrierChanges how often the carrier has been lost or regained
 /// @param isInService whether a bond considers this member up and, with 802.3ad, both ends are
 ///   collecting and distributing; true for any other link
-@API(status = API.Status.INTERNAL)
 public record LinkStatus(int carrierChanges, boolean isInService) {
   private static final int IFLA_CARRIER_CHANGES = 35;
   private static final int IFLA_INFO_SLAVE_KIND = 4;

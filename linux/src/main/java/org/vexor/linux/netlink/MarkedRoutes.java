@@ -5,7 +5,6 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
@@ -17,7 +16,6 @@ import org.vexor.linux.socket.AddressFamily;
 /// It installs a routing table and up to two rules per address family, in the network namespace
 /// where it was opened. They survive a crash, and [#open] replaces such leftovers. Needs
 /// CAP_NET_ADMIN. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class MarkedRoutes implements AutoCloseable {
   private static final int RTM_GETROUTE = NetworkReader.RTM_NEWROUTE + 2;
   private static final int RTM_F_LOOKUP_TABLE = 0x1000;
@@ -72,7 +70,6 @@ public final class MarkedRoutes implements AutoCloseable {
   /// @param ownRoutes whether marked packets still follow the main table's non-default routes
   /// @param ipv6 whether to route IPv6 too
   /// @throws KernelException if a request fails; nothing remains installed
-  @API(status = API.Status.INTERNAL)
   public static MarkedRoutes open(int mark, int mask, int number, boolean ownRoutes, boolean ipv6) {
     var routes = new MarkedRoutes(mark, mask, number, ownRoutes, ipv6);
     try {
@@ -98,7 +95,6 @@ public final class MarkedRoutes implements AutoCloseable {
   /// because of an earlier rule of another program.
   ///
   /// @throws KernelException if the kernel refuses
-  @API(status = API.Status.INTERNAL)
   public OptionalInt overridingTable(IpPrefix destination) {
     if (!destination.isIpv4() && !ipv6) {
       return OptionalInt.empty();

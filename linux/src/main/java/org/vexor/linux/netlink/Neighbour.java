@@ -1,13 +1,11 @@
 package org.vexor.linux.netlink;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// An entry of the ARP or NDP neighbour table (RTM_NEWNEIGH).
 ///
 /// @param mac a big-endian 48-bit value, or -1 if unknown
 /// @param state the NUD_ bits
-@API(status = API.Status.MAINTAINED)
 public record Neighbour(int interfaceIndex, long high, long low, long mac, int state) {
   /// NUD_VALID: REACHABLE, STALE, DELAY, PROBE, NOARP or PERMANENT.
   private static final int USABLE = 0x02 | 0x04 | 0x08 | 0x10 | 0x40 | 0x80;

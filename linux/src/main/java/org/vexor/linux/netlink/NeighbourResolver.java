@@ -2,7 +2,6 @@ package org.vexor.linux.netlink;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.SocketAddress;
@@ -12,7 +11,6 @@ import org.vexor.linux.socket.SocketAddress;
 ///
 /// The kernel does not see AF_XDP traffic, so an entry that only AF_XDP uses expires unless it is
 /// refreshed about every 30 s. Needs CAP_NET_ADMIN and Linux 5.0. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class NeighbourResolver implements AutoCloseable {
   private static final byte NTF_USE = 1;
   private static final int NTF_EXT_LEARNED = 0x10;

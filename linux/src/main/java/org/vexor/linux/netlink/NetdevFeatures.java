@@ -3,7 +3,6 @@ package org.vexor.linux.netlink;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
@@ -13,7 +12,6 @@ import org.vexor.linux.KernelException;
 /// @param xdp the NETDEV_XDP_ACT_ bits
 /// @param zeroCopyMaxSegments maximum number of fragments of a zero-copy packet, or 0 if unknown
 /// @param xsk the NETDEV_XSK_FLAGS_ bits for supported transmit metadata
-@API(status = API.Status.MAINTAINED)
 public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
   private static final int NETDEV_XDP_ACT_BASIC = 1;
   private static final int NETDEV_XDP_ACT_REDIRECT = 2;

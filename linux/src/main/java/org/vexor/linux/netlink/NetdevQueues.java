@@ -2,12 +2,10 @@ package org.vexor.linux.netlink;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 
 /// Finds the queues of an interface that have an AF_XDP socket of any process, with queue-get of
 /// the generic netlink family `netdev` (linux/netdev.h, Linux 6.14).
-@API(status = API.Status.MAINTAINED)
 public final class NetdevQueues {
   private static final byte NETDEV_CMD_QUEUE_GET = 10;
   private static final int NETDEV_A_QUEUE_ID = 1;

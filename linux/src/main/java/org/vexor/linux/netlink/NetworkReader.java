@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apiguardian.api.API;
 
 /// Reads [NetworkSnapshot]s of the network namespace where it was opened. After the first read, it
 /// can refresh only the tables that changed:
@@ -16,7 +15,6 @@ import org.apiguardian.api.API;
 ///
 /// Needs no privileges. Not thread-safe. A read blocks for several netlink round trips, so keep it
 /// off packet threads.
-@API(status = API.Status.MAINTAINED)
 public final class NetworkReader implements AutoCloseable {
   static final int RTM_NEWLINK = 16;
   static final int RTM_GETLINK = 18;
@@ -47,7 +45,6 @@ public final class NetworkReader implements AutoCloseable {
   }
 
   /// Reads all tables with a temporary reader. Throws like [#open] and [#read()].
-  @API(status = API.Status.INTERNAL)
   public static NetworkSnapshot readOnce() {
     try (NetworkReader reader = open()) {
       return reader.read();

@@ -3,13 +3,11 @@ package org.vexor.linux.netlink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// A snapshot of the kernel's links, addresses, routes and neighbours, from a [NetworkReader].
 /// Immutable; lookups by address neither allocate nor lock.
 ///
 /// Addresses are pairs of big-endian longs, with IPv4 mapped to `::ffff:a.b.c.d`.
-@API(status = API.Status.MAINTAINED)
 public final class NetworkSnapshot {
   /// Returned by [#neighbourMac] and [#nextHopMac] for an unresolved neighbour.
   public static final long UNKNOWN_MAC = -1;

@@ -1,11 +1,9 @@
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
 /// Queries nftables in the calling thread's network namespace.
-@API(status = API.Status.INTERNAL)
 public final class Nftables {
   private static final int NETLINK_NETFILTER = 12;
   private static final int NFT_MSG_GETCHAIN = 0xA04;

@@ -1,14 +1,12 @@
 package org.vexor.linux.netlink;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// An address assigned to a local interface (RTM_NEWADDR), with IPv4 mapped.
 ///
 /// @param prefix the prefix length within its own family, 0..32 or 0..128
 /// @param flags the IFA_F_ bits
 /// @param scope RT_SCOPE_: 0 global, 253 link, 254 host
-@API(status = API.Status.MAINTAINED)
 public record OwnAddress(
     long high, long low, int prefix, int interfaceIndex, int flags, int scope) {
   private static final int IFA_ADDRESS = 1;

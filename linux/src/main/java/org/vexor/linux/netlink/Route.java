@@ -1,6 +1,5 @@
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 
 /// The result of a route lookup. Addresses are pairs of big-endian longs, with IPv4 mapped.
 ///
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
 /// @param sourceHigh upper half of the source address
 /// @param sourceLow lower half of the source address; both are 0 if only the kernel can choose it
 /// @param mtuBytes the smaller of the route's and the interface's MTU, or 0 if unknown
-@API(status = API.Status.MAINTAINED)
 public record Route(
     RouteKind kind,
     int interfaceIndex,

@@ -1,10 +1,8 @@
 package org.vexor.linux.netlink;
 
-import org.apiguardian.api.API;
 
 /// The type of a route. Only [#UNICAST] provides a next hop for building a frame; for all other
 /// types, send through a kernel socket.
-@API(status = API.Status.MAINTAINED)
 public enum RouteKind {
   /// A single next hop on one interface.
   UNICAST,

@@ -8,7 +8,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
@@ -27,7 +26,6 @@ import org.vexor.linux.socket.SocketAddress;
 /// No rule names an address of the host, so roaming needs no update. Routes disappear with the
 /// interface. The rules of a killed process select an empty table, and the next [#open] deletes
 /// them. Needs CAP_NET_ADMIN. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class TunnelRouting implements AutoCloseable {
   /// Each tunnel has a block of priorities. The first is also the number of its table.
   private static final int FIRST_PRIORITY = 30_400;
@@ -175,7 +173,6 @@ public final class TunnelRouting implements AutoCloseable {
   /// Returns the indexes of the interfaces that have a default route in the main table.
   ///
   /// @throws KernelException if the kernel refuses
-  @API(status = API.Status.INTERNAL)
   public Set<Integer> uplinks() {
     return uplinks(NetworkReader.routes(socket));
   }
@@ -187,7 +184,6 @@ public final class TunnelRouting implements AutoCloseable {
   /// @param destinations those of all routes except the default routes
   /// @param marks the firewall marks, with their masks, that policy rules route ahead of any tunnel
   /// @param hasEarlierVpn whether a rule like wg-quick's takes traffic ahead of any tunnel
-  @API(status = API.Status.INTERNAL)
   public record HostRoutes(
       Set<Integer> uplinks,
       Set<Integer> tunnels,
@@ -198,7 +194,6 @@ public final class TunnelRouting implements AutoCloseable {
   /// Reads the routes of the calling thread's network namespace.
   ///
   /// @throws KernelException if the kernel refuses
-  @API(status = API.Status.INTERNAL)
   public static HostRoutes hostRoutes() {
     try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0)) {
       List<RouteEntry> routes = NetworkReader.routes(socket);
@@ -235,7 +230,6 @@ public final class TunnelRouting implements AutoCloseable {
   /// of these subnets.
   ///
   /// @throws KernelException if the kernel refuses
-  @API(status = API.Status.INTERNAL)
   public OptionalInt overridingTable(Set<IpPrefix> subnets) {
     if (base == FIRST_PRIORITY || subnets.isEmpty()) {
       return OptionalInt.empty();

@@ -5,11 +5,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
-import org.apiguardian.api.API;
 import org.vexor.linux.Syscall;
 
 /// The CPU affinity of the calling platform thread (sched_setaffinity(2)).
-@API(status = API.Status.MAINTAINED)
 public final class Affinity {
   /// Covers the kernel's largest NR_CPUS; an oversized mask is accepted.
   private static final int MASK_BYTES = 1024;

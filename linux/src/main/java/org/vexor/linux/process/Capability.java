@@ -1,9 +1,7 @@
 package org.vexor.linux.process;
 
-import org.apiguardian.api.API;
 
 /// The Linux capabilities relevant to packet I/O (include/uapi/linux/capability.h).
-@API(status = API.Status.MAINTAINED)
 public enum Capability {
   CAP_NET_ADMIN(12),
   CAP_NET_RAW(13),

@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.linux.Syscall;
 
 /// A temporary change to the calling thread's effective capabilities; closing it reverts the
@@ -14,7 +13,6 @@ import org.vexor.linux.Syscall;
 /// Capabilities belong to threads, and a new thread inherits its creator's. A program calls
 /// [#lower] before it starts its threads, and the few operations that need a capability run inside
 /// [#raise]. The permitted set does not change. Close it on the platform thread that created it.
-@API(status = API.Status.MAINTAINED)
 public final class EffectiveCapabilities implements AutoCloseable {
   private static final int LINUX_CAPABILITY_VERSION_3 = 0x2008_0522;
 

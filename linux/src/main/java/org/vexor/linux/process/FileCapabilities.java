@@ -7,7 +7,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.Syscall;
 
@@ -17,7 +16,6 @@ import org.vexor.linux.Syscall;
 /// @param permitted the permitted mask; see [Capability#in]
 /// @param inheritable the inheritable mask
 /// @param effective whether the permitted capabilities become effective on exec
-@API(status = API.Status.MAINTAINED)
 public record FileCapabilities(long permitted, long inheritable, boolean effective) {
   private static final String ATTRIBUTE = "security.capability";
 

@@ -6,13 +6,11 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
 /// A fixed-capacity set of descriptors for ppoll(2). It does not own them, and waiting does not
 /// allocate. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class PollSet implements AutoCloseable {
   public static final short POLLIN = 1;
   public static final short POLLOUT = 4;

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import org.apiguardian.api.API;
 
 /// The privileges of this process, from /proc/self/status. Test the masks with [Capability#in].
 ///
@@ -16,7 +15,6 @@ import org.apiguardian.api.API;
 /// @param bounding the limit on the capabilities that it can gain by exec
 /// @param seccomp the seccomp mode
 /// @param noNewPrivileges whether exec ignores file capabilities and setuid
-@API(status = API.Status.MAINTAINED)
 public record ProcessStatus(
     long effective,
     long permitted,

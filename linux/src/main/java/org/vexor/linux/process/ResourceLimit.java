@@ -4,14 +4,12 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.Syscall;
 
 /// A resource limit of this process (prlimit(2)), in the resource's own unit.
 ///
 /// @param soft the current limit, or [#INFINITY]
 /// @param hard the ceiling for the soft limit, or [#INFINITY]
-@API(status = API.Status.MAINTAINED)
 public record ResourceLimit(long soft, long hard) {
   public static final long INFINITY = -1;
 

@@ -5,13 +5,11 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.Syscall;
 
 /// The scheduler time slice of the calling platform thread (sched_setattr(2)). Since Linux 6.12, a
 /// thread with a short slice can preempt on wakeup instead of waiting several milliseconds for the
 /// running thread. Needs no privileges.
-@API(status = API.Status.MAINTAINED)
 public final class TimeSlice {
   /// The kernel's minimum.
   public static final long SHORTEST_NS = 100_000;

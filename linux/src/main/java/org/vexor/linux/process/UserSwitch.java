@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.linux.Syscall;
 
 /// Restarts this process as another user that keeps only some capabilities.
@@ -24,7 +23,6 @@ import org.vexor.linux.Syscall;
 /// replaces itself with setpriv(1), which executes the same command line under the same process id.
 ///
 /// @param home the user's home directory
-@API(status = API.Status.MAINTAINED)
 public record UserSwitch(String name, long uid, long gid, String home) {
   private static final String SETPRIV = "/usr/bin/setpriv";
   private static final int LOOKUP_TIMEOUT_SECONDS = 20;

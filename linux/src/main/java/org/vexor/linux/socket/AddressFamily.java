@@ -1,9 +1,7 @@
 package org.vexor.linux.socket;
 
-import org.apiguardian.api.API;
 
 /// The IPv4 and IPv6 socket address families.
-@API(status = API.Status.MAINTAINED)
 public enum AddressFamily {
   INET(2, 16),
   INET6(10, 28);

@@ -4,14 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
 /// A named lock within a network namespace, which the kernel releases when its process dies: a
 /// bound abstract Unix socket (unix(7)). Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class NamespaceLock implements AutoCloseable {
   private static final short AF_UNIX = 1;
   private static final int SOCK_STREAM_CLOEXEC = 1 | 0x80000;

@@ -6,11 +6,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 
 /// A reusable parser for the IP_PKTINFO and IPV6_PKTINFO control messages, which carry a received
 /// datagram's destination address (linux/in.h, linux/ipv6.h). Does not allocate. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class PacketInfo {
   private static final int HEADER_BYTES = 16;
   private static final int INFO4_BYTES = 12;

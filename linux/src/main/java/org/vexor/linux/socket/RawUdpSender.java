@@ -8,7 +8,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -17,7 +16,6 @@ import org.vexor.linux.Syscall;
 /// Sends the replies of a transparent proxy: UDP datagrams with the original destination as their
 /// source. A raw socket (raw(7)) binds no port, so it works even if the application has the same
 /// port number. Needs CAP_NET_RAW. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class RawUdpSender implements AutoCloseable {
   private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
   private static final int IPPROTO_UDP = 17;

@@ -7,14 +7,12 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 
 /// Reads and writes sockaddr_in and sockaddr_in6 in native memory, without allocating (linux/in.h,
 /// linux/in6.h).
 ///
 /// An address is a pair of big-endian longs, with IPv4 mapped to `::ffff:a.b.c.d`. An unknown
 /// family reads as the unspecified address and port 0.
-@API(status = API.Status.MAINTAINED)
 public final class SocketAddress {
   /// The size of the larger structure.
   public static final int MAX_BYTES = 28;

@@ -1,10 +1,8 @@
 package org.vexor.linux.socket;
 
-import org.apiguardian.api.API;
 
 /// The `int`-valued options of UDP sockets (asm-generic/socket.h, linux/in.h, linux/in6.h,
 /// linux/udp.h).
-@API(status = API.Status.MAINTAINED)
 public enum SocketOption {
   SO_REUSEADDR(1, 2),
   SO_BROADCAST(1, 6),

@@ -6,7 +6,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -16,7 +15,6 @@ import org.vexor.linux.Syscall;
 ///
 /// Setup methods throw [KernelException]. For I/O, pass [#number()] to a [ReceiveBatch] or
 /// [SendBatch]. Closing is idempotent, but no other thread may still be using the socket.
-@API(status = API.Status.MAINTAINED)
 public final class UdpSocket implements AutoCloseable {
   private static final int SOCK_DGRAM = 2;
   private static final int SOCK_NONBLOCK = 0x800;

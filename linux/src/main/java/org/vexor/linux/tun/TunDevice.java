@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -17,7 +16,6 @@ import org.vexor.linux.Syscall;
 /// when it is closed or the process ends.
 ///
 /// One thread may read while another writes. Neither allocates.
-@API(status = API.Status.MAINTAINED)
 public final class TunDevice implements AutoCloseable {
   private static final long TUNSETIFF = 0x400454caL;
   private static final int IFF_TUN = 0x0001;

@@ -7,7 +7,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.socket.PacketInfo;
 import org.vexor.linux.socket.SocketAddress;
 import org.vexor.linux.socket.SocketOption;
@@ -22,7 +21,6 @@ import org.vexor.linux.socket.SocketOption;
 /// A completion without [IoUring#CQE_F_MORE] ends the request, which must then be rearmed; after
 /// `-ENOBUFS`, add buffers first. Datagrams stay queued in the socket meanwhile. An empty datagram
 /// also ends the request, but is delivered.
-@API(status = API.Status.MAINTAINED)
 public final class MultishotReceive {
   private static final int OUT_BYTES = 16;
   private static final int OUT_CONTROL_LENGTH = 4;

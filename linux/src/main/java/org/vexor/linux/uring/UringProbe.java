@@ -2,7 +2,6 @@ package org.vexor.linux.uring;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
@@ -12,7 +11,6 @@ import org.vexor.linux.socket.UdpSocket;
 
 /// Tests whether io_uring can receive UDP on this host. It does a real receive, because the
 /// kernel's opcode probe does not reveal multishot support.
-@API(status = API.Status.MAINTAINED)
 public sealed interface UringProbe {
   /// Multishot receive works.
   ///

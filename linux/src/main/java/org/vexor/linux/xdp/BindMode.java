@@ -1,9 +1,7 @@
 package org.vexor.linux.xdp;
 
-import org.apiguardian.api.API;
 
 /// Whether an AF_XDP socket copies packets between the NIC and the UMEM.
-@API(status = API.Status.MAINTAINED)
 public enum BindMode {
   /// XDP_COPY, which works on any device.
   COPY(2),

@@ -3,11 +3,9 @@ package org.vexor.linux.xdp;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 
 /// The completion ring (XDP_UMEM_COMPLETION_RING), on which the kernel returns transmitted frames
 /// as u64 addresses.
-@API(status = API.Status.MAINTAINED)
 public final class CompletionRing extends ConsumerRing {
   /// @param memory the ring's mapping, or memory with the same layout
   /// @param size the number of entries, a power of two

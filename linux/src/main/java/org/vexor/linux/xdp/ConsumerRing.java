@@ -1,11 +1,9 @@
 package org.vexor.linux.xdp;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 
 /// An AF_XDP ring that the kernel produces into. Call [#available], read the entries, then
 /// [#release] them. See [ProducerRing] for memory ordering. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
   final MemorySegment memory;
   private final RingOffsets offsets;

@@ -3,11 +3,9 @@ package org.vexor.linux.xdp;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 
 /// The fill ring (XDP_UMEM_FILL_RING), which gives the kernel free frames to receive into, as u64
 /// addresses.
-@API(status = API.Status.MAINTAINED)
 public final class FillRing extends ProducerRing {
   /// @param memory the ring's mapping, or memory with the same layout
   /// @param size the number of entries, a power of two
@@ -16,7 +14,6 @@ public final class FillRing extends ProducerRing {
   }
 
   /// Writes the UMEM offsets of `count` frames to the first reserved entries.
-  @API(status = API.Status.INTERNAL)
   public void put(long[] addresses, int count) {
     int first = Math.min(count, entriesBeforeWrap());
     MemorySegment.copy(addresses, 0, memory, JAVA_LONG, slot(0, Long.BYTES), first);

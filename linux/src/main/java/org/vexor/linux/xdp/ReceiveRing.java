@@ -4,10 +4,8 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 
 /// The RX ring (XDP_RX_RING), with a struct xdp_desc for each received packet.
-@API(status = API.Status.MAINTAINED)
 public final class ReceiveRing extends ConsumerRing {
   /// A copy of some descriptors, as two little-endian longs each.
   private long[] descriptors = {};
@@ -26,7 +24,6 @@ public final class ReceiveRing extends ConsumerRing {
   }
 
   /// Reads the [#address] and [#length] of the first `count` available entries.
-  @API(status = API.Status.INTERNAL)
   public void read(long[] addresses, int[] lengths, int count) {
     if (descriptors.length < 2 * count) {
       descriptors = new long[2 * addresses.length];

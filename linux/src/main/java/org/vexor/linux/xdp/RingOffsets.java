@@ -1,6 +1,5 @@
 package org.vexor.linux.xdp;
 
-import org.apiguardian.api.API;
 
 /// The byte offsets of a ring's fields in its mapping, as reported by XDP_MMAP_OFFSETS. They vary
 /// between kernels.
@@ -9,5 +8,4 @@ import org.apiguardian.api.API;
 /// @param consumer the u32 consumer index
 /// @param entries the first entry
 /// @param flags the u32 that holds XDP_RING_NEED_WAKEUP
-@API(status = API.Status.MAINTAINED)
 public record RingOffsets(long producer, long consumer, long entries, long flags) {}

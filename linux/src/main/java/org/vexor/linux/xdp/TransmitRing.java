@@ -3,10 +3,8 @@ package org.vexor.linux.xdp;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 
 /// The TX ring (XDP_TX_RING), with a struct xdp_desc for each packet to send.
-@API(status = API.Status.MAINTAINED)
 public final class TransmitRing extends ProducerRing {
   /// @param memory the ring's mapping, or memory with the same layout
   /// @param size the number of entries, a power of two

@@ -1,6 +1,5 @@
 package org.vexor.linux.xdp;
 
-import org.apiguardian.api.API;
 
 /// The kernel's cumulative counters for one socket (XDP_STATISTICS).
 ///
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
 /// @param fillRingEmpty packets dropped for lack of a free frame, also counted in `rxDropped`; in
 ///   zero-copy mode, the driver's failed refill attempts, which are not losses
 /// @param txRingEmpty the number of times that the kernel found the TX ring empty
-@API(status = API.Status.MAINTAINED)
 public record XdpStatistics(
     long rxDropped,
     long rxInvalidDescriptors,

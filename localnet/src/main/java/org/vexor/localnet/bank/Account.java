@@ -1,6 +1,5 @@
 package org.vexor.localnet.bank;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.WellKnownPrograms;
@@ -8,7 +7,6 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 /// The state of an account. Immutable.
 ///
 /// @param owner the program that may modify it
-@API(status = API.Status.INTERNAL)
 public record Account(long lamports, Pubkey owner, Octets data) {
   /// The metadata size that counts towards rent (ACCOUNT_STORAGE_OVERHEAD in solana-rent).
   private static final long OVERHEAD_BYTES = 128;

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -17,7 +16,6 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// The account state after one block. One thread executes the block's transactions; after that, any
 /// thread may read it.
-@API(status = API.Status.INTERNAL)
 public final class Bank {
   /// The base fee (solana-fee-structure).
   public static final long LAMPORTS_PER_SIGNATURE = 5_000;

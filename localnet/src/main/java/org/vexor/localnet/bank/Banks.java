@@ -2,10 +2,8 @@ package org.vexor.localnet.bank;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.apiguardian.api.API;
 
 /// The banks of recent blocks, by slot. One thread adds them, and any thread may read.
-@API(status = API.Status.INTERNAL)
 public final class Banks {
   /// How long a block's errors can be queried: twice the lifetime of a blockhash.
   private static final int RETAINED_SLOTS = 300;

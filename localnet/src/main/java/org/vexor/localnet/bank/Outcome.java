@@ -1,13 +1,11 @@
 package org.vexor.localnet.bank;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The result of executing a transaction.
 ///
 /// @param isCharged whether its fee was paid, so that it can be included in a block
 /// @param error the `err` field of its status, as JSON; empty on success
-@API(status = API.Status.INTERNAL)
 public record Outcome(boolean isCharged, Optional<String> error) {
   static final Outcome SUCCESS = new Outcome(true, Optional.empty());
 

@@ -10,14 +10,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// One node's view of the chain: which block holds each transaction, and the confirmed and rooted
 /// slots. Thread-safe; listeners are called without the lock.
-@API(status = API.Status.MAINTAINED)
 public final class ChainView {
   /// The number of blocks whose transactions are kept: twice the lifetime of a blockhash.
   private static final int RETAINED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
-import org.apiguardian.api.API;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
@@ -21,7 +20,6 @@ import org.vexor.solana.transaction.TransactionView;
 /// The leaders' transaction pools. It queues incoming transactions per leader, and validates and
 /// deduplicates them for a block. [#offer] and [#counts] are thread-safe; the other methods belong
 /// to the block producer's thread.
-@API(status = API.Status.MAINTAINED)
 public final class Intake {
   /// About four slots at 10,000 transactions per second.
   private static final int POOL_CAPACITY = 1 << 14;

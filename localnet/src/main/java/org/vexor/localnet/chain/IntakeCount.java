@@ -1,9 +1,7 @@
 package org.vexor.localnet.chain;
 
-import org.apiguardian.api.API;
 
 /// The outcome of a transaction that reached a leader.
-@API(status = API.Status.MAINTAINED)
 public enum IntakeCount {
   /// Included in a block.
   INCLUDED,

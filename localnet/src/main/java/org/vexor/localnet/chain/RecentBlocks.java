@@ -2,11 +2,9 @@ package org.vexor.localnet.chain;
 
 import java.util.ArrayDeque;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// The most recent blocks of a chain, which determine the valid blockhashes. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class RecentBlocks {
   /// The number of blocks for which a blockhash is valid (MAX_PROCESSING_AGE in Agave).
   public static final int BLOCKHASH_LIFE = 150;

@@ -1,7 +1,6 @@
 package org.vexor.localnet.chain;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -12,7 +11,6 @@ import org.vexor.solana.vote.TowerSync;
 /// @param blockhash the hash of its last entry
 /// @param transactions the first signature of each transaction
 /// @param votes the vote transactions
-@API(status = API.Status.MAINTAINED)
 public record SeenBlock(
     long slot, long parent, Hash blockhash, List<Signature> transactions, List<SeenVote> votes) {
   public SeenBlock {

@@ -3,14 +3,12 @@ package org.vexor.localnet.chain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.vote.Lockout;
 import org.vexor.solana.vote.TowerSync;
 
 /// A validator's Tower BFT vote stack. Each vote doubles the lockouts of those that it confirms,
 /// and the 32nd roots the oldest (process_next_vote_slot in the vote program). Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class Tower {
   private final List<Lockout> lockouts = new ArrayList<>();
   private OptionalLong root = OptionalLong.empty();

@@ -9,7 +9,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
 import org.vexor.votor.VotorAgent;
@@ -17,7 +16,6 @@ import org.vexor.votor.VotorListener;
 
 /// Alpenglow voters that exchange datagrams in memory without loss or delay, for deterministic
 /// runs. [#doWork] runs on one thread; the methods that supply input are thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class DirectElectors implements Electors {
   private final Electorate electorate;
   private final LongSupplier clockNs;

@@ -3,7 +3,6 @@ package org.vexor.localnet.votes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.certificate.BlockRef;
@@ -14,7 +13,6 @@ import org.vexor.votor.VotorSetup;
 import org.vexor.votor.voter.VoteHistory;
 
 /// The Alpenglow validator set of a localnet, with its keys and genesis block. Immutable.
-@API(status = API.Status.INTERNAL)
 public final class Electorate {
   /// The first window gets a long timeout, while the nodes connect to each other.
   private static final long FIRST_WINDOW_END = 4;

@@ -4,13 +4,11 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import org.agrona.concurrent.Agent;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
 
 /// The Alpenglow voters of all nodes. [#complete] is thread-safe.
-@API(status = API.Status.INTERNAL)
 public interface Electors extends Agent {
   /// The current connectivity between nodes, by node index.
   interface Links {

@@ -1,11 +1,9 @@
 package org.vexor.localnet.votes;
 
 import java.util.concurrent.atomic.AtomicLong;
-import org.apiguardian.api.API;
 
 /// The voters' adaptive slot timeout. All nodes share one machine, so when it is overloaded, a
 /// longer timeout lets blocks through where skipping them would only add work. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class Pace {
   /// The initial timeout in slots, which allows for JIT compilation.
   private static final int INITIAL_FACTOR = 4;

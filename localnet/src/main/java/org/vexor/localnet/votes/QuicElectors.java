@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
-import org.apiguardian.api.API;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
@@ -17,7 +16,6 @@ import org.vexor.votor.VotorListener;
 import org.vexor.votor.VotorNode;
 
 /// Alpenglow voters that exchange votes over QUIC, each with its own port and thread. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class QuicElectors implements Electors {
   private final Electorate electorate;
   private final PortLoops loops;

@@ -3,7 +3,6 @@ package org.vexor.localnet.votes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
@@ -19,7 +18,6 @@ import org.vexor.votor.VotorListener;
 
 /// Collects one node's finality proof and reward certificates for its block footers. Written by the
 /// voter's thread, and readable from any thread.
-@API(status = API.Status.INTERNAL)
 public final class Verdicts implements VotorListener {
   /// A footer rewards the votes of the slot this far back (agave votor-messages,
   /// reward_certificate).

@@ -1,14 +1,12 @@
 package org.vexor.masque.bind;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 
 /// The header that precedes each payload in the uncompressed context of bound UDP. It holds the
 /// remote peer's IP version, address and port. Addresses are passed as their upper and lower 64
 /// bits (`high` and `low`), as in [Endpoint]. An instance holds the last header that it parsed, and
 /// can be reused. Not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class PeerHeader {
   /// The value of the IP version field with which a COMPRESSION_ASSIGN capsule registers the
   /// uncompressed context. No address follows it.

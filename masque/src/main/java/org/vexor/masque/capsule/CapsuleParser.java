@@ -2,7 +2,6 @@ package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// An incremental parser for the capsules (RFC 9297 §3.2) of a byte stream. A capsule consists of a
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A value that arrives within one input buffer is passed to the receiver as a slice. Only a value
 /// that is fragmented across buffers is copied.
-@API(status = API.Status.INTERNAL)
 public final class CapsuleParser implements AutoCloseable {
   private static final int HEADER_MAX_BYTES = 2 * Varint.MAX_BYTES;
 

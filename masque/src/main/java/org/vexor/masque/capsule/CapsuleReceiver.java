@@ -1,10 +1,8 @@
 package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// Receives the capsules that a [CapsuleParser] decodes.
-@API(status = API.Status.INTERNAL)
 public interface CapsuleReceiver {
   /// Returns whether the parser should deliver a capsule's value rather than skip it. Capsules of
   /// unknown types must be skipped (RFC 9297 §3.2).

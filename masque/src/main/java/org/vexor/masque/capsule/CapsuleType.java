@@ -1,9 +1,7 @@
 package org.vexor.masque.capsule;
 
-import org.apiguardian.api.API;
 
 /// Capsule type codes.
-@API(status = API.Status.INTERNAL)
 public final class CapsuleType {
   /// Carries an HTTP Datagram where QUIC DATAGRAM frames are unavailable (RFC 9297 §3.5).
   public static final long DATAGRAM = 0x00;

@@ -1,10 +1,8 @@
 package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// Encodes capsules.
-@API(status = API.Status.INTERNAL)
 public final class CapsuleWriter {
   private CapsuleWriter() {}
 

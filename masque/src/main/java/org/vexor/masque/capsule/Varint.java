@@ -1,10 +1,8 @@
 package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// QUIC variable-length integers (RFC 9000 §16). Non-minimal encodings are accepted.
-@API(status = API.Status.INTERNAL)
 public final class Varint {
   /// The maximum value, 2^62 - 1.
   public static final long MAX = (1L << 62) - 1;

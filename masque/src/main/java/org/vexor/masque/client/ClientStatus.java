@@ -12,7 +12,7 @@ import org.vexor.masque.http.HttpVersion;
 /// @param version the HTTP version in use; empty without a connection
 /// @param reason why the connection is degraded or the proxy is unreachable; empty in other phases
 /// @param since when the phase or version last changed
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ClientStatus(
     Phase phase, Optional<HttpVersion> version, String reason, Instant since) {
   /// The state of the connection.

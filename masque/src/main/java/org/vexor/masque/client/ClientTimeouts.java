@@ -22,7 +22,7 @@ import org.apiguardian.api.API;
 ///   opened. TCP tunnels cannot migrate, so they stay on the old connection until it recovers or
 ///   times out. It is also the initial time for which HTTP/3 must respond before it replaces a
 ///   fallback.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ClientTimeouts(
     Duration handshake,
     Duration tcpFallbackDelay,

@@ -6,7 +6,7 @@ import org.apiguardian.api.API;
 import org.vexor.masque.http.FieldLines;
 
 /// The client's HTTP credentials. `toString` omits the secret.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public sealed interface Credentials {
   /// No credentials.
   record None() implements Credentials {

@@ -1,11 +1,9 @@
 package org.vexor.masque.client;
 
-import org.apiguardian.api.API;
 import org.vexor.masque.http.ResponseHandler;
 
 /// The response handler of a request that can be sent again on another connection when its current
 /// connection becomes unresponsive or is replaced. Implementations must be thread-safe.
-@API(status = API.Status.MAINTAINED)
 public interface MovableRequest extends ResponseHandler {
   /// Returns whether the request's stream is still open.
   boolean isOpen();

@@ -19,7 +19,7 @@ import org.vexor.masque.http.FlowDrop;
 ///   and had already queued [ClientOptions#initialQueue] payloads
 /// @param flow payloads dropped by the request stream that carries the tunnel, by reason
 /// @param opened the number of times that the tunnel has opened
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record TunnelCounters(
     long offered,
     long sent,

@@ -1,9 +1,7 @@
 package org.vexor.masque.datagram;
 
-import org.apiguardian.api.API;
 
 /// The outcome for a received HTTP Datagram.
-@API(status = API.Status.MAINTAINED)
 public enum DatagramFate {
   /// Delivered to its request.
   DELIVERED,

@@ -2,12 +2,10 @@ package org.vexor.masque.datagram;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import org.apiguardian.api.API;
 import org.vexor.masque.capsule.Varint;
 
 /// The prefix of a UDP payload in a QUIC DATAGRAM frame: the quarter stream ID (RFC 9297 §2.1) and
 /// the context ID (RFC 9298 §5).
-@API(status = API.Status.MAINTAINED)
 public final class DatagramHeader {
   /// The context ID of UDP payloads.
   public static final long UDP_PAYLOAD = 0;

@@ -10,12 +10,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// Dispatches a connection's HTTP Datagrams to their requests, by quarter stream ID (RFC 9297
 /// §2.1). A datagram that arrives before its request is buffered briefly. Confined to the
 /// connection's event loop, except for [#total].
-@API(status = API.Status.MAINTAINED)
 public final class DatagramRegistry implements AutoCloseable {
   /// The number of finished requests whose IDs are remembered, so that their late datagrams are
   /// dropped at once. A datagram for a request that is no longer remembered is buffered until it

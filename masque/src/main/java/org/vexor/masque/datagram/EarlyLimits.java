@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
 /// @param bytes the maximum total payload size of the buffered datagrams
 /// @param age the maximum time for which a datagram is buffered; it should be about one round-trip
 ///   time (RFC 9297 §2.1)
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record EarlyLimits(int datagrams, int bytes, Duration age) {
   /// Buffers up to 64 full-size packets for 500 ms, which is the round-trip time of a slow path.
   public static final EarlyLimits DEFAULT = new EarlyLimits(64, 64 * 1_500, Duration.ofMillis(500));

@@ -11,14 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apiguardian.api.API;
 
 /// Connects to one of several addresses with Happy Eyeballs (RFC 8305 §5). An attempt for the next
 /// address starts every 250 ms, or as soon as an attempt fails, until one succeeds. Thread-safe.
 ///
 /// @param <A> the address type
 /// @param <T> the result of an attempt
-@API(status = API.Status.INTERNAL)
 public final class AddressRace<A, T> {
   private static final long ATTEMPT_DELAY_MS = 250;
 

@@ -1,11 +1,9 @@
 package org.vexor.masque.field;
 
 import java.math.BigDecimal;
-import org.apiguardian.api.API;
 
 /// A bare item of a Structured Field, which is a value without parameters (RFC 9651 §3.3).
 /// `toString` returns the serialized form.
-@API(status = API.Status.MAINTAINED)
 public sealed interface BareItem {
   /// An integer of up to 15 digits.
   record IntegerItem(long value) implements BareItem {

@@ -1,10 +1,8 @@
 package org.vexor.masque.field;
 
 import java.util.List;
-import org.apiguardian.api.API;
 
 /// The `Capsule-Protocol` header field (RFC 9297 §3.4).
-@API(status = API.Status.MAINTAINED)
 public final class CapsuleProtocol {
   /// The field name, in lower case.
   public static final String NAME = "capsule-protocol";

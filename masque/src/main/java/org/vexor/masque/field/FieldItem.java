@@ -3,11 +3,9 @@ package org.vexor.masque.field;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apiguardian.api.API;
 
 /// A Structured Field item (RFC 9651 §3.3): a value and its ordered parameters. `toString` returns
 /// the serialized form.
-@API(status = API.Status.MAINTAINED)
 public record FieldItem(BareItem value, Map<String, BareItem> parameters) {
   public FieldItem {
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 
 /// The proxy error types of RFC 9209 §2.3, each with its default HTTP status.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum ProxyError {
   DNS_TIMEOUT("dns_timeout", 504),
   DNS_ERROR("dns_error", 502),

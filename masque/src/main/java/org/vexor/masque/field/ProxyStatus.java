@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
 /// @param receivedStatus the status received from the next hop
 /// @param rcode the DNS response code, such as `NXDOMAIN`
 /// @param details a human-readable explanation
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ProxyStatus(
     String proxy,
     Optional<String> error,

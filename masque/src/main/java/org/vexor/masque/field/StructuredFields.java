@@ -6,11 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// Parses Structured Field items and lists (RFC 9651 §4.2). Inner lists, dates and display strings
 /// are rejected, since no MASQUE field uses them.
-@API(status = API.Status.MAINTAINED)
 public final class StructuredFields {
   private static final int MAX_INTEGER_DIGITS = 15;
   private static final int MAX_DIGITS_BEFORE_POINT = 12;

@@ -1,7 +1,6 @@
 package org.vexor.masque.front;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The resource limits of a local listener.
 ///
@@ -9,7 +8,6 @@ import org.apiguardian.api.API;
 ///   association
 /// @param connections the maximum number of TCP connections
 /// @param idle the idle timeout of a UDP tunnel
-@API(status = API.Status.INTERNAL)
 public record FrontLimits(int tunnels, int connections, Duration idle) {
   /// The defaults: enough tunnels for the active peers of a Solana gossip node, and an idle timeout
   /// equal to the minimum NAT mapping timeout of RFC 4787 §4.3.

@@ -1,6 +1,5 @@
 package org.vexor.masque.front;
 
-import org.apiguardian.api.API;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.ResponseHead;
@@ -9,7 +8,6 @@ import org.vexor.masque.uri.UdpTarget;
 /// Observes the tunnels of a local listener, such as [SocksFront]. Methods are called on event
 /// loops, and must not block.
 @FunctionalInterface
-@API(status = API.Status.INTERNAL)
 public interface FrontListener {
   /// Ignores all events.
   FrontListener NONE = (_, _) -> {};
@@ -18,7 +16,6 @@ public interface FrontListener {
   void state(UdpTarget target, TunnelState state);
 
   /// Called when a UDP tunnel to `target` changes its state.
-  @API(status = API.Status.INTERNAL)
   default void udpState(UdpTarget target, UdpTunnel tunnel, TunnelState state) {
     state(target, state);
   }
@@ -26,11 +23,9 @@ public interface FrontListener {
   /// Called when the proxy has responded to the request of a TCP tunnel.
   ///
   /// @param target `HOST:PORT`
-  @API(status = API.Status.INTERNAL)
   default void tcpResponse(String target, ResponseHead response) {}
 
   /// Called when bytes have arrived through a TCP tunnel.
-  @API(status = API.Status.INTERNAL)
   default void tcpData() {}
 
   /// Called for each datagram from a local application that is dropped because it exceeds the

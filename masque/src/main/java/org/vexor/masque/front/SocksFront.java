@@ -12,7 +12,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.netty.internal.AcceptErrorHandler;
 import org.vexor.netty.internal.BindErrors;
@@ -21,7 +20,6 @@ import org.vexor.quic.DatagramTransport;
 /// A local SOCKS5 (RFC 1928) and HTTP proxy that forwards traffic through a MASQUE proxy: TCP with
 /// CONNECT, and UDP with CONNECT-UDP. It leaves DNS resolution to the MASQUE proxy. Thread-safe; do
 /// not call [#close] on an event loop.
-@API(status = API.Status.INTERNAL)
 public final class SocksFront implements AutoCloseable {
   private final FrontCounters counters = new FrontCounters();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);

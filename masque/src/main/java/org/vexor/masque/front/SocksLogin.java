@@ -2,11 +2,9 @@ package org.vexor.masque.front;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import org.apiguardian.api.API;
 
 /// The user name and password that the clients of a [SocksFront] must present, with SOCKS
 /// authentication (RFC 1929) or HTTP Basic authentication. `toString` omits the password.
-@API(status = API.Status.INTERNAL)
 public record SocksLogin(String user, String password) {
   /// Returns whether the given user name and password are correct. Both are compared in constant
   /// time.

@@ -21,7 +21,6 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.link.LastingEpoll;
@@ -36,7 +35,6 @@ import org.vexor.packet.Endpoint;
 ///
 /// It listens on loopback, and rejects direct connections. Thread-safe; do not call [#close] on an
 /// event loop.
-@API(status = API.Status.INTERNAL)
 public final class TransparentFront implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
   private static final Endpoint IPV4_LOOPBACK = Endpoint.parse("127.0.0.1:0");

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 
 /// An immutable, ordered list of header fields with lower-case names, without pseudo-headers.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class FieldLines {
   /// The empty list.
   public static final FieldLines EMPTY = new FieldLines(List.of());

@@ -4,11 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
 import java.util.Map;
-import org.apiguardian.api.API;
 
 /// Counts the UDP payloads that a tunnel sent, received and dropped. Only one event loop may update
 /// the counters, but any thread may read them. The counts never decrease.
-@API(status = API.Status.MAINTAINED)
 public final class FlowCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final FlowDrop[] DROP_REASONS = FlowDrop.values();
@@ -38,7 +36,6 @@ public final class FlowCounters {
   }
 
   /// Creates aggregate counters that any thread may update.
-  @API(status = API.Status.INTERNAL)
   public static FlowCounters shared() {
     return new FlowCounters(true, new FlowCounters[0]);
   }

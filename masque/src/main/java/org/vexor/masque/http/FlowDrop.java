@@ -3,7 +3,7 @@ package org.vexor.masque.http;
 import org.apiguardian.api.API;
 
 /// Why a [UdpFlow] dropped a payload.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum FlowDrop {
   /// The outbound payload exceeds the path's maximum datagram size, or the maximum size of a UDP
   /// payload.

@@ -1,13 +1,11 @@
 package org.vexor.masque.http;
 
-import org.apiguardian.api.API;
 
 /// Describes how a tunnel ended.
 ///
 /// @param kind the cause
 /// @param code the peer's HTTP error code if it reset the stream; otherwise 0
 /// @param text a human-readable explanation, which may be empty
-@API(status = API.Status.MAINTAINED)
 public record FlowEnd(Kind kind, long code, String text) {
   /// The cause of a tunnel's end.
   public enum Kind {
@@ -24,7 +22,6 @@ public record FlowEnd(Kind kind, long code, String text) {
   }
 
   /// Describes the end from the client's side.
-  @API(status = API.Status.INTERNAL)
   public String clientReason() {
     return switch (kind) {
       case FINISHED -> "the proxy closed the tunnel";

@@ -5,12 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between Netty's headers and request or response heads, for both HTTP/2 and HTTP/3 (RFC
 /// 9113 §8.3, RFC 9114 §4.3).
-@API(status = API.Status.MAINTAINED)
 public final class HeaderSections {
   private static final String METHOD = ":method";
   private static final String SCHEME = ":scheme";

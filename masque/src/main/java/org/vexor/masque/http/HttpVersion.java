@@ -3,7 +3,7 @@ package org.vexor.masque.http;
 import org.apiguardian.api.API;
 
 /// The HTTP versions that carry tunnels, in order of preference.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum HttpVersion {
   HTTP_3("HTTP/3", "h3"),
   HTTP_2("HTTP/2", "h2"),

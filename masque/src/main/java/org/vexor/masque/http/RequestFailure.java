@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// @param kind the category
 /// @param code the peer's HTTP error code if it reset the stream; otherwise 0
 /// @param text a human-readable reason
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record RequestFailure(Kind kind, long code, String text) {
   /// The category of a failure.
   public enum Kind {

@@ -1,10 +1,8 @@
 package org.vexor.masque.http;
 
-import org.apiguardian.api.API;
 
 /// Handles incoming requests, on each stream's event loop.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface RequestHandler {
   /// Called with a new request. The handler must send a response with [ServerStream#respond],
   /// either during this call or later.

@@ -3,11 +3,9 @@ package org.vexor.masque.http;
 import io.netty.util.concurrent.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 
 /// Tracks a request that awaits its response, and ensures that the request's [ResponseHandler] is
 /// called exactly once, at the latest after a timeout. Confined to the stream's event loop.
-@API(status = API.Status.MAINTAINED)
 public final class ResponseExpectation {
   /// The response timeout. It leaves a proxy enough time to resolve a name and connect to the
   /// target.

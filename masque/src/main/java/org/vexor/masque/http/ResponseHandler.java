@@ -3,7 +3,7 @@ package org.vexor.masque.http;
 import org.apiguardian.api.API;
 
 /// Receives the outcome of a request. Exactly one method is called, on the stream's event loop.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface ResponseHandler {
   /// Called with the final response.
   ///

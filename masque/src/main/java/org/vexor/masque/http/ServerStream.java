@@ -1,9 +1,7 @@
 package org.vexor.masque.http;
 
-import org.apiguardian.api.API;
 
 /// The server side of a request stream. Confined to the stream's event loop.
-@API(status = API.Status.MAINTAINED)
 public interface ServerStream extends RequestStream {
   /// Sends the head of the final response. Call it once.
   ///

@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /// The reasons for resetting a stream, with their error codes (RFC 9114 §8.1, RFC 9113 §7).
 /// HTTP/1.1 closes the connection instead.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum StreamError {
   /// There is no error, but the peer should stop sending.
   NONE(0x100, 0x0),

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import org.apiguardian.api.API;
 
 /// Receives the events of a request stream, on its event loop.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface StreamListener {
   /// Called with body bytes. The buffer is valid only during the call, unless the listener retains
   /// it.

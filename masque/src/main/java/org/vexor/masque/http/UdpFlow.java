@@ -1,7 +1,6 @@
 package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 import org.vexor.masque.capsule.CapsuleParser;
 import org.vexor.masque.capsule.CapsuleReceiver;
 import org.vexor.masque.capsule.CapsuleType;
@@ -13,7 +12,6 @@ import org.vexor.masque.datagram.DatagramReceiver;
 /// Carries UDP payloads on the stream of an accepted CONNECT-UDP request (RFC 9298 §5), on both the
 /// client and the proxy. It sends QUIC DATAGRAM frames if they were negotiated and DATAGRAM
 /// capsules otherwise, and receives both. Confined to the stream's event loop.
-@API(status = API.Status.MAINTAINED)
 public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// The maximum size of a UDP payload: 65,535 bytes minus the 8-byte UDP header.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_527;

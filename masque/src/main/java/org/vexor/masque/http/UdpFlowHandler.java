@@ -1,10 +1,8 @@
 package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// Receives the events of a [UdpFlow], on the stream's event loop.
-@API(status = API.Status.MAINTAINED)
 public interface UdpFlowHandler {
   /// Called with a UDP payload that has the flow's default context ID. The buffer may be empty, and
   /// is valid only during the call.
@@ -41,7 +39,6 @@ public interface UdpFlowHandler {
   default void writable() {}
 
   /// Called when a payload that was reported as queued is dropped, because it has waited too long.
-  @API(status = API.Status.INTERNAL)
   default void expired() {}
 
   /// Called when [UdpFlow#maxPayloadBytes] has changed.

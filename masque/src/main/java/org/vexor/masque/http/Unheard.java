@@ -1,11 +1,9 @@
 package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// A no-op stream listener, for streams whose events are irrelevant, such as that of a refused
 /// request.
-@API(status = API.Status.MAINTAINED)
 public enum Unheard implements StreamListener {
   STREAM;
 

@@ -8,13 +8,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 
 /// An HTTP/1.1 connection that carries a single request.
-@API(status = API.Status.INTERNAL)
 public final class Http1Connection {
   /// The name of the `Upgrade` header field. An Upgrade request or response also lists this word in
   /// its `Connection` field.

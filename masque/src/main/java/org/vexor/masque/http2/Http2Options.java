@@ -1,6 +1,5 @@
 package org.vexor.masque.http2;
 
-import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 
 /// The local HTTP/2 settings.
@@ -10,7 +9,6 @@ import org.vexor.base.MemoryBudget;
 /// @param streamWindowBytes the receive window of each stream
 /// @param connectionWindowBytes the receive window of the connection
 /// @param maxHeaderBytes the maximum size of a header section
-@API(status = API.Status.INTERNAL)
 public record Http2Options(
     boolean extendedConnect,
     int streams,

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apiguardian.api.API;
 import org.vexor.masque.datagram.DatagramRegistry;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHandler;
@@ -35,7 +34,6 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// An HTTP/3 connection, on either the client or the server side. Confined to its event loop unless
 /// noted.
-@API(status = API.Status.MAINTAINED)
 public final class Http3Connection {
   /// H3_SETTINGS_ERROR (RFC 9114 §8.1).
   static final int SETTINGS_ERROR = 0x109;
@@ -47,7 +45,6 @@ public final class Http3Connection {
   static final int DATAGRAM_ERROR = 0x33;
 
   /// H3_NO_ERROR (RFC 9114 §8.1).
-  @API(status = API.Status.INTERNAL)
   public static final int NO_ERROR = 0x100;
 
   /// A reserved HTTP/3 frame type (RFC 9114 §7.2.8), which [#ping] sends because Netty cannot send
@@ -291,7 +288,6 @@ public final class Http3Connection {
 
   /// Starts liveness monitoring ([QuicConnection#watchSilence]) and MTU black hole detection, once
   /// the peer's SETTINGS have arrived. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public void watchSilence(SilenceTimes times) {
     var _ =
         settings.thenAccept(
@@ -340,7 +336,6 @@ public final class Http3Connection {
   }
 
   /// Whether stream data waits for the link's stated capacity. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public boolean hasPacedOutput() {
     return pacedBytes.get() > 0;
   }

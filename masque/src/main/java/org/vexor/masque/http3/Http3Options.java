@@ -10,7 +10,7 @@ import org.vexor.masque.datagram.EarlyLimits;
 /// @param extendedConnect whether a server offers Extended CONNECT
 /// @param early the limits on buffering datagrams that arrive before their request
 /// @param maxHeaderBytes the maximum size of a header section
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Http3Options(
     boolean datagrams, boolean extendedConnect, EarlyLimits early, int maxHeaderBytes) {
   private static final int MAX_HEADER_BYTES = 16 << 10;

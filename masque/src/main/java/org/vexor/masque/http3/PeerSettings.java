@@ -1,13 +1,11 @@
 package org.vexor.masque.http3;
 
 import io.netty.handler.codec.http3.Http3Settings;
-import org.apiguardian.api.API;
 
 /// The values from the peer's HTTP/3 SETTINGS frame.
 ///
 /// @param extendedConnect whether the peer supports Extended CONNECT (setting 0x08, RFC 9220)
 /// @param datagrams whether the peer supports HTTP Datagrams (setting 0x33, RFC 9297)
-@API(status = API.Status.MAINTAINED)
 public record PeerSettings(boolean extendedConnect, boolean datagrams) {
   static PeerSettings of(Http3Settings settings) {
     return new PeerSettings(

@@ -2,7 +2,6 @@ package org.vexor.masque.ip;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.masque.capsule.Varint;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
@@ -12,7 +11,6 @@ import org.vexor.packet.Endpoint;
 /// @param requestId the ID that pairs an assignment with its request; 0 for an unsolicited
 ///   assignment
 /// @param network the address and its prefix length
-@API(status = API.Status.MAINTAINED)
 public record AssignedAddress(long requestId, Network network) {
   private static final int IPV4_BITS = 32;
   private static final int IPV6_BITS = 128;

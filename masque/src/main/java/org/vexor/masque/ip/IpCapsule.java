@@ -6,12 +6,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.masque.capsule.CapsuleWriter;
 
 /// The control capsules of CONNECT-IP (RFC 9484 §4.7). Each ADDRESS_ASSIGN or ROUTE_ADVERTISEMENT
 /// completely replaces the previous capsule of the same type.
-@API(status = API.Status.MAINTAINED)
 public sealed interface IpCapsule {
   /// The maximum size of a capsule's value, which is enough for a few thousand addresses.
   int MAX_VALUE_BYTES = 1 << 16;

@@ -2,7 +2,6 @@ package org.vexor.masque.ip;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.masque.capsule.CapsuleParser;
 import org.vexor.masque.capsule.CapsuleReceiver;
 import org.vexor.masque.http.FlowCounters;
@@ -14,7 +13,6 @@ import org.vexor.masque.http.UdpFlow;
 /// Carries the packets and control capsules of a CONNECT-IP stream (RFC 9484 §4.7, §6), on both the
 /// client and the proxy. IP packets are framed like UDP payloads, so they are delegated to a
 /// [UdpFlow]. Confined to the stream's event loop.
-@API(status = API.Status.MAINTAINED)
 public final class IpFlow implements StreamListener {
   private final UdpFlow packets;
   private final IpFlowHandler handler;

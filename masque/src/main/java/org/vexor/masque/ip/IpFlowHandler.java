@@ -1,10 +1,8 @@
 package org.vexor.masque.ip;
 
-import org.apiguardian.api.API;
 import org.vexor.masque.http.UdpFlowHandler;
 
 /// Receives the packets and capsules of an [IpFlow], on the stream's event loop.
-@API(status = API.Status.MAINTAINED)
 public interface IpFlowHandler extends UdpFlowHandler {
   /// Called with a valid control capsule.
   void capsule(IpCapsule capsule);

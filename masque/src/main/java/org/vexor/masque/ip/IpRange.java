@@ -12,7 +12,7 @@ import org.vexor.packet.Endpoint;
 /// address is the upper (`high`) and lower (`low`) 64 bits of its IPv6 or IPv4-mapped form.
 ///
 /// @param protocol the permitted IP protocol, or 0 for all; ICMP is always permitted
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record IpRange(long startHigh, long startLow, long endHigh, long endLow, int protocol)
     implements Comparable<IpRange> {
   private static final int ADDRESS_BITS = 128;

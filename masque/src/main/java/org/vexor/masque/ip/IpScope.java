@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UdpTarget;
 
@@ -15,7 +14,6 @@ import org.vexor.masque.uri.UdpTarget;
 /// @param host the target host name, which the proxy resolves
 /// @param network the target network; empty if `host` is present
 /// @param protocol the IP protocol number, or 0 for all protocols
-@API(status = API.Status.MAINTAINED)
 public record IpScope(Optional<String> host, Optional<Network> network, int protocol) {
   /// All destinations and protocols.
   public static final IpScope ALL = new IpScope(Optional.empty(), Optional.empty(), 0);

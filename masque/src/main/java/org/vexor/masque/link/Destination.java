@@ -6,14 +6,12 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apiguardian.api.API;
 import org.vexor.masque.dial.AddressRace;
 
 /// The host and port of a proxy. The host name is resolved again for each connection attempt.
 ///
 /// @param host a host name, or an IP address without brackets
 /// @param resolver the resolver for `host`
-@API(status = API.Status.INTERNAL)
 public record Destination(String host, int port, ProxyResolver resolver) {
   /// Creates a destination that uses the system resolver.
   public Destination(String host, int port) {

@@ -2,10 +2,8 @@ package org.vexor.masque.link;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apiguardian.api.API;
 
 /// Connects to a proxy over one transport.
-@API(status = API.Status.INTERNAL)
 public interface Dialer {
   /// Returns a name for use in messages, which lists the HTTP versions that this dialer can use.
   String name();

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apiguardian.api.API;
 import org.vexor.masque.dial.AddressRace;
 import org.vexor.masque.http3.Http3Connection;
 import org.vexor.masque.http3.Http3Options;
@@ -19,7 +18,6 @@ import org.vexor.quic.QuicConnection;
 
 /// Connects to a proxy over HTTP/3. If the proxy has several addresses, they are raced with Happy
 /// Eyeballs.
-@API(status = API.Status.INTERNAL)
 public final class Http3Dialer implements Dialer {
   private final Destination destination;
   private final Function<InetAddress, QuicClient> clientForAddress;

@@ -8,14 +8,12 @@ import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
-import org.apiguardian.api.API;
 
 /// Wraps Netty's epoll I/O handler to work around a bug with half-closed connections.
 ///
 /// Netty 4.2.18 to 4.2.22 removes a channel from the epoll set when it has no interest ops, and
 /// fails to add it again when a later write blocks. The peer then sees a clean close in the middle
 /// of a response. This class registers such a channel again.
-@API(status = API.Status.INTERNAL)
 public final class LastingEpoll implements IoHandler {
   private final IoHandler epoll;
 

@@ -6,11 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 
 /// Races several dialers against each other to obtain a connection (link) to the proxy. Each dialer
 /// gets a head start over the next. Confined to the executor's thread.
-@API(status = API.Status.INTERNAL)
 public final class LinkRace {
   private final ScheduledExecutorService executor;
   private final List<Dialer> dialers;

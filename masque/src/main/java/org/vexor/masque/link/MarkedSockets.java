@@ -12,7 +12,6 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketOption;
@@ -22,7 +21,6 @@ import org.vexor.netty.internal.EventLoops;
 /// Creates sockets with a firewall mark (SO_MARK). Policy routing uses the mark to keep the
 /// connection to the proxy out of the tunnel that this connection carries. An instance owns one
 /// event loop. Requires Linux and CAP_NET_ADMIN. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class MarkedSockets implements AutoCloseable {
   private static final ChannelOption<Integer> SO_MARK =
       new IntegerUnixChannelOption(

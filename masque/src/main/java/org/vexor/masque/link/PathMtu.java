@@ -4,11 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 import org.vexor.masque.bind.PeerHeader;
 
 /// Whether the path MTU of a link allows payloads of a given size. Only HTTP/3 has such a limit.
-@API(status = API.Status.INTERNAL)
 public final class PathMtu {
   /// The largest Solana packet in a tunnel of a bound port.
   public static final int BOUND_SOLANA_BYTES = 1_232 + PeerHeader.MAX_BYTES;

@@ -1,14 +1,12 @@
 package org.vexor.masque.link;
 
 import java.util.concurrent.CompletionStage;
-import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.UdpFlow;
 
 /// A connection to a proxy, over any HTTP version. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public interface ProxyLink {
   HttpVersion version();
 

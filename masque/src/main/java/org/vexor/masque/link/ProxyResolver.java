@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
 /// Resolves the proxy's host name before each connection attempt. An implementation may block, and
 /// must be thread-safe.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface ProxyResolver {
   /// The JDK's resolver.
   ProxyResolver SYSTEM = host -> List.of(InetAddress.getAllByName(host));

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.DatagramTransport;
@@ -14,7 +13,6 @@ import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TlsOptions;
 
 /// Holds one QUIC client endpoint per address family, and binds each on first use. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class QuicEndpoints implements AutoCloseable {
   private final DatagramTransport transport;
   private TlsOptions tls;

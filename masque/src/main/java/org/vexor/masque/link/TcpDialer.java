@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
@@ -40,7 +39,6 @@ import org.vexor.quic.tls.TlsOptions;
 /// Connects to a proxy with TLS over TCP. If the proxy has several addresses, they are raced with
 /// Happy Eyeballs. ALPN selects HTTP/2 or HTTP/1.1. If the proxy selects HTTP/2 but does not offer
 /// Extended CONNECT, the dialer reconnects with HTTP/1.1.
-@API(status = API.Status.INTERNAL)
 public final class TcpDialer implements Dialer, AutoCloseable {
   private static final long CLOSE_TIMEOUT_SECONDS = 2;
 

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 ///
 /// @param loops the event loops, which the caller owns and must shut down
 /// @param channels creates socket channels that are compatible with `loops`
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record TcpTransport(EventLoopGroup loops, ChannelFactory<? extends Channel> channels) {
   /// Returns the NIO transport.
   ///

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.util.function.IntConsumer;
-import org.apiguardian.api.API;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.FieldLines;
@@ -22,7 +21,6 @@ import org.vexor.masque.http.Unheard;
 /// The tunnel is given this object in place of the client's stream. This object passes the request
 /// to the tunnel, encoded as HTTP/1.1. It parses the bytes that the tunnel writes as the origin
 /// server's response, and sends that response to the client.
-@API(status = API.Status.INTERNAL)
 public final class PageStream implements ServerStream {
   private final ServerStream client;
   private final RequestHead head;

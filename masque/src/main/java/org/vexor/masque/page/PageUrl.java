@@ -1,14 +1,12 @@
 package org.vexor.masque.page;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// An absolute-form `http` request target (RFC 9112 §3.2.2), as a client sends it to a forward
 /// proxy.
 ///
 /// @param authority `HOST` or `HOST:PORT`, without user information
 /// @param path the path, including the query
-@API(status = API.Status.INTERNAL)
 public record PageUrl(String authority, String path) {
   private static final String SCHEME = "http://";
 

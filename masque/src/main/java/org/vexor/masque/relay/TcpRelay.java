@@ -2,14 +2,12 @@ package org.vexor.masque.relay;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
 /// Relays a TCP tunnel between a request stream and a TCP connection. Confined to the stream's
 /// event loop; the connection may run on another.
-@API(status = API.Status.INTERNAL)
 public final class TcpRelay implements StreamListener {
   private final SocketStream socket;
   private final RelaySide near;
@@ -24,7 +22,6 @@ public final class TcpRelay implements StreamListener {
     void over(String reason, boolean connectionFailed, long toConnectionBytes, long toStreamBytes);
 
     /// Called when bytes have arrived from the stream.
-    @API(status = API.Status.INTERNAL)
     default void onStreamData() {}
   }
 

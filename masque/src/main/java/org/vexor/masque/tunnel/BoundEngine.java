@@ -9,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.apiguardian.api.API;
 import org.vexor.masque.bind.PeerHeader;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelListener;
@@ -28,7 +27,6 @@ import org.vexor.packet.frame.FrameDatagram;
 /// A packet engine whose ports are public UDP ports on a MASQUE proxy (bound UDP), so that any peer
 /// can send to them. The proxy chooses each port's address, which [PacketPort#localEndpoint]
 /// returns. Several engines may share one [MasqueClient], which the caller must close.
-@API(status = API.Status.MAINTAINED)
 public final class BoundEngine implements PacketEngine {
 
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
@@ -141,7 +139,6 @@ public final class BoundEngine implements PacketEngine {
 
   /// Why an open port has no public address, as after a reconnection to a proxy that refuses it.
   /// The request is retried. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public Optional<String> allocationFailure() {
     return ports.stream()
         .map(BoundPort::tunnel)

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
@@ -29,7 +28,6 @@ import org.vexor.packet.frame.FrameDatagram;
 ///
 /// A datagram counts as sent once its tunnel has accepted it. Later drops are counted in
 /// [org.vexor.masque.client.TunnelCounters].
-@API(status = API.Status.MAINTAINED)
 public final class TunnelEngine implements PacketEngine {
 
   private static final int FIRST_EPHEMERAL_PORT = 49_152;

@@ -1,7 +1,6 @@
 package org.vexor.masque.tunnel;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The limits of a [TunnelEngine] or [BoundEngine]. A [BoundEngine] uses only `arrivalBytes`.
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// @param idle how long an unused tunnel stays open; for comparison, a proxy should keep an idle
 ///   tunnel for at least two minutes (RFC 9298 §3.1)
 /// @param arrivalBytes the capacity of the receive queue in bytes, a power of two
-@API(status = API.Status.MAINTAINED)
 public record TunnelOptions(int tunnels, Duration idle, int arrivalBytes) {
   /// The defaults: 1,024 tunnels, an idle timeout of two minutes, and a receive queue for about
   /// 2,800 full-size packets.

@@ -3,7 +3,6 @@ package org.vexor.packet.batch;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.packet.Backend;
@@ -27,7 +26,6 @@ import org.vexor.packet.socket.SocketPorts;
 /// generic receive offload (GRO) needs one extra copy of each received datagram. With
 /// [PortOptions#withReusePort], several engines can bind the same port and divide its flows among
 /// them.
-@API(status = API.Status.MAINTAINED)
 public final class BatchEngine implements SocketEngine {
   private final Instant openedAt;
   private final Receiver receiver;
@@ -70,14 +68,12 @@ public final class BatchEngine implements SocketEngine {
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public boolean attend(Companion companion) {
     ports.attend(companion);
     return true;
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public void leave(Companion companion) {
     ports.leave(companion);
   }

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
@@ -27,7 +26,6 @@ import org.vexor.packet.frame.FrameLedger;
 /// An engine based on `DatagramChannel` and a selector. It receives into a pool of off-heap
 /// buffers, called frames, which are identified by their index. A handler may retain a frame to
 /// keep its datagram, and frees it later with [#release].
-@API(status = API.Status.MAINTAINED)
 public final class ChannelEngine implements PacketEngine {
   /// The value of [BackendReport#mode] for this engine.
   public static final String MODE = "DatagramChannel";

@@ -2,7 +2,6 @@ package org.vexor.packet.connected;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.ForwardingEngine;
@@ -14,7 +13,6 @@ import org.vexor.packet.socket.SocketEngine;
 /// An engine decorator that also polls a set of connected UDP sockets ([ConnectedSockets]) in each
 /// call of [#doWork]. `counters()` and `ports()` return those of the delegate, and do not include
 /// the connected sockets. This engine can itself be wrapped in another decorator.
-@API(status = API.Status.MAINTAINED)
 public final class ConnectedEngine extends ForwardingEngine implements SocketEngine {
   /// The delegate, which the superclass exposes only as a `PacketEngine`.
   private final SocketEngine engine;

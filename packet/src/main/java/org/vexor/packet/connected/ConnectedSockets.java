@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.EpollSet;
@@ -20,7 +19,6 @@ import org.vexor.packet.TrafficCounters;
 /// The connected UDP sockets of an engine, which share one epoll instance and their send and
 /// receive buffers. Outgoing datagrams are staged (copied to the send buffer) until the next
 /// [#flush]. Not thread-safe, except for the counters.
-@API(status = API.Status.MAINTAINED)
 public final class ConnectedSockets implements AutoCloseable {
   /// The number of bytes before each received payload that a [PeerHandler] may overwrite with
   /// headers.

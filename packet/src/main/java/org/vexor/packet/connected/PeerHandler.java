@@ -1,11 +1,9 @@
 package org.vexor.packet.connected;
 
 import java.nio.ByteBuffer;
-import org.apiguardian.api.API;
 
 /// Receives the datagrams and errors of a connected socket. It is called on the engine's thread,
 /// while [ConnectedSockets] receives or flushes, and may send on or close any socket.
-@API(status = API.Status.MAINTAINED)
 public interface PeerHandler {
   /// Handles a datagram.
   ///

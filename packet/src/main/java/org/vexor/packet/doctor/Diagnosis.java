@@ -2,7 +2,6 @@ package org.vexor.packet.doctor;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.Prospect;
@@ -16,7 +15,6 @@ import org.vexor.packet.select.Prospect;
 ///   those about each interface
 /// @param prospects the predicted availability of each backend, in order of preference. A
 ///   [Prospect.Open] means that the backend is available
-@API(status = API.Status.INTERNAL)
 public record Diagnosis(
     Surroundings surroundings, List<Finding> findings, List<Prospect> prospects) {
   public Diagnosis {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.text.Environment;
 import org.vexor.linux.KernelException;
@@ -23,7 +22,6 @@ import org.vexor.packet.xdp.XdpOptions;
 /// Checks whether the process, the host and the interfaces of the calling thread's network
 /// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
 /// change nothing, and usually take tens of milliseconds. Linux only.
-@API(status = API.Status.INTERNAL)
 public final class Doctor {
   private final Surroundings environment;
 

@@ -2,7 +2,6 @@ package org.vexor.packet.doctor;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The result of one diagnostic check of the process, the host or an interface. See [Doctor].
 ///
@@ -12,7 +11,6 @@ import org.apiguardian.api.API;
 /// @param fact what was observed, including the measured values
 /// @param meaning the consequence of the observation
 /// @param remedies alternative fixes, best first; may be empty
-@API(status = API.Status.INTERNAL)
 public record Finding(
     String topic,
     Optional<String> subject,

@@ -1,12 +1,10 @@
 package org.vexor.packet.doctor;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// Generates a POSIX shell script, to be run as root, from the fixes of a [Diagnosis]. Each command
 /// is preceded by its finding and, if it has one, its undo command. The script is idempotent.
 /// Commands that may disrupt traffic or other services are commented out.
-@API(status = API.Status.INTERNAL)
 public final class FixScript {
   private static final String HEADER =
       """

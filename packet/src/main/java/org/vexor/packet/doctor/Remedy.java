@@ -1,7 +1,6 @@
 package org.vexor.packet.doctor;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.packet.probe.AsRoot;
 
 /// A suggested fix for a problem that a diagnostic check has reported as a [Finding].
@@ -12,7 +11,6 @@ import org.vexor.packet.probe.AsRoot;
 /// @param undo the shell command that reverts the fix, if any
 /// @param disturbs whether the fix may interrupt traffic or affect other hosts or services
 /// @param note a caveat, or empty
-@API(status = API.Status.INTERNAL)
 public record Remedy(
     Kind kind, String text, boolean asRoot, Optional<String> undo, boolean disturbs, String note) {
   /// The kind of fix.

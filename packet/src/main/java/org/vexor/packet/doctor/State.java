@@ -1,10 +1,8 @@
 package org.vexor.packet.doctor;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /// The severity of a [Finding], which is the result of one diagnostic check.
-@API(status = API.Status.INTERNAL)
 public enum State {
   /// The checked item is as expected, or has no effect on this host.
   OK,

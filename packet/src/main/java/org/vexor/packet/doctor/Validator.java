@@ -2,11 +2,9 @@ package org.vexor.packet.doctor;
 
 import java.util.List;
 import java.util.Locale;
-import org.apiguardian.api.API;
 import org.vexor.linux.process.Capability;
 
 /// A Solana validator client that uses AF_XDP, with its requirements on the host.
-@API(status = API.Status.INTERNAL)
 public enum Validator {
   /// Agave, which can use AF_XDP to retransmit block data (the Turbine protocol) since version
   /// 3.0.9. It attaches an XDP program only for zero-copy, and then in native mode (crate

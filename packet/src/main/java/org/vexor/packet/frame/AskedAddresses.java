@@ -1,6 +1,5 @@
 package org.vexor.packet.frame;
 
-import org.apiguardian.api.API;
 
 /// Remembers the local address that each recent peer sent to, for a port that is bound to the
 /// wildcard address. Replies to the peer use it as their source address. An address is passed as
@@ -8,7 +7,6 @@ import org.apiguardian.api.API;
 ///
 /// This is a fixed-size, direct-mapped cache: on a collision, the later peer replaces the earlier
 /// one. Not thread-safe, and does not allocate after construction.
-@API(status = API.Status.MAINTAINED)
 public final class AskedAddresses {
   /// An instance that remembers nothing, for ports that are bound to a specific address.
   public static final AskedAddresses NONE = new AskedAddresses(0);

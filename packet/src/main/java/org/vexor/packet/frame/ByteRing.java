@@ -6,7 +6,6 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// A lock-free, multi-producer, single-consumer ring buffer of variable-length messages.
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// The producer writes the length last. A length of 0 means that the message is not committed yet,
 /// so the consumer zeroes the space that it has read before releasing it. A negative length marks
 /// padding at the end of the buffer.
-@API(status = API.Status.MAINTAINED)
 public final class ByteRing {
   /// Returned by [#claim] if the ring is full or the message is too large.
   public static final int FULL = -1;
@@ -128,7 +126,6 @@ public final class ByteRing {
   }
 
   /// Returns whether more than half of the capacity is in use. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public boolean isHalfFull() {
     return writePosition.get() - readPosition.get() > capacity / 2;
   }

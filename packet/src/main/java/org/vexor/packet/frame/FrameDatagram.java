@@ -1,11 +1,9 @@
 package org.vexor.packet.frame;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.packet.Datagram;
 
 /// A reusable [Datagram], which an engine points at each received frame in turn. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class FrameDatagram implements Datagram {
   private final MemorySegment frames;
   private final FrameLedger ledger;
@@ -30,7 +28,6 @@ public final class FrameDatagram implements Datagram {
   }
 
   /// Creates a datagram whose [#retain] sets the bits of `tag` in its result, to identify the pool.
-  @API(status = API.Status.INTERNAL)
   public FrameDatagram(MemorySegment frames, FrameLedger ledger, long tag) {
     this.tag = tag;
     this.frames = frames;

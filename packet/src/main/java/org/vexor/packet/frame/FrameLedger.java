@@ -3,7 +3,6 @@ package org.vexor.packet.frame;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import org.apiguardian.api.API;
 
 /// A reference-counted pool of an engine's receive frames. A frame is a buffer for one packet, and
 /// is identified by its number.
@@ -12,7 +11,6 @@ import org.apiguardian.api.API;
 /// and gives it back with [#give]. The handler may [#retain] the frame any number of times. If the
 /// frame is still retained after [#give], the last [#release], on any thread, pushes it onto a
 /// lock-free stack. The owner reclaims the whole stack at once, which avoids the ABA problem.
-@API(status = API.Status.MAINTAINED)
 public final class FrameLedger {
   /// Returned by [#take] if no frame is free.
   public static final int NONE = -1;

@@ -1,7 +1,6 @@
 package org.vexor.packet.frame;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.TrafficCounters;
@@ -14,7 +13,6 @@ import org.vexor.packet.TrafficCounters;
 /// address.
 ///
 /// Not thread-safe, except for [#isOpen] and [#counters].
-@API(status = API.Status.MAINTAINED)
 public abstract class RingPort implements PacketPort {
   private final SendRing ring;
   private final TrafficCounters counters;

@@ -2,7 +2,6 @@ package org.vexor.packet.frame;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
@@ -14,7 +13,6 @@ import org.vexor.packet.TrafficCounters;
 ///   slot: | headroom | payload                         |
 ///                    ▲ offset(slot)
 /// ```
-@API(status = API.Status.MAINTAINED)
 public final class SendRing {
   private static final int CACHE_LINE_BYTES = 64;
 

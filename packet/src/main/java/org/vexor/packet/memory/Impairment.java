@@ -1,6 +1,5 @@
 package org.vexor.packet.memory;
 
-import org.apiguardian.api.API;
 
 /// The loss, duplication and delay of a simulated network.
 ///
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
 ///   reordering
 /// @param queueDatagrams the capacity of each port's receive queue, including the datagrams whose
 ///   delay has not elapsed yet
-@API(status = API.Status.MAINTAINED)
 public record Impairment(
     double loss, double duplication, long delayNs, long jitterNs, int queueDatagrams) {
   /// No loss, duplication or delay, and receive queues of 65,536 datagrams.

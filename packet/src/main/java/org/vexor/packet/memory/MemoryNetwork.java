@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -16,7 +15,6 @@ import org.vexor.packet.PortException;
 /// A simulated IP network. Each engine that [#engine] creates is a host on it, and may bind any
 /// unused address. A port receives only the datagrams that are sent to exactly its address, so
 /// there are no wildcard ports. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class MemoryNetwork {
   private static final int FIRST_EPHEMERAL_PORT = 49_152;
 

@@ -1,12 +1,10 @@
 package org.vexor.packet.overload;
 
-import org.apiguardian.api.API;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 
 /// Encodes the address of a sender as one `long` key. For IPv6, the key is the /64 prefix. For
 /// IPv4, it is the lower 64 bits of the IPv4-mapped address `::ffff:a.b.c.d`.
-@API(status = API.Status.INTERNAL)
 public final class SourceKey {
   private SourceKey() {}
 

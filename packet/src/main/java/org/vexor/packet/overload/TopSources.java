@@ -5,12 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.apiguardian.api.API;
 
 /// Estimates which senders are the most frequent. Each of 256 hash buckets tracks one candidate
 /// with the Boyer-Moore majority vote algorithm, so counts are lower bounds. Only one thread may
 /// call [#add]; any thread may read the results with [#top].
-@API(status = API.Status.INTERNAL)
 public final class TopSources {
   private static final int INDEX_BITS = 8;
 

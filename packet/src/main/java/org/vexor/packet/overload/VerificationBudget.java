@@ -1,7 +1,6 @@
 package org.vexor.packet.overload;
 
 import java.util.Arrays;
-import org.apiguardian.api.API;
 
 /// A rate limit on *wasted* signature checks, which are those of invalid or duplicate packets.
 /// Checks of useful packets take no tokens. A source is the IP address of a packet's sender,
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
 /// use. If that is empty, it tries two buckets that a flood cannot drain as easily: the proven
 /// bucket if the source's [#score] is positive, and then the neutral bucket if the score is not
 /// negative. [#admitsPriority] uses only the priority bucket. Not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class VerificationBudget {
   private static final long SECOND_NS = 1_000_000_000L;
 

@@ -2,11 +2,9 @@ package org.vexor.packet.probe;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apiguardian.api.API;
 import org.vexor.base.text.ShellWord;
 
 /// The ways in which the current user can run a command as root.
-@API(status = API.Status.INTERNAL)
 public enum AsRoot {
   /// The user is already root, so commands run without `sudo` or `su`.
   DIRECTLY,

@@ -2,7 +2,6 @@ package org.vexor.packet.probe;
 
 import java.lang.foreign.Arena;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
@@ -13,7 +12,6 @@ import org.vexor.linux.socket.UdpSocket;
 
 /// Tests whether this process can use recvmmsg and sendmmsg. Every supported kernel has them, but a
 /// seccomp profile may block them.
-@API(status = API.Status.INTERNAL)
 public final class BatchSupport {
   private static final int MESSAGE_BYTES = 64;
 

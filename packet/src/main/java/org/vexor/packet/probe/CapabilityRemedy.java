@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
 
@@ -23,7 +22,6 @@ import org.vexor.linux.process.FileCapabilities;
 /// Alternatively, a `setpriv` prefix or a systemd unit grants ambient capabilities without changing
 /// any executable. If the capabilities are missing from the bounding set, as is usual in a
 /// container, only the container runtime or the service manager can grant them.
-@API(status = API.Status.INTERNAL)
 public final class CapabilityRemedy {
   /// The path of the helper (the user's copy of setpriv), without the user ID that is appended to
   /// it. Vexor's launcher scripts use the same path.

@@ -1,11 +1,9 @@
 package org.vexor.packet.probe;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /// The reason why a system feature, such as AF_XDP or io_uring, is unsupported. Each cause needs a
 /// different fix.
-@API(status = API.Status.INTERNAL)
 public enum Cause {
   /// The process lacks a capability.
   CAPABILITY,

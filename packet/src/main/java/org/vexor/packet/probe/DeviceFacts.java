@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.bpf.AttachedXdp;
@@ -35,7 +34,6 @@ import org.vexor.linux.netlink.NetdevQueues;
 ///   read, as without CAP_SYS_ADMIN
 /// @param vlans the VLAN interfaces on top of this one
 /// @param node the device's NUMA node, or -1 if it is unknown
-@API(status = API.Status.INTERNAL)
 public record DeviceFacts(
     Link link,
     Optional<DriverInfo> driver,

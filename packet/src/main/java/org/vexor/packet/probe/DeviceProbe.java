@@ -3,7 +3,6 @@ package org.vexor.packet.probe;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.base.text.ShellWord;
 import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpMode;
@@ -14,7 +13,6 @@ import org.vexor.packet.xdp.internal.NativeModeFix;
 /// Predicts from the properties of a network interface ([DeviceFacts]) whether and in which mode
 /// Vexor's XDP program would attach. It does not try to attach the program, because that would
 /// disturb the host's traffic.
-@API(status = API.Status.INTERNAL)
 public final class DeviceProbe {
   /// The largest MTU for single-buffer native XDP: a 4096-byte page minus headroom (256),
   /// skb_shared_info (320) and the Ethernet header (14). Measured with Linux 6.18 on veth, which

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.process.FileCapabilities;
@@ -22,7 +21,6 @@ import org.vexor.linux.process.FileCapabilities;
 /// @param nosuid whether its file system is mounted nosuid, which disables file capabilities
 /// @param findable whether the loader is known to find `libjli.so` in secure-execution mode: the
 ///   library is in ldconfig's cache or, on Debian, under /lib or /usr/lib
-@API(status = API.Status.INTERNAL)
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
   /// The directories that Debian's dynamic loader trusts in secure-execution mode.

@@ -3,7 +3,6 @@ package org.vexor.packet.probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.host.ContainerSigns;
 import org.vexor.linux.host.HostFiles;
@@ -19,7 +18,6 @@ import org.vexor.linux.process.ResourceLimit;
 /// @param container evidence of a container or user namespace
 /// @param lockedMemory RLIMIT_MEMLOCK, which [Capability#CAP_IPC_LOCK] overrides
 /// @param kernel the kernel version, or empty if it is unknown
-@API(status = API.Status.INTERNAL)
 public record Privileges(
     ProcessStatus status,
     long uid,

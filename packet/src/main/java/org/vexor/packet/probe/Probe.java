@@ -1,10 +1,8 @@
 package org.vexor.packet.probe;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The result of probing a system feature.
-@API(status = API.Status.INTERNAL)
 public sealed interface Probe {
   /// The feature works.
   ///

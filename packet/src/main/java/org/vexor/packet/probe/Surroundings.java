@@ -1,7 +1,6 @@
 package org.vexor.packet.probe;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.base.text.Environment;
 import org.vexor.linux.host.HostFiles;
 
@@ -12,7 +11,6 @@ import org.vexor.linux.host.HostFiles;
 /// @param privileges the capabilities and limits of the process
 /// @param launcher the `java` executable, if known
 /// @param root how the user runs a command as root
-@API(status = API.Status.INTERNAL)
 public record Surroundings(
     HostFiles files, Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
   /// Returns the environment of the current process.

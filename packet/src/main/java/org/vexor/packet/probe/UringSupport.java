@@ -1,7 +1,6 @@
 package org.vexor.packet.probe;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
@@ -11,7 +10,6 @@ import org.vexor.linux.uring.IoUring;
 import org.vexor.linux.uring.UringProbe;
 
 /// Probes whether io_uring can receive UDP and, if not, finds the cause.
-@API(status = API.Status.INTERNAL)
 public final class UringSupport {
   private static final String DISABLED_SYSCTL = "kernel.io_uring_disabled";
 

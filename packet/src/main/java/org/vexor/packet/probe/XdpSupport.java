@@ -1,7 +1,6 @@
 package org.vexor.packet.probe;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.xdp.XdpSocket;
@@ -10,7 +9,6 @@ import org.vexor.linux.xdp.program.XdpFilter;
 
 /// Probes whether this process may use AF_XDP, by opening a socket and loading the XDP program.
 /// Nothing is bound or attached.
-@API(status = API.Status.INTERNAL)
 public final class XdpSupport {
   /// The options of the test socket: 16 packet buffers (frames) of 2048 bytes, and four rings of 8
   /// entries. They need very little locked memory, so that the test also passes under a low

@@ -13,7 +13,7 @@ import org.vexor.packet.TrafficCounters;
 ///
 /// One thread calls [#sample] about once per second. Rates use the time that actually elapsed
 /// between samples, and any thread may read them.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class RateSampler {
   private static final long SECOND_NS = 1_000_000_000L;
 
@@ -124,7 +124,8 @@ public final class RateSampler {
   }
 
   /// Returns the non-zero drop counts in the period of [#lastMinute]. Thread-safe.
-  @API(status = API.Status.INTERNAL)
+  ///
+  /// @hidden
   public Map<DropReason, Long> lastMinuteDrops() {
     return latestRates.minuteDrops();
   }

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /// @param sentPackets datagrams sent per second
 /// @param sentBits payload bits sent per second
 /// @param drops datagrams dropped per second, for any reason
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Rates(
     double seconds,
     double receivedPackets,

@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 import org.vexor.packet.Backend;
 
 /// The packet I/O backend that the user requests, or [#AUTO] for automatic selection.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum BackendPreference {
   /// The fastest available backend.
   AUTO("auto", Optional.empty()),

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 
 /// Specifies which receive queues of a network interface AF_XDP uses.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public sealed interface QueueChoice {
   /// Every queue, except those that another program's AF_XDP socket is bound to. Queue 0 is also
   /// left free for a Solana validator if one is found on this host, or if the interface is a

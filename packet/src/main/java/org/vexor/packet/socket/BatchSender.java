@@ -1,7 +1,6 @@
 package org.vexor.packet.socket;
 
 import java.lang.foreign.Arena;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SendBatch;
@@ -19,7 +18,6 @@ import org.vexor.packet.frame.SendRing;
 /// the remaining datagrams stay in the ring.
 ///
 /// Not thread-safe. Does not allocate.
-@API(status = API.Status.MAINTAINED)
 public final class BatchSender {
   private static final int BATCH_SIZE = 128;
 

@@ -1,6 +1,5 @@
 package org.vexor.packet.socket;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -15,7 +14,6 @@ import org.vexor.packet.PortSetting;
 
 /// A kernel UDP socket, configured and bound according to [PortOptions]. Not thread-safe. Closing
 /// is idempotent.
-@API(status = API.Status.MAINTAINED)
 public final class BoundSocket implements AutoCloseable {
   private final UdpSocket socket;
   private final Endpoint local;

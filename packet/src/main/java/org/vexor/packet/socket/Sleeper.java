@@ -2,7 +2,6 @@ package org.vexor.packet.socket;
 
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import org.apiguardian.api.API;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
@@ -13,7 +12,6 @@ import org.vexor.linux.process.PollSet;
 ///
 /// One thread owns an instance, and only [#wakeup] is thread-safe. A wakeup makes a system call
 /// only while the owner is waiting.
-@API(status = API.Status.MAINTAINED)
 public final class Sleeper implements AutoCloseable {
   /// An interrupt does not end a system call, so a longer wait is divided.
   private static final long INTERRUPT_CHECK_NS = 100_000_000;

@@ -13,7 +13,7 @@ import org.vexor.packet.TrafficCounters;
 /// An engine whose ports are kernel sockets. A kernel-bypass backend such as AF_XDP is layered on a
 /// socket engine. The sockets then reserve the port numbers, receive the datagrams that still reach
 /// the kernel, and send those that the bypass cannot.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface SocketEngine extends PacketEngine {
   /// Like [PacketEngine#open], with additional counters.
   ///

@@ -3,7 +3,6 @@ package org.vexor.packet.uring;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.uring.UringProbe;
@@ -32,7 +31,6 @@ import org.vexor.packet.socket.SocketPorts;
 /// another thread starts calling them. While the owning thread is alive, other threads cannot
 /// cancel its receive requests. A port that another thread closes therefore stays bound until the
 /// io_uring is recreated or the engine is closed.
-@API(status = API.Status.MAINTAINED)
 public final class UringEngine implements SocketEngine {
   private final Instant createdAt;
   private final UringReceiver receiver;
@@ -78,14 +76,12 @@ public final class UringEngine implements SocketEngine {
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public boolean attend(Companion companion) {
     ports.attend(companion);
     return true;
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public void leave(Companion companion) {
     ports.leave(companion);
   }

@@ -2,7 +2,6 @@ package org.vexor.packet.xdp;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.NicLayout;
@@ -17,7 +16,6 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 /// @param receiveFrames the number of receive frames
 /// @param transmitFrames the number of transmit frames, in addition to the receive frames
 /// @param frameBytes the size of a frame, 2048 or 4096
-@API(status = API.Status.MAINTAINED)
 public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) {
   /// A frame size that holds a packet at an MTU of 1500, after the kernel's 256 bytes of headroom.
   private static final int SMALL_FRAME_BYTES = 2048;

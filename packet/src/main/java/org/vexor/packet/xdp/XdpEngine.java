@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport;
@@ -34,7 +33,6 @@ import org.vexor.packet.xdp.route.Destinations;
 /// on a [SocketEngine], to which it falls back while AF_XDP is unavailable.
 ///
 /// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its packets.
-@API(status = API.Status.MAINTAINED)
 public final class XdpEngine implements PacketEngine {
   /// The SSH port. Opening it is refused, as a precaution against locking the operator out.
   private static final int SSH_PORT = 22;
@@ -156,7 +154,6 @@ public final class XdpEngine implements PacketEngine {
   ///
   /// @param members the options and the buffer sizes of each member
   /// @throws PortException if AF_XDP is unavailable on all members
-  @API(status = API.Status.INTERNAL)
   public static XdpEngine openOnBond(
       Link link, Map<XdpOptions, EngineOptions> members, SocketEngine socketEngine) {
     var bond = new Bond(link, members, socketEngine::wakeup);
@@ -218,7 +215,6 @@ public final class XdpEngine implements PacketEngine {
   }
 
   /// Uses sockets whenever the host's firewall can drop datagrams to one of the ports.
-  @API(status = API.Status.INTERNAL)
   public void obeyFirewall() {
     Arrays.stream(devices).forEach(each -> each.device.obeyFirewall());
   }
@@ -362,13 +358,11 @@ public final class XdpEngine implements PacketEngine {
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public boolean attend(Companion companion) {
     return socketEngine.attend(companion);
   }
 
   @Override
-  @API(status = API.Status.INTERNAL)
   public void leave(Companion companion) {
     socketEngine.leave(companion);
   }

@@ -1,7 +1,6 @@
 package org.vexor.packet.xdp;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.packet.xdp.device.DeviceMode;
 
 /// The options of an [XdpEngine].
@@ -17,7 +16,6 @@ import org.vexor.packet.xdp.device.DeviceMode;
 /// @param confirmSeconds the XDP program is detached after this timeout unless
 ///   [XdpEngine#confirm()] is called, so that it cannot lock an operator out of a remote host; 0
 ///   disables the timeout
-@API(status = API.Status.MAINTAINED)
 public record XdpOptions(
     String networkInterface,
     DeviceMode mode,

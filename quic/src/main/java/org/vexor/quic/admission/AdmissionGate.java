@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// Applies admission control to one server channel. Netty calls this token handler for each Initial
 /// packet that belongs to no connection. Event loop only.
@@ -15,7 +14,6 @@ import org.apiguardian.api.API;
 /// Netty creates the connection right after the gate has admitted it, so the gate keeps the
 /// connection's admission ticket until [#claim] is called. If creating the connection fails, the
 /// unclaimed ticket is released when the next Initial packet arrives.
-@API(status = API.Status.MAINTAINED)
 public final class AdmissionGate implements QuicTokenHandler {
   /// The maximum token length that Netty passes to this handler. It equals the minimum size of an
   /// Initial packet, so that tokens issued by other servers are not too long either.

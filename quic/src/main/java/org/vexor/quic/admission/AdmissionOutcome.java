@@ -3,7 +3,7 @@ package org.vexor.quic.admission;
 import org.apiguardian.api.API;
 
 /// The outcomes of connection attempts, as counted by [AdmissionControl#count].
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum AdmissionOutcome {
   /// The client was allowed to start a handshake.
   ADMITTED,

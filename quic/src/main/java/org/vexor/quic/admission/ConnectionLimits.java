@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
 /// @param newPerSecond the maximum number of new handshakes per second from all addresses
 /// @param retry when clients must validate their address with a Retry
 /// @param tokenLifetime how long a Retry token is valid
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ConnectionLimits(
     int connections,
     int connectionsPerAddress,

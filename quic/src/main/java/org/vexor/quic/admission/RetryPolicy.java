@@ -3,7 +3,7 @@ package org.vexor.quic.admission;
 import org.apiguardian.api.API;
 
 /// When a client must validate its address with a Retry before the server keeps state for it.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum RetryPolicy {
   /// Every new connection needs a Retry, which costs one round trip.
   ALWAYS,

@@ -2,13 +2,11 @@ package org.vexor.quic.cache;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
-import org.apiguardian.api.API;
 import org.vexor.base.ExponentialBackoff;
 
 /// Exponential backoff with jitter. An upper bound doubles with each failure, up to a maximum. The
 /// delay is chosen at random between half of that bound and the whole bound, so that clients that
 /// failed together do not retry together.
-@API(status = API.Status.MAINTAINED)
 public final class Backoff {
 
   private final long initialNs;

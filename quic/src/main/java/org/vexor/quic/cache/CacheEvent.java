@@ -1,9 +1,7 @@
 package org.vexor.quic.cache;
 
-import org.apiguardian.api.API;
 
 /// An event of a cache entry, counted by [ConnectionCache#count] and passed to the [CacheObserver].
-@API(status = API.Status.MAINTAINED)
 public enum CacheEvent {
   /// A lookup found an open connection.
   HIT,

@@ -1,11 +1,9 @@
 package org.vexor.quic.cache;
 
-import org.apiguardian.api.API;
 
 /// Receives the events of a [ConnectionCache]. It is called with the cache's lock held, and must
 /// not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface CacheObserver {
   /// Ignores all events.
   CacheObserver NONE = (_, _, _) -> {};

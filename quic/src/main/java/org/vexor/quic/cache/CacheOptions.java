@@ -1,7 +1,6 @@
 package org.vexor.quic.cache;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The limits and timeouts of a [ConnectionCache].
 ///
@@ -15,7 +14,6 @@ import org.apiguardian.api.API;
 /// @param firstPause the initial backoff before reconnecting, which doubles with each further
 ///   failure. Jitter shortens each delay by up to half
 /// @param longestPause the maximum of that backoff; a [PauseRule] can require a longer delay
-@API(status = API.Status.MAINTAINED)
 public record CacheOptions(
     int capacity,
     Duration connectTimeout,

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.apiguardian.api.API;
 import org.vexor.quic.Application;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectRequest;
@@ -25,7 +24,6 @@ import org.vexor.quic.path.Timer;
 
 /// Keeps connections to many peers, reconnects lost ones, and closes unused ones. Thread-safe; the
 /// lock is never held while waiting for the network.
-@API(status = API.Status.MAINTAINED)
 public final class ConnectionCache implements AutoCloseable {
   private static final int CLOSE_CODE = 0;
 

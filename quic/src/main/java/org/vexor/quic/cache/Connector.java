@@ -2,7 +2,6 @@ package org.vexor.quic.cache;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apiguardian.api.API;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutedConnection;
@@ -10,7 +9,6 @@ import org.vexor.quic.path.RoutedConnection;
 /// Opens the connections of a [ConnectionCache]. The usual implementation delegates to
 /// [org.vexor.quic.path.PathSelector#connect].
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface Connector {
   CompletionStage<RoutedConnection> connect(ConnectRequest request);
 

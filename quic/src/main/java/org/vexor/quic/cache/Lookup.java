@@ -2,12 +2,10 @@ package org.vexor.quic.cache;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.apiguardian.api.API;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.path.RouteDecision;
 
 /// The result of a cache lookup.
-@API(status = API.Status.MAINTAINED)
 public sealed interface Lookup {
   /// An open connection and its route decision.
   record Open(QuicConnection connection, RouteDecision decision) implements Lookup {}

@@ -1,13 +1,11 @@
 package org.vexor.quic.cache;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 import org.vexor.quic.CloseReason;
 
 /// Determines the minimum backoff before a [ConnectionCache] reconnects, depending on why the
 /// connection closed. The cache's exponential backoff applies if it is longer.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface PauseRule {
   /// The default rule, which sets no minimum, so that only the exponential backoff applies.
   PauseRule USUAL = _ -> Duration.ZERO;

@@ -2,14 +2,12 @@ package org.vexor.quic.cache;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.quic.tls.Ed25519Key;
 
 /// Identifies the server of a cached connection. The cache has one entry per target.
 ///
 /// @param remote the server's address, which must be resolved
 /// @param key the server's expected public key, if the client authenticates servers by key
-@API(status = API.Status.MAINTAINED)
 public record Target(InetSocketAddress remote, Optional<Ed25519Key> key) {
   public static Target of(InetSocketAddress remote, Ed25519Key key) {
     return new Target(remote, Optional.of(key));

@@ -1,11 +1,9 @@
 package org.vexor.quic.direct;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// Receives the datagrams (RFC 9221) of one connection, on its event loop.
 @FunctionalInterface
-@API(status = API.Status.INTERNAL)
 public interface DatagramSink {
   /// Called for each datagram.
   ///

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.quiche.ChannelCalls;
@@ -15,7 +14,6 @@ import org.vexor.quic.quiche.QuicheCalls;
 
 /// The state that an established connection needs for direct packet I/O, in which packets bypass
 /// Netty's pipeline and go straight to and from quiche, the QUIC library. Event loop only.
-@API(status = API.Status.INTERNAL)
 public final class DirectConnection {
   /// The channel attribute that holds a connection's instance. It is set when the handshake is
   /// complete.

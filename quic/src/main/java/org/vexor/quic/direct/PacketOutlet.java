@@ -4,7 +4,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.netty.PortWriter;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.quiche.ChannelCalls;
@@ -13,7 +12,6 @@ import org.vexor.quic.quiche.Sockaddr;
 
 /// Lets quiche, the QUIC library, write outgoing packets directly into a UDP port's send buffers.
 /// There is one instance per UDP channel. Event loop only.
-@API(status = API.Status.INTERNAL)
 public final class PacketOutlet {
   /// The maximum number of packets per call of [#send], so that one connection cannot monopolize
   /// its event loop.

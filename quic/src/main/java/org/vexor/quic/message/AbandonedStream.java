@@ -1,14 +1,12 @@
 package org.vexor.quic.message;
 
 import io.netty.handler.codec.quic.QuicChannel;
-import org.apiguardian.api.API;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
 /// Sends a keep-alive in the form of a unidirectional stream that is reset without carrying data.
 /// Netty cannot send a PING frame, and RESET_STREAM is the smallest ack-eliciting frame that is
 /// available.
-@API(status = API.Status.MAINTAINED)
 public final class AbandonedStream {
   private static final int NO_ERROR = 0;
 

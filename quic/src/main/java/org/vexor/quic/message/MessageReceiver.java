@@ -11,7 +11,7 @@ import org.vexor.quic.quiche.Scratch;
 
 /// Reads one message per unidirectional stream from an established connection, by calling quiche,
 /// the QUIC library, directly. The channel's auto-read must be off. Event loop only.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class MessageReceiver {
   /// The error code that is sent in STOP_SENDING frames. Solana clients ignore its value.
   private static final int STOP_SENDING_CODE = 0;

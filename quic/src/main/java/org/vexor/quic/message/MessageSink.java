@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 
 /// Receives the messages of one connection, each of which is the content of one unidirectional
 /// stream. Methods are called on the connection's event loop.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface MessageSink {
   /// Why a stream yielded no message.
   enum Refusal {

@@ -1,10 +1,8 @@
 package org.vexor.quic.path;
 
-import org.apiguardian.api.API;
 
 /// Signals that the peer could not be reached over any route that the [RoutePolicy] allows.
 /// [#decision] lists the attempts, and their failures are the suppressed exceptions.
-@API(status = API.Status.MAINTAINED)
 public final class NoRouteException extends RuntimeException {
   private final transient RouteDecision decision;
 

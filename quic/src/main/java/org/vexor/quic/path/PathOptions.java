@@ -1,7 +1,6 @@
 package org.vexor.quic.path;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The timeouts for choosing between the direct route to a peer and a tunnel.
 ///
@@ -14,7 +13,6 @@ import org.apiguardian.api.API;
 /// @param returnInterval the minimum interval between attempts to return to the direct route while
 ///   a tunnelled connection is open
 /// @param rememberedPeers the maximum number of peers for which failures and retries are recorded
-@API(status = API.Status.MAINTAINED)
 public record PathOptions(
     Duration headStart,
     Duration directTimeout,

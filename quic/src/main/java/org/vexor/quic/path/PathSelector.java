@@ -9,13 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.path.RouteDecision.Reason;
 
 /// Chooses between the direct route and a tunnel for each connection, and reports the reason.
 /// Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class PathSelector {
   /// When the direct route has failed and the tunnel has worked this many times, with no direct
   /// success in between, direct traffic is assumed to be blocked. Under

@@ -1,13 +1,11 @@
 package org.vexor.quic.path;
 
 import java.util.concurrent.CompletionStage;
-import org.apiguardian.api.API;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.QuicConnection;
 
 /// A way to connect to peers: directly, or through a tunnel. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public interface Route {
   /// Returns a display name, such as `direct` or `tunnel by proxy.example`.
   String name();

@@ -1,14 +1,12 @@
 package org.vexor.quic.path;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The result of trying one route.
 ///
 /// @param route the name of the route
 /// @param took the time from the start of the attempt until its outcome was known
 /// @param detail the cause of a failure, or an empty string
-@API(status = API.Status.MAINTAINED)
 public record RouteAttempt(String route, Outcome outcome, Duration took, String detail) {
   /// How an attempt ended.
   public enum Outcome {

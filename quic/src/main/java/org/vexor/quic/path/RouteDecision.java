@@ -3,13 +3,11 @@ package org.vexor.quic.path;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// Which route reached a peer, and why it was chosen.
 ///
 /// @param route the name of the chosen route, or empty if none worked
 /// @param attempts the attempts, in order of completion
-@API(status = API.Status.MAINTAINED)
 public record RouteDecision(
     InetSocketAddress remote,
     RoutePolicy policy,

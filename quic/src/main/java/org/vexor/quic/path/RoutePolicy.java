@@ -1,10 +1,8 @@
 package org.vexor.quic.path;
 
-import org.apiguardian.api.API;
 
 /// Which routes a connection may take: the direct route to the peer, a tunnel through a proxy, or
 /// both.
-@API(status = API.Status.MAINTAINED)
 public enum RoutePolicy {
   DIRECT_ONLY,
   TUNNEL_ONLY,

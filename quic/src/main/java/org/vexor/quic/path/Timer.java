@@ -4,10 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// A clock and scheduler, which tests can replace with a simulated one.
-@API(status = API.Status.MAINTAINED)
 public interface Timer {
   /// Returns the current time of a monotonic clock, in nanoseconds.
   long nowNs();

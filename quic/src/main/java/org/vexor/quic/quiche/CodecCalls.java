@@ -15,10 +15,8 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BiPredicate;
-import org.apiguardian.api.API;
 
 /// Calls private members of Netty's QUIC codec that have no public equivalent. Event loop only.
-@API(status = API.Status.INTERNAL)
 public final class CodecCalls {
   private static final MethodHandle READ_COMPLETE_QUEUE;
   private static final MethodHandle STREAM_CLOSED;

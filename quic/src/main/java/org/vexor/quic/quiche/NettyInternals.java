@@ -6,11 +6,9 @@ import java.lang.invoke.MethodHandles;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// Checks that the Netty on the class path has the private members that this package uses.
 /// Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class NettyInternals {
   /// The Netty version that the test suite runs against.
   public static final String TESTED_VERSION = "4.2.22.Final";

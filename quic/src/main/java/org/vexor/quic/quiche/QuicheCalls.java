@@ -5,12 +5,10 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodHandles.Lookup;
 import java.lang.invoke.MethodType;
-import org.apiguardian.api.API;
 
 /// Calls quiche, the native QUIC library, through Netty's package-private JNI bindings. A `long
 /// connection` parameter is the native address that [#address] returns, and an `address` parameter
 /// is the native address of a data buffer. Event loop only.
-@API(status = API.Status.INTERNAL)
 public final class QuicheCalls {
   /// The result code for "nothing more to do". This and the next three codes are from `enum
   /// quiche_error`.

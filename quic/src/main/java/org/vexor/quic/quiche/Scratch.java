@@ -7,12 +7,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import org.apiguardian.api.API;
 
 /// Native scratch memory for calls into quiche, the QUIC library. It consists of a data buffer and
 /// the output parameters of a stream read. The connections of one event loop share one instance, so
 /// its contents are valid only until the next use.
-@API(status = API.Status.INTERNAL)
 public final class Scratch {
   /// The size of the data buffer, which is larger than any message or datagram.
   public static final int CAPACITY_BYTES = 64 * 1024;

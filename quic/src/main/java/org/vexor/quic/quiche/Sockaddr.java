@@ -11,14 +11,12 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
-import org.apiguardian.api.API;
 
 /// Decodes the native `sockaddr` structures that Netty exchanges with quiche, the QUIC library.
 /// Thread-safe.
 ///
 /// Netty writes the port in native byte order up to version 4.2.21, and in network byte order since
 /// 4.2.22. This class detects the order by letting Netty encode known addresses.
-@API(status = API.Status.INTERNAL)
 public final class Sockaddr {
   private static final short AF_INET = 2;
   private static final int PORT_OFFSET = 2;

@@ -1,7 +1,6 @@
 package org.vexor.quic.silence;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The intervals of dead peer detection, which sends probes to a peer that has been silent.
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// @param longest the maximum probe interval. The interval also stops growing at half of `lost`
 /// @param lost the peer timeout: a peer with an unanswered probe is considered dead once this much
 ///   time has passed since its last packet, and half as much since the probe
-@API(status = API.Status.INTERNAL)
 public record SilenceTimes(Duration first, Duration longest, Duration lost) {
   /// The default initial probe interval. It just exceeds the 500 ms keep-alive interval of Vexor's
   /// clients, so that they are not probed while they are alive.

@@ -12,12 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// Dead peer detection for the connections of one datagram channel. It polls each peer's
 /// [SilentPeer] state, which probes the peer if it is silent, and matches ICMP errors to peers.
 /// Event loop only.
-@API(status = API.Status.INTERNAL)
 public final class SilenceWatch {
   /// The interval at which peers are polled, and so the resolution of their timeouts.
   private static final long POLL_INTERVAL_MS = 125;

@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
 ///
 /// @param names the DNS names in lower case; a wildcard, as in `*.example.com`, matches one label
 /// @param addresses the IP addresses
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
   private static final int DNS_NAME_TYPE = 2;
   private static final int IP_ADDRESS_TYPE = 7;

@@ -4,7 +4,7 @@ import io.netty.handler.ssl.ClientAuth;
 import org.apiguardian.api.API;
 
 /// Whether a server requests client certificates.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum ClientCertificate {
   /// No certificate is requested.
   IGNORED(ClientAuth.NONE),

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 
 /// An Ed25519 public key, which is the identity of a Solana node.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Ed25519Key {
   public static final int LENGTH_BYTES = 32;
 

@@ -31,7 +31,7 @@ import org.vexor.base.DurableFile;
 /// A self-signed CA and one server certificate that it has issued, for servers without a public DNS
 /// name. Clients trust the CA certificate, `ca.pem`, which stays valid when the server certificate
 /// is renewed. The keys are ECDSA P-256, which every TLS library supports.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class LocalAuthority {
   private static final X500Principal SERVER_SUBJECT = new X500Principal("CN=Vexor proxy");
   private static final String CA_SUBJECT_PREFIX = "CN=Vexor local authority ";

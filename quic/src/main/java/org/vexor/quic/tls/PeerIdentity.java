@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
 /// @param untrustedIssuer true if the server accepts both CA-issued certificates and plain Ed25519
 ///   keys, and the client presented no certificate that is valid under those CAs. At most the
 ///   client's key is then authenticated. False in all other trust modes
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record PeerIdentity(List<X509Certificate> certificates, boolean untrustedIssuer) {
   public PeerIdentity(List<X509Certificate> certificates) {
     this(certificates, false);

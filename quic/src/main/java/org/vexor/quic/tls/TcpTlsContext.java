@@ -14,12 +14,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
-import org.apiguardian.api.API;
 
 /// A context for TLS over TCP, for protocols that can fall back from QUIC to TCP. It takes the same
 /// options as [TlsContext]. It uses the JDK's TLS 1.3 or 1.2, and supports neither early data nor
 /// key logs. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class TcpTlsContext {
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
   private static final String HOST_NAME_VERIFICATION = "HTTPS";

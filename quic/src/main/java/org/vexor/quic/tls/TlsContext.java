@@ -9,12 +9,10 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
-import org.apiguardian.api.API;
 
 /// The TLS state that the QUIC connections of one endpoint share: keys, trust and the session
 /// cache. Thread-safe. It needs no closing: its native memory is freed once it and its connections
 /// have been garbage collected.
-@API(status = API.Status.MAINTAINED)
 public final class TlsContext {
   /// The supported signature algorithms: Ed25519, and those that public CAs use. They are listed
   /// explicitly because BoringSSL's defaults omit Ed25519 and P-521. TLS 1.3 allows RSA PKCS#1 only

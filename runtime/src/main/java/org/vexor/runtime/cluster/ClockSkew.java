@@ -2,10 +2,8 @@ package org.vexor.runtime.cluster;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// Diagnoses a wrong wall clock. Gossip peers ignore a node whose clock is 15 s off.
-@API(status = API.Status.MAINTAINED)
 public final class ClockSkew {
   /// The remedy to show to the operator.
   public static final String FIX = "synchronize the clock with NTP (timedatectl set-ntp true)";

@@ -15,7 +15,7 @@ import org.vexor.solana.rpc.RpcUrl;
 /// @param rpc in order of preference; may be empty
 /// @param genesis the genesis hash that RPC nodes must report
 /// @param gossipBind the configured gossip address
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ClusterConfig(
     Entrypoints entrypoints,
     List<RpcUrl> rpc,

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.apiguardian.api.API;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
@@ -22,7 +21,6 @@ import org.vexor.solana.rpc.RpcException;
 
 /// Queries the RPC node and the entrypoints before a node starts. An outage of either is retried
 /// with exponential backoff until it ends; only configuration errors fail. Not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class ClusterStartup {
   private static final long MAX_BACKOFF_SECONDS = 10;
   private static final int ATTEMPTS_PER_MESSAGE = 6;

@@ -1,14 +1,12 @@
 package org.vexor.runtime.cluster;
 
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
 /// The cluster's slot time and consensus protocol, as an RPC node reports them. One thread
 /// refreshes; reads are thread-safe. A failed query is repeated at the next refresh.
-@API(status = API.Status.INTERNAL)
 public final class ClusterTerms {
   private final ClusterRpc rpc;
   private final Epochs epochs;

@@ -18,7 +18,7 @@ import org.vexor.packet.Endpoint;
 /// Gossip entrypoints by name. Names are resolved again for each query.
 ///
 /// @param names each `HOST:PORT`
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Entrypoints(List<String> names) {
   static final int TIMEOUT_MS = 3_000;
   private static final Pattern HOST_PORT = Pattern.compile("[^/@\\s]+:([0-9]{1,5})");

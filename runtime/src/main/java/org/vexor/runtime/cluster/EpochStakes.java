@@ -3,7 +3,6 @@ package org.vexor.runtime.cluster;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
@@ -12,7 +11,6 @@ import org.vexor.solana.certificate.RankedValidator;
 /// which were fixed an epoch earlier and are those of the validator set. Thread-safe.
 ///
 /// @param configured stakes from a file, which apply to all epochs
-@API(status = API.Status.INTERNAL)
 public record EpochStakes(
     Optional<Map<Pubkey, Long>> configured, Optional<EpochFollower> follower) {
   /// The current stakes in lamports by identity; empty if there is no source.

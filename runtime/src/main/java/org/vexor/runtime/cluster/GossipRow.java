@@ -2,7 +2,6 @@ package org.vexor.runtime.cluster;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
@@ -13,7 +12,6 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.RejectedSources;
 
 /// The status of gossip: degraded without peers, without traffic, or with a known fault.
-@API(status = API.Status.INTERNAL)
 public final class GossipRow implements ComponentSource {
   private final Membership membership;
 

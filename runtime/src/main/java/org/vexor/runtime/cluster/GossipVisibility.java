@@ -1,7 +1,6 @@
 package org.vexor.runtime.cluster;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
@@ -10,7 +9,6 @@ import org.vexor.runtime.internal.Problem;
 import org.vexor.runtime.status.ReceiveHealth;
 
 /// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.
-@API(status = API.Status.INTERNAL)
 public record GossipVisibility(Membership membership) implements ReceiveHealth.Company {
   @Override
   public int peers() {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.internal.JobHealth;
 import org.vexor.runtime.internal.Problem;
@@ -16,7 +15,6 @@ import org.vexor.tpu.leader.SlotClock;
 
 /// The status of the leader schedule: degraded while the RPC node fails, stalls, lags behind the
 /// shreds, or cannot provide validator sets or a complete schedule.
-@API(status = API.Status.INTERNAL)
 public final class LeadersRow implements ComponentSource {
   private final EpochFollower follower;
   private final LongSupplier newestShredSlot;

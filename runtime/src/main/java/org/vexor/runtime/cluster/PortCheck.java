@@ -7,7 +7,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.packet.Endpoint;
@@ -15,7 +14,6 @@ import org.vexor.packet.Endpoint;
 /// The result of checking whether a UDP port is reachable from the cluster. Like Agave at start-up,
 /// the check asks an entrypoint to send a datagram to the port. The check binds the port itself, so
 /// it must run before the node binds it.
-@API(status = API.Status.MAINTAINED)
 public sealed interface PortCheck {
   /// A datagram arrived.
   record Reachable() implements PortCheck {}

@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// @param isAvailable whether gossip can go through a proxy
 /// @param isRequired whether the node's own address must stay hidden
 /// @param hasBoundPorts whether the node receives on ports of the proxy
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ProxyUsage(boolean isAvailable, boolean isRequired, boolean hasBoundPorts) {
   /// No proxy.
   public static final ProxyUsage NONE = new ProxyUsage(false, false, false);

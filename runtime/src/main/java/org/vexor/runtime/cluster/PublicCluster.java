@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// The public clusters (docs.anza.xyz/clusters/available).
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum PublicCluster {
   MAINNET_BETA(5, "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d"),
   TESTNET(3, "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY"),

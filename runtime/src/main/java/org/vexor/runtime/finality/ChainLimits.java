@@ -9,7 +9,7 @@ import org.vexor.turbine.store.ChainEntry;
 /// @param repairs whether missing blocks are requested from peers
 /// @param backfillSlots how many slots of one outage are fetched
 /// @param timeout how long the chain waits for a missing block while repair makes no progress
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ChainLimits(boolean repairs, int backfillSlots, Duration timeout) {
   public static final int MIN_BACKFILL_SLOTS = 32;
   public static final int MAX_BACKFILL_SLOTS = 100_000;

@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Receives the finalized chain, in order, on the finality thread.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface ChainListener {
   /// Called once for each block that is verified as finalized, after its contents were received.
   void finalized(FinalBlock block);

@@ -3,13 +3,11 @@ package org.vexor.runtime.finality;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
-import org.apiguardian.api.API;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.certificate.RankMap;
 
 /// The validator sets that certificates are verified against. Thread-safe and non-blocking.
-@API(status = API.Status.INTERNAL)
 public interface RankSource extends LongFunction<Optional<RankMap>> {
   /// Why a missing validator set is not expected soon; empty if it is being fetched.
   default Optional<String> failure() {

@@ -3,13 +3,11 @@ package org.vexor.runtime.io;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.base.text.UserFile;
 import org.vexor.runtime.status.ConfigException;
 
 /// Reads a user's text file, and reports failures as configuration errors that name it. Text is
 /// UTF-8, or UTF-16 with a byte-order mark, and has any line endings. A pipe works too.
-@API(status = API.Status.INTERNAL)
 public final class TextFile {
   private TextFile() {}
 

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.internal.Metrics;
 import org.vexor.runtime.internal.JobHealth;
@@ -35,7 +34,6 @@ import org.vexor.turbine.tvu.ChainProgress;
 
 /// Stores a running node's data shreds, received or recovered, and its finalized chain. Coding
 /// shreds are not stored.
-@API(status = API.Status.INTERNAL)
 public final class Ledger implements ComponentSource, AutoCloseable {
   /// The number of slots fetched again at the end of a ledger that has no finality record, since
   /// they may have holes.

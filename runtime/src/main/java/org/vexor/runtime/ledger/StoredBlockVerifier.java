@@ -2,7 +2,6 @@ package org.vexor.runtime.ledger;
 
 import java.util.List;
 import java.util.function.Predicate;
-import org.apiguardian.api.API;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.verify.ShredVerifier;
@@ -12,7 +11,6 @@ import org.vexor.turbine.verify.VerifyOutcome;
 /// Verifies the leader's signatures of a block that was stored before the node started. The leader
 /// schedule does not reach back as far as the ledger, so a block of an unknown leader passes unless
 /// its slot may hold unverified shreds. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class StoredBlockVerifier implements Predicate<List<byte[]>> {
   private final Ledger ledger;
   private final ShredVerifier verifier;

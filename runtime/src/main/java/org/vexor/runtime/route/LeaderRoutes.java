@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.PortLoops;
@@ -16,7 +15,6 @@ import org.vexor.tpu.send.LeaderPaths;
 
 /// QUIC connections to leaders over the paths of an [Egress], with the same identity on each. TLS
 /// is end to end: a proxy sees only QUIC packets.
-@API(status = API.Status.MAINTAINED)
 public final class LeaderRoutes implements AutoCloseable {
   private final LeaderPaths paths;
 

@@ -1,7 +1,6 @@
 package org.vexor.runtime.route;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.quic.QuicClient;
@@ -9,7 +8,6 @@ import org.vexor.quic.path.Route;
 import org.vexor.quic.path.RoutePolicy;
 
 /// The node's proxy, as used by the components that send through it. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public interface ProxyPath {
   /// The name in logs, such as `tunnel by proxy.example:4443`.
   String name();
@@ -35,7 +33,6 @@ public interface ProxyPath {
   }
 
   /// Like [#publicPorts(EngineOptions)], for the port of a role such as `tvu`.
-  @API(status = API.Status.INTERNAL)
   default Optional<PacketEngine> publicPorts(String role, EngineOptions options) {
     return publicPorts(options);
   }

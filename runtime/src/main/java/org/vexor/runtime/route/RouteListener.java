@@ -1,10 +1,8 @@
 package org.vexor.runtime.route;
 
-import org.apiguardian.api.API;
 import org.vexor.quic.path.RouteDecision;
 
 /// Receives routing decisions. Called from any thread; must not block.
-@API(status = API.Status.MAINTAINED)
 public interface RouteListener {
   /// Ignores all decisions.
   RouteListener NONE =

@@ -3,7 +3,6 @@ package org.vexor.runtime.route;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -16,7 +15,6 @@ import org.vexor.tpu.vote.VoteDatagrams;
 /// Sends votes over UDP. There is no response that would reveal a failed path, and duplicates are
 /// harmless, so with a proxy each vote takes both paths, or only the tunnel if the policy requires
 /// it. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class VotePorts implements VoteDatagrams, AutoCloseable {
   private final Egress egress;
   private final Optional<Sender> direct;

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
@@ -17,7 +16,6 @@ import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.LeaderContacts;
 
 /// Leader addresses from gossip, including the QUIC vote ports that RPC does not list. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class GossipContacts implements LeaderContacts {
   private final Supplier<List<KnownContact>> known;
   private final Predicate<Endpoint> mayContact;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.solana.Signature;
@@ -18,7 +17,6 @@ import org.vexor.turbine.block.TransactionVisitor;
 
 /// A node's gossip contacts and complete blocks, as a transaction sender needs them. Add it to the
 /// node as a service. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class NodeFeed implements Service, ClusterFeed {
   private volatile LeaderContacts contacts = _ -> Optional.empty();
   private volatile LongSupplier newestSlot = () -> -1;

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
@@ -19,7 +18,6 @@ import org.vexor.runtime.status.ComponentStatus.State;
 
 /// A status row for each packet backend. The one in use is ready, and each other one is off, with
 /// the reason.
-@API(status = API.Status.INTERNAL)
 public final class BackendRows implements ComponentSource {
   private static final List<Backend> BACKENDS =
       List.of(Backend.AF_XDP, Backend.IO_URING, Backend.UDP);

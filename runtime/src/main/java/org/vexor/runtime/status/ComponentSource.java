@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 ///
 /// It may be called from any thread, and must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface ComponentSource {
   List<ComponentStatus> status();
 }

@@ -3,7 +3,7 @@ package org.vexor.runtime.status;
 import org.apiguardian.api.API;
 
 /// An invalid configuration or input file. The message is meant for the operator.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class ConfigException extends Exception {
   private static final long serialVersionUID = 1;
 

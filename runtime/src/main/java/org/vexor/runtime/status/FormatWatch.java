@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryRefusal;
@@ -15,7 +14,6 @@ import org.vexor.turbine.block.PohResult;
 /// Counts and reports shreds and blocks in formats that this release does not know, which is the
 /// first sign of a protocol change. One thread passes blocks and one calls [#tick]; the status is
 /// thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class FormatWatch implements BlockListener, ComponentSource {
   private static final String ADVICE =
       "if this recurs, the cluster uses a newer format: upgrade Vexor";

@@ -7,7 +7,7 @@ import org.vexor.base.text.Printable;
 
 /// Receives a node's log messages. Implementations must be thread-safe and should not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface NodeLog {
   /// Logs one record.
   ///

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
@@ -20,7 +19,6 @@ import org.vexor.turbine.tvu.TvuReceiver;
 
 /// The TVU's status row. It is degraded while packets are lost, no valid shreds arrive, or the
 /// backend has fallen back.
-@API(status = API.Status.INTERNAL)
 public final class TvuRow implements ComponentSource {
   private final TvuReceiver receiver;
   private final Supplier<Map<DropReason, Long>> recentDrops;

@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Why a running node stopped by itself. A restart is the remedy if it [#isRestartable].
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class NodeFailure extends RuntimeException {
   private final boolean isRestartable;
 

@@ -12,7 +12,7 @@ import org.vexor.packet.PacketEngine;
 ///
 /// @param idle called after every duty cycle with its work count; may block for up to a second
 /// @param wakeup ends that wait, from any thread; the supervisor also unparks the thread
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Worker(Agent agent, IntConsumer idle, Runnable wakeup, Policy policy) {
   /// The longest that a worker should wait in `idle`.
   public static final long MAX_IDLE_NS = TimeUnit.SECONDS.toNanos(1);

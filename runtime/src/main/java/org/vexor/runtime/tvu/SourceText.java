@@ -1,11 +1,9 @@
 package org.vexor.runtime.tvu;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 import org.vexor.turbine.source.Standing;
 
 /// Formats the statistics of a shred source.
-@API(status = API.Status.INTERNAL)
 public final class SourceText {
   private static final double NS_PER_MS = 1e6;
 

@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.quic.admission.AdmissionControl;
 import org.vexor.quic.admission.AdmissionOutcome;
@@ -17,7 +16,6 @@ import org.vexor.votor.VotorNode;
 import org.vexor.votor.transport.VotorClose;
 
 /// The Votor status row: participation, vote latency and silent validators.
-@API(status = API.Status.INTERNAL)
 public final class VotorRow implements ComponentSource {
   private static final double NS_PER_MS = 1e6;
   private static final int MAX_NAMED_VALIDATORS = 3;

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -59,7 +58,6 @@ public final class Sources implements Service {
   }
 
   /// The local address that `source` binds.
-  @API(status = API.Status.INTERNAL)
   public static Endpoint bindAddress(SourceAddress.Udp source, Optional<String> defaultInterface) {
     return source.endpoint().isMulticast()
         ? MulticastMembership.bindAddress(

@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import supranational.blst.P1;
 
 /// Loads the native blst library, which its jar provides for Linux, macOS and Windows.
-@API(status = API.Status.MAINTAINED)
 public final class BlsLibrary {
   private static final String EXTRACTION_DIRECTORY = "/blst@";
 

@@ -7,7 +7,7 @@ import org.vexor.solana.Base58;
 import supranational.blst.P1_Affine;
 
 /// A validator's BLS public key, or an aggregate of such keys. Immutable.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class BlsPublicKey implements Comparable<BlsPublicKey> {
   /// The length of the compressed encoding.
   public static final int LENGTH = 48;

@@ -10,7 +10,7 @@ import supranational.blst.P2;
 import supranational.blst.SecretKey;
 
 /// A validator's BLS secret key, which signs its votes. Immutable, thread-safe and never printed.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class BlsSecretKey {
   /// The length of a secret key in bytes.
   public static final int LENGTH = 32;

@@ -11,7 +11,7 @@ import supranational.blst.P2_Affine;
 import supranational.blst.Pairing;
 
 /// A BLS signature, or an aggregate of signatures. Immutable.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class BlsSignature {
   /// The length of the compressed encoding, used in block footers.
   public static final int COMPRESSED_LENGTH = 96;

@@ -1,12 +1,10 @@
 package org.vexor.solana.bls;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import supranational.blst.P1;
 import supranational.blst.P1_Affine;
 
 /// Aggregates the public keys of validators that signed the same message. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class KeySum {
   private final P1 sum;
 

@@ -14,7 +14,7 @@ import org.vexor.solana.certificate.CertificateCheck.Verdict;
 /// unverified until [#check] succeeds.
 ///
 /// @param blockId present for the types that refer to a block
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Certificate(
     CertificateKind kind,
     long slot,

@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 /// The result of verifying a certificate.
 ///
 /// @param stake the signers' stake in lamports; 0 if the signer bitmap is invalid
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record CertificateCheck(Verdict verdict, long stake) {
   /// Whether the certificate is valid, or why not.
   public enum Verdict {

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
 /// @param stake the stake of the finalizing certificate, in lamports
 /// @param totalStake the stake of the whole validator set
 /// @param proof the fast-finalize certificate, or the finalize and notarize certificates
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Finality(
     BlockRef block, boolean isFast, long stake, long totalStake, List<Certificate> proof) {
   public Finality {

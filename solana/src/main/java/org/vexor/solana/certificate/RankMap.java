@@ -16,7 +16,7 @@ import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.bls.KeySum;
 
 /// An epoch's validator set in rank order, which certificate bitmaps index. Immutable.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class RankMap {
   private static final int MAX_VALIDATORS = 0xffff;
   private static final int MAX_ADMITTED = 2_000;

@@ -7,14 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.internal.JsonInput;
 
 /// Parses the response of RPC getVatActiveSetRankMap, with or without its envelopes.
-@API(status = API.Status.MAINTAINED)
 public final class RankMapJson {
 
   private static final Set<String> MEMBERS =

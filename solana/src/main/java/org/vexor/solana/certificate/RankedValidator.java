@@ -8,7 +8,7 @@ import org.vexor.solana.bls.BlsPublicKey;
 ///
 /// @param identity its node identity
 /// @param stake in lamports; positive
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record RankedValidator(Pubkey voteAccount, Pubkey identity, BlsPublicKey key, long stake) {
   /// @throws IllegalArgumentException if the stake is not positive
   public RankedValidator {

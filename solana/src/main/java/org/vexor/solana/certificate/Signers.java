@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /// The encoding is a u8 format and a u16 rank count, followed by the ranks in ascending order.
 /// Format 0 has one bit per rank. Format 1 has five base-3 digits per byte, least significant
 /// first: 0 for no vote, 1 for primary and 2 for fallback.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Signers {
   private static final int HEADER_BYTES = 3;
   private static final int BASE3_DIGITS_PER_BYTE = 5;

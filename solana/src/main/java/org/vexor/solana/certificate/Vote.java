@@ -8,7 +8,7 @@ import org.vexor.solana.codec.WireWriter;
 /// An unsigned Alpenglow vote. A validator signs its [#payload].
 ///
 /// @param blockId present for the types that refer to a block
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Vote(VoteKind kind, long slot, Optional<Hash> blockId) {
   private static final int SLOT_PAYLOAD = 1 + Long.BYTES + Short.BYTES;
 

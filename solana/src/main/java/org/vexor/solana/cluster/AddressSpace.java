@@ -2,10 +2,8 @@ package org.vexor.solana.cluster;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import org.apiguardian.api.API;
 
 /// The advertised addresses that a node may send to; Agave's `SocketAddrSpace`.
-@API(status = API.Status.MAINTAINED)
 public enum AddressSpace {
   /// A public cluster: no loopback, private (RFC 1918, 4193), shared (RFC 6598), link-local,
   /// multicast or reserved address.

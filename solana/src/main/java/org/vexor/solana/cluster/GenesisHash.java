@@ -2,12 +2,10 @@ package org.vexor.solana.cluster;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Computes the genesis hash that identifies a cluster: the SHA-256 of its serialized genesis
 /// configuration.
-@API(status = API.Status.MAINTAINED)
 public final class GenesisHash {
   private GenesisHash() {}
 

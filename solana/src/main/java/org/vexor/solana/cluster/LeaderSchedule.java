@@ -14,7 +14,7 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedIndex;
 
 /// The leader of each slot in a range, usually an epoch. Immutable.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class LeaderSchedule {
   private static final int NO_LEADER = 0;
 

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.internal.JsonInput;
@@ -26,7 +25,6 @@ import org.vexor.solana.internal.JsonInput;
 ///   absolute, "leader": "<pubkey>"}, ...]}`
 ///
 /// Slots that are not listed have no leader.
-@API(status = API.Status.MAINTAINED)
 public final class LeaderScheduleJson {
   private static final String ENTRIES = "leaderScheduleEntries";
 

@@ -1,11 +1,9 @@
 package org.vexor.solana.cluster;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Computes the shred version, which identifies a cluster in every shred and contact info (agave
 /// sdk shred-version).
-@API(status = API.Status.MAINTAINED)
 public final class ShredVersion {
   private ShredVersion() {}
 

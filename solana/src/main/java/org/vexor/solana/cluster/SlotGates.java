@@ -14,7 +14,7 @@ import org.vexor.solana.Epochs;
 /// The activation slots of the feature gates that shorten the slot duration. Immutable.
 ///
 /// @param activeSince each active feature's activation slot, by its slot duration in milliseconds
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record SlotGates(Map<Long, Long> activeSince) {
   /// The feature accounts, in the order that [#parse] expects (agave feature-set).
   public static final List<String> ACCOUNTS =

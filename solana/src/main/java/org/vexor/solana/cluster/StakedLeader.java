@@ -9,5 +9,5 @@ import org.vexor.solana.Pubkey;
 /// @param orderKey breaks ties between equal stakes: the vote account since SIMD-0180, previously
 ///   the identity
 /// @param lamports the stake, unsigned
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record StakedLeader(Pubkey identity, Pubkey orderKey, long lamports) {}

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.internal.JsonInput;
 
@@ -15,7 +14,6 @@ import org.vexor.solana.internal.JsonInput;
 /// - `solana validators --output json`, summed in the same way
 /// - `{"<identity>": lamports, ...}`
 /// - a text table such as CSV, with identity and lamports columns
-@API(status = API.Status.MAINTAINED)
 public final class StakesJson {
   private static final List<String> ACCOUNTS = List.of("current", "delinquent");
   private static final String VALIDATORS = "validators";

@@ -3,7 +3,7 @@ package org.vexor.solana.codec;
 import org.apiguardian.api.API;
 
 /// The reason why a [WireReader] or [WireWriter] failed.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum WireFailure {
   /// Nothing failed.
   NONE,

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
 /// Malformed input never throws. The reader records its first failure and returns zero from then
 /// on, so a parser can read straight through and check [#ok] once before using the values. It
 /// borrows the memory until the next [#wrap]. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class WireReader extends WireCursor {
   /// Creates an empty reader, for use with [#wrap].
   public WireReader() {}

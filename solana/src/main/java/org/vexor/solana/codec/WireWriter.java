@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
 /// A write past the end fails the writer with [WireFailure#PAST_END] and later writes do nothing,
 /// so the caller checks [#ok] once at the end. A value that cannot be encoded throws. Not
 /// thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class WireWriter extends WireCursor {
   /// Creates a writer without space, for use with [#wrap].
   public WireWriter() {}

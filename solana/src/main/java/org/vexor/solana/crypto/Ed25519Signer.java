@@ -9,7 +9,7 @@ import org.vexor.solana.Signature;
 
 /// A reusable signer for one keypair. Thread-safe: calls are serialized, so use one signer per
 /// thread to sign in parallel.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Ed25519Signer {
   private final java.security.Signature engine;
   private final Pubkey publicKey;

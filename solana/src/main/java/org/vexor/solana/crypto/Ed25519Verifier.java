@@ -18,7 +18,7 @@ import org.vexor.solana.Signature;
 /// Preparing a key allocates about 3 kB, plus native memory with Corretto. A node sees the same few
 /// thousand keys, so they are kept in an LRU cache. With a cached key, verification allocates only
 /// what the provider does, which is nothing with Corretto.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Ed25519Verifier implements SignatureVerifier {
   /// Enough for all staked nodes of mainnet.
   public static final int DEFAULT_CACHED_KEYS = 2048;

@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 /// Verifies signatures. [Ed25519Verifier] applies the cluster's rules. Implementations need not be
 /// thread-safe.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface SignatureVerifier {
   /// Verifies the 64-byte signature at `signatureOffset` against the message and the 32-byte key at
   /// `keyOffset`.

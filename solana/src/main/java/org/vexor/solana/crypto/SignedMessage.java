@@ -7,7 +7,7 @@ import org.vexor.solana.Signature;
 /// A message, signature and public key to verify, as ranges of one or more arrays. The arrays are
 /// not copied, and must not change while this is in use.
 @SuppressWarnings("ArrayRecordComponent") // only passed to a verifier, never compared
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record SignedMessage(
     byte[] message,
     int messageOffset,

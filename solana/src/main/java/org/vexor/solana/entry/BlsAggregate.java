@@ -7,7 +7,7 @@ import org.vexor.solana.transaction.Octets;
 ///
 /// @param signature a G2 point: 96 bytes compressed, or 192 uncompressed in a genesis certificate
 /// @param bitmap the signers by rank; see [org.vexor.solana.certificate.Signers]
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record BlsAggregate(Octets signature, Octets bitmap) {
   /// Bytes of a compressed signature.
   public static final int COMPRESSED_BYTES = 96;

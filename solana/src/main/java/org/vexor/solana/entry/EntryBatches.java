@@ -2,14 +2,12 @@ package org.vexor.solana.entry;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.transaction.Transaction;
 
 /// Converts between serialized batches and lists of [Entry], for block producers and tests.
 /// High-volume readers should use [EntryBatchReader].
-@API(status = API.Status.MAINTAINED)
 public final class EntryBatches {
   private EntryBatches() {}
 

@@ -1,13 +1,11 @@
 package org.vexor.solana.entry;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.Transaction;
 
 /// Produces consecutive proof-of-history entries, as a leader does. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class EntryChain {
   private final Poh poh;
   private final SignatureMixin mixin = new SignatureMixin();

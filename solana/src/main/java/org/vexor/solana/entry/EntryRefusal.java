@@ -3,7 +3,7 @@ package org.vexor.solana.entry;
 import org.apiguardian.api.API;
 
 /// The reason why an entry batch is invalid.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum EntryRefusal {
   /// Valid.
   NONE,

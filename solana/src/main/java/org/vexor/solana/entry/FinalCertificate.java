@@ -11,7 +11,7 @@ import org.vexor.solana.Hash;
 /// @param finalized the fast-finalize aggregate or, if `notarized` is present, the finalize
 ///   aggregate
 /// @param notarized the notarize aggregate, if finalization took two rounds
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record FinalCertificate(
     long slot, Hash blockId, BlsAggregate finalized, Optional<BlsAggregate> notarized) {
   /// Returns whether the block was finalized in one round.

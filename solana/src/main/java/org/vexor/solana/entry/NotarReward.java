@@ -8,5 +8,5 @@ import org.vexor.solana.Hash;
 /// @param slot eight slots before the containing block
 /// @param blockId the block voted for
 /// @param votes the aggregated votes
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record NotarReward(long slot, Hash blockId, BlsAggregate votes) {}

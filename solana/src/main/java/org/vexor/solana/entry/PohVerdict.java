@@ -1,9 +1,7 @@
 package org.vexor.solana.entry;
 
-import org.apiguardian.api.API;
 
 /// The result of verifying an entry's hash.
-@API(status = API.Status.MAINTAINED)
 public enum PohVerdict {
   /// The hash follows from the previous entry.
   VALID,

@@ -1,13 +1,11 @@
 package org.vexor.solana.entry;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Verifies proof of history entry by entry.
 ///
 /// It always continues from the hash that an entry claims, so one invalid entry does not affect the
 /// later verdicts. Does not allocate. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class PohVerifier {
   private final Poh poh = new Poh(Hash.ZERO);
   private final long maximumHashes;
@@ -44,7 +42,6 @@ public final class PohVerifier {
 
   /// Verifies an entry whose hash is at `hashOffset`, and whose [SignatureMixin] is at
   /// `mixinOffset`.
-  @API(status = API.Status.INTERNAL)
   public PohVerdict verify(
       long numHashes,
       byte[] bytes,

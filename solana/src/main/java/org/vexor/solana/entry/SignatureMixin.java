@@ -1,6 +1,5 @@
 package org.vexor.solana.entry;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.internal.SignatureTrees;
 
@@ -10,7 +9,6 @@ import org.vexor.solana.entry.internal.SignatureTrees;
 /// A leaf is `sha256(0 ‖ signature)` and a node is `sha256(1 ‖ left ‖ right)`. An odd node is
 /// paired with itself, and an empty tree is 32 zero bytes. The buffer grows to the largest entry
 /// seen. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class SignatureMixin {
   private final SignatureTrees trees = new SignatureTrees(1);
 

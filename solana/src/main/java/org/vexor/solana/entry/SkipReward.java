@@ -6,5 +6,5 @@ import org.apiguardian.api.API;
 ///
 /// @param slot eight slots before the containing block
 /// @param votes the aggregated votes
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record SkipReward(long slot, BlsAggregate votes) {}

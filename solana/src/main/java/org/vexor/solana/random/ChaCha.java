@@ -4,12 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import org.apiguardian.api.API;
 
 /// A random number generator that matches Rust's `rand_chacha`: the ChaCha key stream with the seed
 /// as key, a zero nonce and a 64-bit block counter from 0. Reseeding does not allocate. Not
 /// thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class ChaCha {
   /// The seed length in bytes.
   public static final int SEED_LENGTH = 32;

@@ -1,10 +1,8 @@
 package org.vexor.solana.random;
 
-import org.apiguardian.api.API;
 
 /// Samples indexes with replacement, in proportion to their weights, like rand 0.8's integer
 /// `WeightedIndex`. Immutable.
-@API(status = API.Status.MAINTAINED)
 public final class WeightedIndex {
   private final long[] sums; // sums[i] = weights[0] + ... + weights[i], unsigned
   private final long total;

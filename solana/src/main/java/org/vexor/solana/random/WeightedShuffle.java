@@ -2,7 +2,6 @@ package org.vexor.solana.random;
 
 import java.util.Arrays;
 import java.util.Objects;
-import org.apiguardian.api.API;
 
 /// A weighted random permutation of indexes that matches agave gossip/src/weighted_shuffle.rs.
 ///
@@ -16,7 +15,6 @@ import org.apiguardian.api.API;
 /// ```
 ///
 /// Only [#weights] allocates, when it must grow. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class WeightedShuffle {
   /// Returned by [#next] when no index is left.
   public static final int EXHAUSTED = -1;

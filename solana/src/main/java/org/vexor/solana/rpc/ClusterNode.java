@@ -11,7 +11,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.AddressSpace;
 
 /// A node from `getClusterNodes`. An address that is absent or malformed is empty.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record ClusterNode(
     Pubkey identity,
     Optional<InetSocketAddress> gossip,

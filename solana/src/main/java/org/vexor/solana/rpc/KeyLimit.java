@@ -2,11 +2,9 @@ package org.vexor.solana.rpc;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// The number of accounts or signatures to put in one request. Some providers allow far fewer than
 /// Agave, and each refuses more in its own way. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class KeyLimit {
   /// A refusal may have had another cause, so it is forgotten after this long.
   private static final long REFUSAL_NS = TimeUnit.MINUTES.toNanos(1);

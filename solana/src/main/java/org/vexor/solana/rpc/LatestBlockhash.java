@@ -7,5 +7,5 @@ import org.vexor.solana.Hash;
 ///
 /// @param lastValidBlockHeight the last block height at which a transaction with it can land
 /// @param slot the response's context slot
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record LatestBlockhash(Hash blockhash, long lastValidBlockHeight, long slot) {}

@@ -12,7 +12,7 @@ import org.vexor.solana.Hash;
 
 /// Creates clients that share one rate limit and one `Retry-After` pause per URL, because a server
 /// counts all requests from an IP address together. Each client is closed on its own. Thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class RpcClients {
   /// What the clients share about one URL.
   ///

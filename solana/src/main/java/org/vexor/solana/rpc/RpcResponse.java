@@ -5,7 +5,7 @@ import java.io.InputStream;
 import org.apiguardian.api.API;
 
 /// The response to a call that a proxy forwards; see [RpcClient#forward].
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public sealed interface RpcResponse {
   /// A short, successful response.
   ///

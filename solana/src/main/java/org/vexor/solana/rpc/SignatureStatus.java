@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /// @param error the transaction's error as JSON; empty if it succeeded
 /// @param commitment `processed`, `confirmed` or `finalized`
 /// @param confirmations the number of blocks on top of it; 0 once it is finalized
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record SignatureStatus(
     long slot, Optional<String> error, String commitment, long confirmations) {
   static Optional<SignatureStatus> parse(JsonNode node) {

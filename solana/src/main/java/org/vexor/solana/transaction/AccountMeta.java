@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// An account of an instruction, with its signer and writable flags.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record AccountMeta(Pubkey pubkey, boolean signer, boolean writable) {
   /// Returns a writable signer account.
   public static AccountMeta writableSigner(Pubkey pubkey) {

@@ -7,5 +7,5 @@ import org.vexor.solana.Pubkey;
 ///
 /// @param writableIndexes table indexes of one byte each
 /// @param readonlyIndexes table indexes of one byte each
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record AddressLookup(Pubkey table, Octets writableIndexes, Octets readonlyIndexes) {}

@@ -9,7 +9,7 @@ import org.vexor.solana.Pubkey;
 /// The content of an address lookup table, for building version 0 messages.
 ///
 /// @param addresses at most 256, since an index is one byte
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record AddressTable(Pubkey key, List<Pubkey> addresses) {
   private static final int ADDRESSES_OFFSET = 56;
 

@@ -7,5 +7,5 @@ import org.apiguardian.api.API;
 ///
 /// @param programIndex 0..255
 /// @param accountIndexes one byte each
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record CompiledInstruction(int programIndex, Octets accountIndexes, Octets data) {}

@@ -1,6 +1,5 @@
 package org.vexor.solana.transaction;
 
-import org.apiguardian.api.API;
 
 /// Iterates over the instructions of a parsed [TransactionView], without allocating.
 ///
@@ -9,7 +8,6 @@ import org.apiguardian.api.API;
 /// ```
 ///
 /// Offsets index the view's array. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class InstructionCursor {
   private TransactionView view = new TransactionView();
   private int remaining;

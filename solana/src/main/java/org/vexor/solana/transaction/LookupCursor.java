@@ -1,10 +1,8 @@
 package org.vexor.solana.transaction;
 
-import org.apiguardian.api.API;
 
 /// Iterates over the address table lookups of a parsed [TransactionView], without allocating.
 /// Offsets index the view's array. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class LookupCursor {
   private byte[] bytes = new byte[0];
   private int remaining;

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 import org.apiguardian.api.API;
 
 /// An immutable byte string, such as instruction data or account indexes.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class Octets {
   /// The empty byte string.
   public static final Octets EMPTY = new Octets(new byte[0]);

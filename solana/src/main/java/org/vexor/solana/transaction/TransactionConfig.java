@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
 ///
 /// @param mask which words are present
 /// @param words one per set bit
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record TransactionConfig(int mask, List<Integer> words) {
   /// The empty configuration.
   public static final TransactionConfig NONE = new TransactionConfig(0, List.of());

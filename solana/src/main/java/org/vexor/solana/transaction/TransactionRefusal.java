@@ -3,7 +3,7 @@ package org.vexor.solana.transaction;
 import org.apiguardian.api.API;
 
 /// The reason why a transaction failed [TransactionView#parse] or [TransactionView#sanitize].
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum TransactionRefusal {
   /// Success.
   NONE,

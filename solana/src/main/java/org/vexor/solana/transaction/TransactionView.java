@@ -16,7 +16,7 @@ import org.vexor.solana.crypto.Ed25519Verifier;
 /// [TransactionRefusal#NONE], until the next parse or until the array is modified. Supports legacy,
 /// version 0 and version 1 (SIMD-0385, signatures last) transactions. It takes a `byte[]` rather
 /// than a segment because the JDK's digest and signature APIs do. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class TransactionView {
   /// The [#version] of a transaction without a version byte.
   public static final int LEGACY = -1;

@@ -1,10 +1,8 @@
 package org.vexor.solana.transaction;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// Addresses of programs that are part of every cluster.
-@API(status = API.Status.MAINTAINED)
 public final class WellKnownPrograms {
   /// The System Program, which creates accounts and transfers lamports.
   public static final Pubkey SYSTEM = Pubkey.ZERO;

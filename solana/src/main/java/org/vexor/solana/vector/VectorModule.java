@@ -1,9 +1,7 @@
 package org.vexor.solana.vector;
 
-import org.apiguardian.api.API;
 
 /// Detects and loads the incubating Vector API module.
-@API(status = API.Status.INTERNAL)
 public final class VectorModule {
   private static final String NAME = "jdk.incubator.vector";
   private static final boolean IS_USABLE = load();

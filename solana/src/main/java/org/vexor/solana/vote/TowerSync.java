@@ -2,7 +2,6 @@ package org.vexor.solana.vote;
 
 import java.util.List;
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// A validator's complete tower, as carried by a TowerSync vote.
@@ -12,7 +11,6 @@ import org.vexor.solana.Hash;
 /// @param bankHash the bank hash of the last slot voted for
 /// @param timestampSeconds the validator's Unix time
 /// @param blockId the block ID of the last slot voted for
-@API(status = API.Status.MAINTAINED)
 public record TowerSync(
     OptionalLong root,
     List<Lockout> lockouts,

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.codec.WireFailure;
 import org.vexor.solana.codec.WireReader;
@@ -15,7 +14,6 @@ import org.vexor.solana.codec.WireWriter;
 /// Layout: u32 tag (14 TowerSync, 15 TowerSyncSwitch), u64 root, ShortVec of (varint offset from
 /// the previous slot, u8 confirmation count), bank hash, optional i64 timestamp, block ID and, for
 /// TowerSyncSwitch, the switch proof hash.
-@API(status = API.Status.MAINTAINED)
 public sealed interface VoteInstruction {
   /// A vote.
   record Vote(TowerSync tower, Optional<Hash> switchProof) implements VoteInstruction {}

@@ -1,10 +1,8 @@
 package org.vexor.solana.vote;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The result of parsing a transaction as a vote.
-@API(status = API.Status.MAINTAINED)
 public sealed interface VoteReading {
   /// A vote for `voteAccount`. Its signatures have not been verified.
   record Vote(Pubkey voteAccount, Pubkey authorizedVoter, VoteInstruction.Vote vote)

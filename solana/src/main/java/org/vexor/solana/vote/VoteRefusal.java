@@ -1,9 +1,7 @@
 package org.vexor.solana.vote;
 
-import org.apiguardian.api.API;
 
 /// The reason why a vote program instruction could not be parsed as a vote.
-@API(status = API.Status.MAINTAINED)
 public enum VoteRefusal {
   /// An instruction other than TowerSync and TowerSyncSwitch.
   OTHER_INSTRUCTION,

@@ -2,7 +2,6 @@ package org.vexor.solana.vote;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireReader;
@@ -16,7 +15,6 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Builds and parses vote transactions. The TPU and gossip carry the same encoding.
-@API(status = API.Status.MAINTAINED)
 public final class VoteTransactions {
   private VoteTransactions() {}
 

@@ -12,7 +12,7 @@ import org.vexor.tpu.send.TpuTarget;
 /// @param sentNs when the transaction was written to a QUIC stream, if it was
 /// @param acknowledgedNs when the leader acknowledged it, if it did
 /// @param lost the reason why the attempt failed, if it did
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Attempt(
     TpuTarget target,
     long slot,

@@ -1,7 +1,6 @@
 package org.vexor.tpu.history;
 
 import java.util.Map;
-import org.apiguardian.api.API;
 
 /// The counters of a [TransactionHistory].
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// @param kept the number of transactions in the history
 /// @param forgotten the number of transactions evicted from the history
 /// @param forgottenOpen the number of transactions evicted while still pending
-@API(status = API.Status.MAINTAINED)
 public record HistoryCounts(
     Map<HistoryListener.Step, Long> steps,
     long open,

@@ -1,12 +1,10 @@
 package org.vexor.tpu.history;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 
 /// Receives each event in the history of a transaction, on the thread that caused the event. It is
 /// called concurrently for different transactions, and must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface HistoryListener {
   /// Ignores all events.
   HistoryListener NONE = (signature, step, detail) -> {};

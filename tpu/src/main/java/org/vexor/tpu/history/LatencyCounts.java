@@ -5,14 +5,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
-import org.apiguardian.api.API;
 
 /// A cumulative latency histogram, in the form that Prometheus uses.
 ///
 /// @param upTo for each bound in [#BOUNDS_NS], the number of samples that do not exceed it
 /// @param count the number of samples
 /// @param sumNs the sum of all samples in nanoseconds, accurate to 1 %
-@API(status = API.Status.MAINTAINED)
 public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
   /// The upper bounds of the buckets. They range from 5 ms, the latency to a nearby leader, to 30
   /// s, about half the lifetime of a blockhash.

@@ -1,6 +1,5 @@
 package org.vexor.tpu.history;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// Delivery statistics of one leader.
@@ -17,7 +16,6 @@ import org.vexor.solana.Pubkey;
 /// @param landP99Ns the 99th percentile of that time
 /// @param acknowledgeTimes the histogram of times to acknowledgement
 /// @param landTimes the histogram of times to inclusion
-@API(status = API.Status.MAINTAINED)
 public record LeaderStatistics(
     Pubkey leader,
     long sent,

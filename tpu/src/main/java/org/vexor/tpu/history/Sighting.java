@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /// @param atNs when the inclusion became known, in monotonic nanoseconds
 /// @param error the execution error as JSON. Only an RPC node reports errors, so an empty value
 ///   means success only once an RPC node has reported a commitment level for the transaction.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Sighting(long slot, Via via, long atNs, Optional<String> error) {
   /// The source of a sighting.
   public enum Via {

@@ -2,14 +2,12 @@ package org.vexor.tpu.landing;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.leader.LeaderContacts;
 
 /// Supplies a transaction sender with leader addresses, slots and blocks from a source other than
 /// RPC, such as gossip and turbine. Thread-safe, except for [#start] and [#close].
-@API(status = API.Status.MAINTAINED)
 public interface ClusterFeed extends AutoCloseable {
   /// Starts receiving from the cluster.
   ///

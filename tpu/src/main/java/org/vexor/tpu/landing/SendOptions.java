@@ -15,7 +15,7 @@ import org.vexor.tpu.leader.LeaderFilter;
 /// @param limitsNonceRetries whether a durable-nonce transaction is resent for only 150 blocks, as
 ///   an RPC node would do. Otherwise it is resent until its nonce is used, for up to seven days.
 /// @param leaderFilter selects the leaders that may receive transactions
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record SendOptions(
     FanOut fanOut,
     boolean strictKeys,

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import org.apiguardian.api.API;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.LeaderPaths;
@@ -20,7 +19,6 @@ import org.vexor.tpu.vote.VoteStreams;
 
 /// Sends votes to the leaders' QUIC vote ports, which accept only staked clients. A vote is not
 /// retried, since the next one replaces it. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class VoteQuic implements VoteStreams, AutoCloseable {
   private final QuicSender sender;
 

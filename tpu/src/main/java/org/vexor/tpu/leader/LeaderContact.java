@@ -2,7 +2,6 @@ package org.vexor.tpu.leader;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The addresses at which a leader accepts transactions and votes.
@@ -11,7 +10,6 @@ import org.vexor.solana.Pubkey;
 /// @param tpu the address for transactions over QUIC
 /// @param vote the address for votes over UDP
 /// @param voteQuic the address for votes over QUIC
-@API(status = API.Status.MAINTAINED)
 public record LeaderContact(
     Pubkey identity,
     Optional<InetSocketAddress> tpu,

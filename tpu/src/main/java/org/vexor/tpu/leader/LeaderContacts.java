@@ -2,12 +2,10 @@ package org.vexor.tpu.leader;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// A source of leader addresses, such as gossip or `getClusterNodes`. Thread-safe; must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface LeaderContacts {
   /// Returns the addresses of a node, or empty if it is unknown. It is called each time leaders are
   /// selected, so an address change takes effect at once.

@@ -6,7 +6,7 @@ import org.vexor.solana.Pubkey;
 /// Decides which leaders may receive transactions. It is called on event loops before each write,
 /// so it must be thread-safe and must not block or throw. Its result may change over time.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface LeaderFilter {
   /// Allows every leader.
   LeaderFilter ALL = _ -> true;

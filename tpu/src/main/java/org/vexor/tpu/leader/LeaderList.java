@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Shutdown;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
@@ -28,7 +27,6 @@ import org.vexor.solana.Pubkey;
 /// care. A change applies once two reads agree, so that a file is not applied in the middle of a
 /// write. If the file becomes missing or invalid, the last valid list stays in effect, and
 /// [#problem] gives the reason. A pipe is read only once.
-@API(status = API.Status.MAINTAINED)
 public final class LeaderList implements LeaderFilter, AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 

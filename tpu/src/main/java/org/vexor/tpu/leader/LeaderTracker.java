@@ -11,13 +11,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongFunction;
-import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 
 /// Selects the leaders to send to, from the current slot, the leader schedule and the known leader
 /// addresses. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class LeaderTracker {
   /// The maximum number of leader windows (a leader's consecutive slots) that are searched for
   /// reachable leaders.

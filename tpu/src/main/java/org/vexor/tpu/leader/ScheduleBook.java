@@ -4,13 +4,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 
 /// The leader schedules of a few consecutive epochs. Thread-safe; reads are lock-free.
-@API(status = API.Status.MAINTAINED)
 public final class ScheduleBook {
   /// The maximum number of schedules kept: enough for the previous, the current and the next epoch.
   private static final int MAX_SCHEDULES = 3;

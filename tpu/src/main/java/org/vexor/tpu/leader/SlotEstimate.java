@@ -1,6 +1,5 @@
 package org.vexor.tpu.leader;
 
-import org.apiguardian.api.API;
 
 /// An estimate of the current slot.
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// @param basis the source of the estimate
 /// @param ageNs the time since the source last reported a new slot; for [Basis#COASTING], since any
 ///   source did
-@API(status = API.Status.MAINTAINED)
 public record SlotEstimate(long slot, long earliest, long latest, Basis basis, long ageNs) {
   /// The source of an estimate.
   public enum Basis {

@@ -1,11 +1,9 @@
 package org.vexor.tpu.leader;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// A problem, such as missing information or a failing RPC node, that affects a [LeaderPlan].
 /// `toString` describes it for the log.
-@API(status = API.Status.MAINTAINED)
 public sealed interface Trouble {
   /// No source has reported a slot yet.
   record NoSlot() implements Trouble {

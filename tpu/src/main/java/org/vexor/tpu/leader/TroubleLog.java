@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 
 /// Logs each [Trouble] once when it begins and once when it is resolved. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class TroubleLog {
   /// Extracts the URL from an RPC error message of the form "METHOD of URL: REASON", so that the
   /// problems of each RPC node are tracked separately.

@@ -1,9 +1,7 @@
 package org.vexor.tpu.send;
 
-import org.apiguardian.api.API;
 
 /// Why a sender stopped sending a transaction. Each accepted transaction ends exactly once.
-@API(status = API.Status.MAINTAINED)
 public enum Ending {
   /// The transaction was reported as included in a block, with [TransactionSender#landed].
   LANDED,

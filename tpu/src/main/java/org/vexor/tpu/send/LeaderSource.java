@@ -1,12 +1,10 @@
 package org.vexor.tpu.send;
 
 import java.util.List;
-import org.apiguardian.api.API;
 
 /// Supplies the current and upcoming leaders. A sender queries it for each submission and each
 /// retry, so it must be thread-safe and fast.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface LeaderSource {
   /// Supplies no leaders. Each request must then name its targets, and its retries go to those
   /// targets.

@@ -1,9 +1,7 @@
 package org.vexor.tpu.send;
 
-import org.apiguardian.api.API;
 
 /// Why a delivery attempt failed. The transaction may still reach other targets, or be retried.
-@API(status = API.Status.MAINTAINED)
 public enum LossReason {
   /// The target's queue was full.
   QUEUE_FULL,

@@ -1,11 +1,9 @@
 package org.vexor.tpu.send;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 
 /// Receives the delivery events of accepted transactions, on event loops and on submitting threads.
 /// It is called concurrently for different transactions, and must not block.
-@API(status = API.Status.MAINTAINED)
 public interface SendListener {
   /// Ignores all events.
   SendListener NONE = new SendListener() {};

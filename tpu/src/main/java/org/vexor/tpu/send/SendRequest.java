@@ -1,7 +1,6 @@
 package org.vexor.tpu.send;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionRefusal;
@@ -16,7 +15,6 @@ import org.vexor.solana.transaction.TransactionView;
 /// @param targets the leaders for the first send; empty to use the sender's [LeaderSource]
 /// @param retries the maximum number of automatic retries, or [#ANY]
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
-@API(status = API.Status.MAINTAINED)
 public record SendRequest(
     Signature signature,
     byte[] transaction,

@@ -3,13 +3,11 @@ package org.vexor.tpu.send;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import org.apiguardian.api.API;
 
 /// The counters of a transaction sender. Thread-safe.
 ///
 /// Each accepted transaction is either pending or counted under one [Ending]. Each queued attempt
 /// (one transaction to one leader) is in progress, acknowledged, or counted under one [LossReason].
-@API(status = API.Status.MAINTAINED)
 public final class SenderCounters {
   private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
   private final Map<Ending, LongAdder> endings = new EnumMap<>(Ending.class);

@@ -1,9 +1,7 @@
 package org.vexor.tpu.send;
 
-import org.apiguardian.api.API;
 
 /// The immediate result of a submission.
-@API(status = API.Status.MAINTAINED)
 public enum Submission {
   /// The transaction was accepted. The listener will receive its [Ending].
   ACCEPTED,

@@ -8,7 +8,7 @@ import org.vexor.solana.Pubkey;
 ///
 /// @param identity the leader's public key
 /// @param address its resolved `tpu_quic` address from gossip, or `tpu_vote_quic` for votes
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record TpuTarget(Pubkey identity, InetSocketAddress address) {
   public TpuTarget {
     if (address.isUnresolved()) {

@@ -3,10 +3,8 @@ package org.vexor.tpu.server;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import org.apiguardian.api.API;
 
 /// The event counters of a TPU server. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class ServerCounters {
   private final Map<ServerEvent, LongAdder> counts = new EnumMap<>(ServerEvent.class);
   private final LongAdder bytes = new LongAdder();

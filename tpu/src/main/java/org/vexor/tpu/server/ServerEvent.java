@@ -1,9 +1,7 @@
 package org.vexor.tpu.server;
 
-import org.apiguardian.api.API;
 
 /// An event that a TPU server counts.
-@API(status = API.Status.MAINTAINED)
 public enum ServerEvent {
   /// A staked connection was admitted.
   STAKED,

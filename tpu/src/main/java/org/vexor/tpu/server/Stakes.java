@@ -1,11 +1,9 @@
 package org.vexor.tpu.server;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// The stake distribution. A [TpuServer] queries it on its event loops for each new connection, so
 /// it must not block.
-@API(status = API.Status.MAINTAINED)
 public interface Stakes {
   /// The distribution in which no identity has stake.
   Stakes NONE =

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 import org.vexor.quic.Application;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.PortLoops;
@@ -19,7 +18,6 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
 /// A TPU server: receives transactions over QUIC, with Agave's stake-weighted QoS. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class TpuServer implements AutoCloseable {
   /// The interval of checks for timed-out streams.
   private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(1);

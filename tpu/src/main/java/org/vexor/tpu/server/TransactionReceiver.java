@@ -1,12 +1,10 @@
 package org.vexor.tpu.server;
 
 import java.nio.ByteBuffer;
-import org.apiguardian.api.API;
 
 /// Receives the transactions of a TPU server. It is called on the server's event loops,
 /// concurrently if there are several, and must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface TransactionReceiver {
   /// Called with the contents of one stream, which are not parsed or verified.
   ///

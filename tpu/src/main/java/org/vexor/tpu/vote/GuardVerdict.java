@@ -1,9 +1,7 @@
 package org.vexor.tpu.vote;
 
-import org.apiguardian.api.API;
 
 /// The result of the double-vote check.
-@API(status = API.Status.MAINTAINED)
 public enum GuardVerdict {
   /// The vote was recorded and may be sent.
   ADMITTED,

@@ -1,7 +1,6 @@
 package org.vexor.tpu.vote;
 
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.vote.TowerSync;
 
@@ -10,7 +9,6 @@ import org.vexor.solana.vote.TowerSync;
 /// @param slot the slot voted for, which is the last slot of the vote's tower
 /// @param root the root slot of the tower, if it has one
 /// @param bankHash the bank hash of `slot`
-@API(status = API.Status.MAINTAINED)
 public record LastVote(long slot, OptionalLong root, Hash bankHash) {
   /// Extracts the slot, root and bank hash from a tower, which must have at least one slot.
   static LastVote of(TowerSync tower) {

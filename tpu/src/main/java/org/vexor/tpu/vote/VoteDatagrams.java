@@ -1,11 +1,9 @@
 package org.vexor.tpu.vote;
 
 import java.net.InetSocketAddress;
-import org.apiguardian.api.API;
 
 /// Sends votes over UDP. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface VoteDatagrams {
   /// Sends one datagram.
   ///

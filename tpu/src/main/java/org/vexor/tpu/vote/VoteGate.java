@@ -3,12 +3,10 @@ package org.vexor.tpu.vote;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apiguardian.api.API;
 import org.vexor.solana.vote.TowerSync;
 
 /// Double-vote protection: admits a vote only if its slot is higher than that of the last admitted
 /// vote, and its root is not lower. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public interface VoteGate {
   /// Checks a vote, and records it if it is admitted.
   ///

@@ -1,10 +1,8 @@
 package org.vexor.tpu.vote;
 
-import org.apiguardian.api.API;
 
 /// Publishes votes in gossip. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface VoteGossip {
   /// Publishes a vote transaction as a gossip (CRDS) vote value.
   ///

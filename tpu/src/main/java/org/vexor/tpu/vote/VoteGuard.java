@@ -6,7 +6,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.LockedFile;
 import org.vexor.solana.Pubkey;
@@ -18,7 +17,6 @@ import org.vexor.solana.vote.TowerSync;
 /// The file has two checksummed records ("cells"). They are written alternately and synced before
 /// [#admit] returns, so a torn write leaves the previous vote intact. The file is locked against
 /// other processes. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class VoteGuard implements VoteGate, AutoCloseable {
   private final Path file;
   private final LockedFile lock;

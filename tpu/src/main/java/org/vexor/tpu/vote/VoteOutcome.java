@@ -2,12 +2,10 @@ package org.vexor.tpu.vote;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.leader.Trouble;
 
 /// The result of [VoteSender#send].
-@API(status = API.Status.MAINTAINED)
 public sealed interface VoteOutcome {
   /// The vote was recorded and sent.
   ///

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -19,7 +18,6 @@ import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.vote.VoteDelivery.Way;
 
 /// Signs Tower BFT votes and sends them over the configured transports. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class VoteSender {
   private final Voter voter;
   private final VoteGate guard;

@@ -1,13 +1,11 @@
 package org.vexor.tpu.vote;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
 /// Sends votes over QUIC. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface VoteStreams {
   /// Sends one stream to each target.
   ///

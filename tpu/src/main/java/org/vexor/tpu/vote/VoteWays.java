@@ -1,7 +1,6 @@
 package org.vexor.tpu.vote;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.tpu.leader.PlannedLeader;
 
 /// The transports over which votes are sent.
@@ -11,7 +10,6 @@ import org.vexor.tpu.leader.PlannedLeader;
 /// @param streams sends over QUIC to the upcoming leaders, which accept QUIC votes only from staked
 ///   clients
 /// @param gossip publishes to the whole cluster
-@API(status = API.Status.MAINTAINED)
 public record VoteWays(
     Optional<VoteDatagrams> datagrams, Optional<VoteStreams> streams, Optional<VoteGossip> gossip) {
   /// Validates the transports.

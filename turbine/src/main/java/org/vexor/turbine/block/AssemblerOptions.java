@@ -1,6 +1,5 @@
 package org.vexor.turbine.block;
 
-import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.turbine.fec.FecSets.CodeRebuild;
 import org.vexor.turbine.fec.FecSets.Geometry;
@@ -17,7 +16,6 @@ import org.vexor.turbine.fec.FecSets.Geometry;
 ///   shreds that arrive later are still counted, which suits capture files. If false, a slot is
 ///   finished as soon as it has all data shreds
 /// @param checks what to verify and compute for each block
-@API(status = API.Status.MAINTAINED)
 public record AssemblerOptions(
     Geometry geometry,
     CodeRebuild codeRebuild,

@@ -12,6 +12,6 @@ import org.vexor.solana.entry.EntryRefusal;
 /// @param transactions the number of transactions
 /// @param refusal the parse error found at offset `consumed`, or [EntryRefusal#NONE] if the batch
 ///   is well-formed
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record BatchSummary(
     int lastIndex, int bytes, int consumed, int entries, int transactions, EntryRefusal refusal) {}

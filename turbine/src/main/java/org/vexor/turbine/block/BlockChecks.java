@@ -1,7 +1,6 @@
 package org.vexor.turbine.block;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.transaction.SignatureCheck;
 
@@ -15,7 +14,6 @@ import org.vexor.solana.transaction.SignatureCheck;
 /// @param visitor if present, receives each transaction
 /// @param verifier if present, verifies all transaction signatures of an entry batch together, and
 ///   `signatures` is ignored
-@API(status = API.Status.MAINTAINED)
 public record BlockChecks(
     boolean digests,
     long maxPohHashes,

@@ -32,7 +32,7 @@ import org.vexor.solana.certificate.BlockRef;
 ///            └ the finalized block here or in a later slot is
 ///              missing after a timeout, or at the backfill limit ──▶ gap
 /// ```
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface BlockListener {
   /// Called when all data shreds of a block are present.
   void finished(BlockSummary block);

@@ -9,7 +9,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -24,7 +23,6 @@ import org.vexor.turbine.fec.FecSet;
 ///
 /// No event is dropped. If the queue is full, or the assembler needs the memory, replaces a block
 /// or shuts down, its thread decodes the queued blocks itself.
-@API(status = API.Status.INTERNAL)
 public final class DecodeQueue implements BlockListener {
   /// Queued blocks pin their buffers, whose growth lengthens GC pauses.
   static final int CAPACITY = 8;

@@ -6,11 +6,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import org.apiguardian.api.API;
 
 /// Concatenates the payloads of data shreds, in index order, into entry batches. Its buffer grows
 /// to the largest batch and is reused. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class Deshredder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);

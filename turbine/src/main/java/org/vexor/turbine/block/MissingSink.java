@@ -1,11 +1,9 @@
 package org.vexor.turbine.block;
 
-import org.apiguardian.api.API;
 
 /// Receives reports of data shreds that should have arrived by now, so that they can be requested
 /// from other nodes.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface MissingSink {
   /// Reports a missing data shred.
   ///

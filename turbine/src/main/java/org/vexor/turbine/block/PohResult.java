@@ -3,7 +3,7 @@ package org.vexor.turbine.block;
 import org.apiguardian.api.API;
 
 /// The result of verifying a block's proof-of-history (PoH) hash chain.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum PohResult {
   /// The hash of every entry follows from the preceding entry, and that of the first entry from the
   /// parent block's last entry.

@@ -14,7 +14,7 @@ import org.vexor.solana.Hash;
 /// @param resigned whether the set's shreds end with a retransmitter signature
 /// @param discarded whether the set was discarded because the recovered shreds were invalid or did
 ///   not match the Merkle root
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record SetSummary(
     int fecSetIndex,
     Hash merkleRoot,

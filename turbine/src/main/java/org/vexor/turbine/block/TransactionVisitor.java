@@ -6,7 +6,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// Receives the transactions of a block in order, on the assembler's thread, just before
 /// [BlockListener] is notified of that block. Blocks are never interleaved.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface TransactionVisitor {
   /// Handles a transaction.
   ///

@@ -5,10 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 
 /// The result of reading a capture file.
-@API(status = API.Status.MAINTAINED)
 public sealed interface Capture {
 
   /// A file that was read completely or, if it is a truncated pcap, up to its last complete record.

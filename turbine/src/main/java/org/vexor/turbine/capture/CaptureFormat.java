@@ -1,9 +1,7 @@
 package org.vexor.turbine.capture;
 
-import org.apiguardian.api.API;
 
 /// The formats that [CaptureReader] supports, in the order in which it tries them.
-@API(status = API.Status.MAINTAINED)
 public enum CaptureFormat {
   /// Classic pcap in either byte order, or pcapng. UDP payloads are extracted, and a payload in
   /// which GSO or GRO coalesced several shreds is split.

@@ -14,13 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 /// Reads capture files, detecting the format and gzip or xz compression from the content. A pcap or
 /// pcapng file is streamed; the other formats must fit in memory. Stateless.
-@API(status = API.Status.MAINTAINED)
 public final class CaptureReader {
   /// The limit on the decompressed size of a file that must be read into memory. An uncompressed
   /// file may be larger if the heap allows. A mainnet block as JSON takes a tenth of this limit.

@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 
 /// Writes datagrams to a stream in a format that [CaptureReader] reads. Not thread-safe. Closing it
 /// closes the stream.
-@API(status = API.Status.MAINTAINED)
 public abstract sealed class CaptureWriter implements Closeable {
   private static final int MAX_DATAGRAM_BYTES = 65_507;
 

@@ -1,10 +1,8 @@
 package org.vexor.turbine.capture;
 
-import org.apiguardian.api.API;
 
 /// Receives the datagrams of a capture in order.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface DatagramSink {
   /// Handles a datagram. The sink may keep the array.
   void datagram(byte[] bytes);

@@ -1,7 +1,6 @@
 package org.vexor.turbine.entries;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.store.ChainEntry;
@@ -11,7 +10,6 @@ import org.vexor.turbine.store.ChainEntry;
 ///
 /// A slot ends with [#finished] or [#abandoned]. After that, [#replaced] can still be called for
 /// it, or [#abandoned] if the finalized chain, or the chain that the leaders claim, skips it.
-@API(status = API.Status.INTERNAL)
 public interface EntryListener {
   /// Called when the first data shred of a block arrives, including a block that replaces another.
   default void started(long slot, long parentSlot) {}

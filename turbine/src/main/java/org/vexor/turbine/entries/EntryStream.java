@@ -11,7 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.solana.Hash;
@@ -33,7 +32,6 @@ import org.vexor.turbine.store.ChainEntry;
 /// ([BlockListener]). It only copies records into a ring buffer, and never blocks. The listener's
 /// thread assembles the batches in [#doWork]. If the ring is full, shreds are dropped and counted,
 /// and their block is later completed from the [Store] or reported as a gap.
-@API(status = API.Status.INTERNAL)
 public final class EntryStream implements ShredSink, BlockListener {
   /// Reads blocks from the ledger, to replace shreds that the stream dropped.
   @FunctionalInterface

@@ -2,11 +2,9 @@ package org.vexor.turbine.erasure;
 
 import java.util.Arrays;
 import java.util.Objects;
-import org.apiguardian.api.API;
 
 /// The locations of an FEC set's present and missing shards, with the data shards first. Reusable;
 /// not thread-safe. The caller owns the arrays, which only [ReedSolomon#reconstruct] accesses.
-@API(status = API.Status.INTERNAL)
 public final class ShardTable {
   private static final byte[] UNSET = {};
 

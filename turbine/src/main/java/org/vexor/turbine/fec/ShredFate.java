@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /// The outcome of offering a well-formed shred: kept, duplicate, or dropped for a reason. Each
 /// shred has exactly one fate, so the counts sum to the number of shreds offered.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum ShredFate {
   /// The shred was accepted: it is new, and its slot is open.
   KEPT,

@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 /// Receives complete shreds for forwarding or storage. A recovered shred is indistinguishable from
 /// a received one.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface ShredSink {
   /// A sink that discards everything.
   ShredSink NONE = (bytes, offset, length) -> {};

@@ -3,14 +3,12 @@ package org.vexor.turbine.merkle;
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// Verifies Merkle proofs against an Alpenglow block ID. Not thread-safe.
 ///
 /// A proof has 20 bytes per level of the [BlockIdTree], lowest level first. Any other length is
 /// invalid.
-@API(status = API.Status.INTERNAL)
 public final class BlockIdProof {
   private final MerkleHasher hasher = new MerkleHasher();
   private final byte[] node = new byte[ROOT_BYTES];

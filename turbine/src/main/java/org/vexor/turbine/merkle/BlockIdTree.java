@@ -5,7 +5,6 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 
 /// The Merkle tree whose root is the ID of a block under Alpenglow consensus. Its leaves are the
@@ -14,7 +13,6 @@ import org.vexor.solana.Hash;
 ///
 /// Votes, certificates and repair identify a block by this ID. Under the older Tower consensus, the
 /// ID is instead the root of the block's last FEC set. Source: Agave, ledger/src/blockstore.rs.
-@API(status = API.Status.INTERNAL)
 public final class BlockIdTree {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

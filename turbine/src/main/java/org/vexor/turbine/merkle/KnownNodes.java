@@ -5,7 +5,6 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 
 import java.util.Arrays;
-import org.apiguardian.api.API;
 import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredView;
 
@@ -19,7 +18,6 @@ import org.vexor.turbine.shred.ShredView;
 ///
 /// Nodes are stored in heap order: 1 is the root, and the children of n are 2n and 2n+1. Reusable;
 /// not thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class KnownNodes {
   private static final int LEAVES = 1 << SET_PROOF_ENTRIES;
 

@@ -2,13 +2,11 @@ package org.vexor.turbine.merkle;
 
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 
-import org.apiguardian.api.API;
 import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredView;
 
 /// Computes the leaf, node and root hashes of the Merkle tree over an FEC set's shreds. Each method
 /// writes its hash to `out` at `outOffset`. Not thread-safe. Does not allocate.
-@API(status = API.Status.INTERNAL)
 public final class MerkleHasher {
   /// Empty between calls.
   final MerkleBatch batch = new MerkleBatch();

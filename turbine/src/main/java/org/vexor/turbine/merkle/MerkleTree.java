@@ -3,12 +3,10 @@ package org.vexor.turbine.merkle;
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 
-import org.apiguardian.api.API;
 
 /// A Merkle tree that holds all its nodes, for creating or recovering shreds. Write the leaves,
 /// call [#build], and then read the root and the proofs. Reusable; not thread-safe. Allocates only
 /// at construction.
-@API(status = API.Status.INTERNAL)
 public final class MerkleTree {
   private final MerkleHasher hasher;
   private final int maxLeaves;

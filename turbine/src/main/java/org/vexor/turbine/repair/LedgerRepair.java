@@ -17,7 +17,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
@@ -30,7 +29,6 @@ import org.vexor.turbine.store.internal.IdentifiedBlock;
 /// its ID. The ID authenticates the block's content, so no leader schedule is needed.
 ///
 /// Run this agent on a thread that may block on disk I/O. The counters are thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class LedgerRepair implements Agent {
   private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
 

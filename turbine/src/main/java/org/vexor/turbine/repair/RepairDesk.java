@@ -4,14 +4,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.certificate.BlockRef;
 
 /// The queues between a shred receiver and its [RepairClient]. The receiver publishes what is
 /// missing, and the client returns repaired shreds and blocks. Thread-safe; neither side blocks. A
 /// shred that is dropped because its queue is full is requested again.
-@API(status = API.Status.INTERNAL)
 public final class RepairDesk {
   /// The capacity of the shred queues, which exceeds the number of requests that can be in flight.
   private static final int SHRED_CAPACITY = 4096;

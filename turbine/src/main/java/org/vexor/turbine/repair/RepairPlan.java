@@ -1,7 +1,6 @@
 package org.vexor.turbine.repair;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 
 /// A snapshot of the shreds and blocks that a receiver is missing. Each plan replaces the previous
@@ -15,7 +14,6 @@ import org.vexor.solana.certificate.BlockRef;
 ///   is to trigger the ping handshake
 /// @param requiredSlots the requested slots that lie in a hole of the finalized chain, or hold the
 ///   parent of a complete block. Any other slot may have no complete block on any peer
-@API(status = API.Status.MAINTAINED)
 public record RepairPlan(
     List<Need> urgent,
     List<Need> backlog,

@@ -1,6 +1,5 @@
 package org.vexor.turbine.retransmit;
 
-import org.apiguardian.api.API;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -11,7 +10,6 @@ import org.vexor.turbine.shred.ShredView;
 /// same shred. The same applies to all shreds that are recovered from its FEC set.
 ///
 /// Used only by the thread that verifies shreds. Does not allocate after construction.
-@API(status = API.Status.INTERNAL)
 public final class Discretion {
   /// The number of withheld shreds that are remembered: ten seconds of mainnet. A withheld shred
   /// that has been forgotten is not forwarded even if another source delivers it.

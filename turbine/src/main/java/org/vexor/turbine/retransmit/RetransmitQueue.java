@@ -3,13 +3,11 @@ package org.vexor.turbine.retransmit;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apiguardian.api.API;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
 /// A single-producer, single-consumer queue that passes shreds from the thread that verifies them
 /// to the [Retransmitter]. If the queue is full, shreds are dropped and counted.
-@API(status = API.Status.INTERNAL)
 public final class RetransmitQueue implements ShredSink {
   /// The size of the queue. It holds 6,000 shreds, which is one second of mainnet.
   private static final int RING_BYTES = 8 << 20;

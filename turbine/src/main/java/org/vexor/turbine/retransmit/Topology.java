@@ -1,14 +1,12 @@
 package org.vexor.turbine.retransmit;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.turbine.tree.TurbineTree;
 
 /// Supplies a [Retransmitter] with the Turbine tree of each epoch. All methods are called on the
 /// retransmitter's thread.
 @FunctionalInterface
-@API(status = API.Status.INTERNAL)
 public interface Topology {
   /// Returns the tree of the currently known nodes, weighted by the stakes of `epoch`, or empty if
   /// those stakes are unknown. Called about every five seconds for each epoch in use.

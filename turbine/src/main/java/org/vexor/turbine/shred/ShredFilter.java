@@ -4,12 +4,10 @@ import static org.vexor.turbine.shred.ShredLayout.*;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import org.apiguardian.api.API;
 
 /// Checks parsed shreds against the rules by which current validators accept them (SIMD-0504), in
 /// the same order as Agave's `ledger/src/shred/filter.rs`. One thread calls [#check], and another
 /// may update the root slot, which is the latest finalized slot.
-@API(status = API.Status.MAINTAINED)
 public final class ShredFilter {
   /// The maximum number of data shreds, and of coding shreds, in a 400 ms slot. Shorter slots have
   /// lower limits; see [SlotLimits].

@@ -1,6 +1,5 @@
 package org.vexor.turbine.shred;
 
-import org.apiguardian.api.API;
 
 /// The field offsets of each shred variant (Agave, `ledger/src/shred.rs` and
 /// `ledger/src/shred/merkle.rs`; Firedancer, `src/ballet/shred/fd_shred.h`).
@@ -24,7 +23,6 @@ import org.apiguardian.api.API;
 /// entries; the two legacy variants use the whole byte. Numbers are little-endian, and offsets are
 /// relative to the start of the shred. The methods take a variant in 0..255, and are defined only
 /// for known variants.
-@API(status = API.Status.MAINTAINED)
 public final class ShredLayout {
   /// The offset of the leader's Ed25519 signature over the Merkle root of the FEC set.
   public static final int SIGNATURE_OFFSET = 0;

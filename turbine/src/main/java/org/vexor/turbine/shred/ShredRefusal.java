@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 /// The reason why a datagram is rejected as a shred. Each constant states whether it comes from the
 /// parser, [ShredView], or from the filter, [ShredFilter#check]. The root is the latest finalized
 /// slot.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum ShredRefusal {
   /// The shred is accepted.
   NONE,

@@ -7,7 +7,6 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 
 /// A reusable flyweight that parses one shred at a time. Not thread-safe. Does not allocate after
 /// construction.
@@ -20,7 +19,6 @@ import org.apiguardian.api.API;
 /// The accessors are defined only after a parse that returned [ShredRefusal#NONE], and some only
 /// for data or for coding shreds. Offsets are relative to the start of the shred, which is at
 /// [#base] in [#bytes].
-@API(status = API.Status.MAINTAINED)
 public final class ShredView {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);

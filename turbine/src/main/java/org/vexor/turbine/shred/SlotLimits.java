@@ -1,12 +1,10 @@
 package org.vexor.turbine.shred;
 
-import org.apiguardian.api.API;
 
 /// The size limits of a slot, which scale with its duration (Agave, `runtime/src/slot_params.rs`).
 ///
 /// @param shreds the maximum number of data shreds, and of coding shreds
 /// @param entryBytes the maximum total size of the block's entry batches and markers
-@API(status = API.Status.MAINTAINED)
 public record SlotLimits(int shreds, int entryBytes) {
   private static final int MAX_SLOT_MS = 400;
   private static final int MIN_SLOT_MS = 200;

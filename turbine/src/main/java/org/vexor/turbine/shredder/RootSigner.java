@@ -1,10 +1,8 @@
 package org.vexor.turbine.shredder;
 
-import org.apiguardian.api.API;
 
 /// Signs Merkle roots with the leader's key, for example `Ed25519Signer::sign`.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface RootSigner {
   /// Writes the 64-byte Ed25519 signature of the message to `target` at `targetOffset`.
   void sign(byte[] message, int offset, int length, byte[] target, int targetOffset);

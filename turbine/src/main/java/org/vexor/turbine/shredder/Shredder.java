@@ -6,7 +6,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import org.apiguardian.api.API;
 import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.erasure.ShardTable;
 import org.vexor.turbine.merkle.BlockIdTree;
@@ -17,7 +16,6 @@ import org.vexor.turbine.shred.ShredKind;
 /// Turns entry batches into signed shreds for a leader under Tower consensus, slot after slot. For
 /// Alpenglow consensus, use [BlockShredder]. Not thread-safe. Shredding does not allocate, unless
 /// the [RootSigner] does.
-@API(status = API.Status.MAINTAINED)
 public final class Shredder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);

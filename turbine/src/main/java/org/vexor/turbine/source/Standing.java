@@ -3,11 +3,9 @@ package org.vexor.turbine.source;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.apiguardian.api.API;
 
 /// The statistics of one shred source: how many shreds it delivered, and how often and by how much
 /// it was faster than the other sources. The public methods are thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class Standing {
   private final String name;
   private final int sourceIndex;

@@ -7,7 +7,7 @@ import org.vexor.solana.certificate.BlockRef;
 /// An entry in the sequence of finalized blocks: either a block, or a gap whose blocks are
 /// unavailable. Each entry covers a range of slots that starts directly after that of the previous
 /// entry.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public sealed interface ChainEntry {
   /// Returns the first slot that the entry covers.
   long firstSlot();

@@ -20,7 +20,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
-import org.apiguardian.api.API;
 import org.vexor.base.DurableFile;
 import org.vexor.base.LockedFile;
 import org.vexor.base.internal.Shutdown;
@@ -32,7 +31,6 @@ import org.vexor.turbine.shred.ShredLayout;
 ///
 /// [#append] only fills a buffer. Committed shreds survive a process crash. A full segment file is
 /// sealed (indexed and synced), and then also survives a power failure.
-@API(status = API.Status.MAINTAINED)
 public final class ShredStore implements Closeable {
   private static final System.Logger LOG = System.getLogger(ShredStore.class.getName());
   private static final int BUFFER_BYTES = 1 << 20;
@@ -103,13 +101,11 @@ public final class ShredStore implements Closeable {
   }
 
   /// Declares that the shreds that this instance stores are unverified. Call it before [#append].
-  @API(status = API.Status.INTERNAL)
   public void markUnverified() {
     isUnverified = true;
   }
 
   /// Returns whether a slot may hold unverified shreds. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public boolean mayBeUnverified(long slot) {
     return unverified.contains(slot);
   }
@@ -208,7 +204,6 @@ public final class ShredStore implements Closeable {
   }
 
   /// Returns the size in bytes of each cluster's ledger in a directory, which need not exist.
-  @API(status = API.Status.INTERNAL)
   public static List<Long> sizesOf(Path directory) throws IOException {
     return OtherClusterLedger.sizes(directory);
   }
@@ -388,7 +383,6 @@ public final class ShredStore implements Closeable {
   }
 
   /// Changes the limits, from the next commit on. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public void setOptions(StoreOptions newOptions) {
     options = newOptions;
   }

@@ -1,7 +1,6 @@
 package org.vexor.turbine.store;
 
 import java.time.Duration;
-import org.apiguardian.api.API;
 
 /// The size and retention limits of a ledger, which stores shreds in files called segments.
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// @param maxAge a segment is deleted when its newest shred is older than this by the wall clock,
 ///   since the age must survive restarts
 /// @param segmentBytes the length at which a segment is closed and the next one is started
-@API(status = API.Status.MAINTAINED)
 public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
   private static final int DEFAULT_SEGMENT_BYTES = 64 << 20;
   private static final int MIN_SEGMENT_BYTES = 4 << 10;

@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.apiguardian.api.API;
 import org.vexor.base.internal.Shutdown;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
@@ -25,7 +24,6 @@ import org.vexor.turbine.fec.ShredSink;
 /// the shred into a ring buffer without locking or allocating, or drops and counts the shred if the
 /// ring is full. As an agent, this class writes the ring's content to disk, so run it on a thread
 /// that may block.
-@API(status = API.Status.MAINTAINED)
 public final class StoreRecorder implements ShredSink, Agent {
   /// The size of the ring, which holds five seconds of mainnet's data shreds.
   private static final int RING_BYTES = 16 << 20;
@@ -138,7 +136,6 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   /// Returns whether shreds are currently written without errors and within about a second.
   /// Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public boolean keepsUp() {
     return trouble.isEmpty()
         && queued.get() <= MAX_BATCH
@@ -146,7 +143,6 @@ public final class StoreRecorder implements ShredSink, Agent {
   }
 
   /// Returns whether blocks that could not be written await their repair. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public boolean hasUnwrittenBlocks() {
     return store.content().checkpoint().unwrittenSlot() >= 0;
   }

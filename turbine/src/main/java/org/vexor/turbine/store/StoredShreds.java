@@ -1,10 +1,8 @@
 package org.vexor.turbine.store;
 
-import org.apiguardian.api.API;
 
 /// Receives the shreds that are read from a store.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface StoredShreds {
   /// Called for each shred, in the order of arrival.
   ///

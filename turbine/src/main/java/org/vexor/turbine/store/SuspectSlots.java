@@ -8,13 +8,11 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apiguardian.api.API;
 import org.vexor.base.BoundedMaps;
 
 /// The set of a ledger's slots that may have lost shreds, and so need to be checked. A slot is
 /// added if a read finds corrupt records, if it may not have reached the disk, or if another
 /// process requests its repair. Bounded and thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class SuspectSlots {
   private static final int CAPACITY = 65_536;
 
@@ -45,7 +43,6 @@ public final class SuspectSlots {
   }
 
   /// Returns the lowest suspect slot, or empty if there is none.
-  @API(status = API.Status.INTERNAL)
   public synchronized OptionalLong first() {
     return slots.isEmpty() ? OptionalLong.empty() : OptionalLong.of(slots.first());
   }
@@ -56,14 +53,12 @@ public final class SuspectSlots {
   }
 
   /// Removes a slot whose repair has failed, and ignores reports of it until [#forgetFailures].
-  @API(status = API.Status.INTERNAL)
   public synchronized void giveUp(long slot) {
     slots.remove(slot);
     BoundedMaps.addEvictingLowest(failed, slot, CAPACITY);
   }
 
   /// Lets the slots that were given up be reported again.
-  @API(status = API.Status.INTERNAL)
   public synchronized void forgetFailures() {
     failed.clear();
   }

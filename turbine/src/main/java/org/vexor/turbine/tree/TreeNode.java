@@ -1,7 +1,6 @@
 package org.vexor.turbine.tree;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
@@ -9,7 +8,6 @@ import org.vexor.solana.Pubkey;
 ///
 /// @param stake the node's stake in the epoch of the shred being sent, in lamports
 /// @param tvu the address at which the node receives shreds (TVU), if it advertises one in gossip
-@API(status = API.Status.INTERNAL)
 public record TreeNode(Pubkey identity, long stake, Optional<Endpoint> tvu) {
   TreeNode withoutAddress() {
     return new TreeNode(identity, stake, Optional.empty());

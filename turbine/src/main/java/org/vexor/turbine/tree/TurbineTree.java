@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -35,7 +34,6 @@ import org.vexor.turbine.shred.ShredKind;
 ///   for (int i = 0; i < tree.children(); i++) { … tree.child(i).tvu() … }
 /// }
 /// ```
-@API(status = API.Status.INTERNAL)
 public final class TurbineTree {
   /// The number of children per node on public clusters.
   public static final int FANOUT = 200;

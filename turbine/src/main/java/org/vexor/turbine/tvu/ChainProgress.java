@@ -1,7 +1,6 @@
 package org.vexor.turbine.tvu;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -14,7 +13,6 @@ import org.vexor.turbine.store.ChainEntry;
 /// @param finalizedSlot the highest slot with a verified finalization certificate
 /// @param holes the ranges up to `finalizedSlot` that lack blocks, lowest first
 /// @param gaps the most recent ranges before `nextSlot` that were passed as unavailable
-@API(status = API.Status.MAINTAINED)
 public record ChainProgress(
     long firstSlot,
     long nextSlot,

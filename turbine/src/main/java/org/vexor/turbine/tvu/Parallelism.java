@@ -1,7 +1,6 @@
 package org.vexor.turbine.tvu;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.packet.PacketEngine;
 import org.vexor.solana.crypto.SignatureVerifier;
 
@@ -11,7 +10,6 @@ import org.vexor.solana.crypto.SignatureVerifier;
 ///   [org.vexor.packet.select.PacketEngines#openGroup]. The receiver polls and closes them
 /// @param verifiers one signature verifier for each verification thread. If there are any, blocks
 ///   are assembled on a separate thread
-@API(status = API.Status.MAINTAINED)
 public record Parallelism(List<PacketEngine> moreEngines, List<SignatureVerifier> verifiers) {
   /// No additional threads, so that the receiver's [ThreadingMode] applies.
   public static final Parallelism NONE = new Parallelism(List.of(), List.of());

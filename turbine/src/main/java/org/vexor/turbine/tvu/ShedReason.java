@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 
 /// The reason why a well-formed shred was dropped under overload (load shedding). FEC recovery and
 /// repair make up for the loss.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum ShedReason {
   /// The verification queue was full.
   VERIFY_QUEUE_FULL,

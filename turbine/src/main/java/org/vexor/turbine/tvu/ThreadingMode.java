@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /// How the stages of a [TvuReceiver] are assigned to threads. The constants are named after the
 /// threading modes of the Aeron messaging library.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum ThreadingMode {
   /// All stages run on one thread.
   SHARED,

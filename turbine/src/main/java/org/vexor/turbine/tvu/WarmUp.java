@@ -5,7 +5,6 @@ import java.lang.foreign.ValueLayout;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -26,7 +25,6 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// network. A receiver that verifies its first shreds in the interpreter loses most of a burst.
 ///
 /// It does no network I/O and shares nothing with a running receiver. Run it on its own thread.
-@API(status = API.Status.INTERNAL)
 public final class WarmUp {
   /// HotSpot's optimizing compiler compiles a method after 5,000 calls, or more while it is busy.
   private static final int CALLS = 6_000;

@@ -4,7 +4,6 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 
 import java.util.Arrays;
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.merkle.MerkleHasher;
@@ -15,7 +14,6 @@ import org.vexor.turbine.shred.ShredView;
 /// allocate, unless the [SignatureVerifier] does.
 ///
 /// Only [#verify] is thread-safe, so that sharing an instance cannot make it accept a forged shred.
-@API(status = API.Status.MAINTAINED)
 public final class ShredVerifier {
   /// The default number of verified FEC sets to cache. It covers about 25 mainnet slots of 40 sets
   /// each, and takes about 3 MB.
@@ -70,7 +68,6 @@ public final class ShredVerifier {
   /// Verifies a successfully parsed shred whose Merkle path the caller has begun to hash.
   ///
   /// @param path holds `levels` 32-byte hashes, from the shred's leaf upward
-  @API(status = API.Status.INTERNAL)
   public synchronized VerifyOutcome verify(ShredView shred, byte[] path, int levels) {
     if (shred.isLegacy()) {
       return VerifyOutcome.NO_ROOT;
@@ -100,7 +97,6 @@ public final class ShredVerifier {
   }
 
   /// Returns a bit mask of the verified leaves of a set of 64 shreds for which [#knowsSetOf] holds.
-  @API(status = API.Status.INTERNAL)
   public long verifiedLeaves(ShredView shred) {
     return verified[cacheIndex(shred)].nodes.leaves();
   }

@@ -7,7 +7,7 @@ import org.vexor.solana.cluster.LeaderSchedule;
 
 /// A leader schedule lookup.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface SlotLeaders {
   /// Writes the 32-byte public key of the slot's leader to the start of `target`.
   ///

@@ -1,9 +1,7 @@
 package org.vexor.turbine.verify;
 
-import org.apiguardian.api.API;
 
 /// The result of verifying a shred.
-@API(status = API.Status.MAINTAINED)
 public enum VerifyOutcome {
   /// The shred hashes to a Merkle root that the leader signed.
   VERIFIED,

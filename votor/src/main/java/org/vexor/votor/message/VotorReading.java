@@ -1,9 +1,7 @@
 package org.vexor.votor.message;
 
-import org.apiguardian.api.API;
 
 /// The result of decoding a datagram.
-@API(status = API.Status.MAINTAINED)
 public sealed interface VotorReading permits VotorMessage, VotorReading.Refused {
   /// The datagram is malformed.
   record Refused(Reason why) implements VotorReading {}

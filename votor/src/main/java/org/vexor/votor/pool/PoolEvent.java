@@ -1,13 +1,11 @@
 package org.vexor.votor.pool;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.Vote;
 
 /// An event derived from the votes and certificates in the pool.
-@API(status = API.Status.MAINTAINED)
 public sealed interface PoolEvent {
   /// A new certificate. It should be broadcast, since peers may not have seen the same votes.
   record Certified(Certificate certificate) implements PoolEvent {}

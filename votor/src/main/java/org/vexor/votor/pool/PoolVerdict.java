@@ -3,7 +3,7 @@ package org.vexor.votor.pool;
 import org.apiguardian.api.API;
 
 /// The result of adding a vote or certificate to the pool.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum PoolVerdict {
   /// The message was accepted. If it is a vote, its signature may not have been verified yet.
   TAKEN,

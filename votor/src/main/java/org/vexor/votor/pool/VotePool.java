@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
-import org.apiguardian.api.API;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
@@ -22,7 +21,6 @@ import org.vexor.votor.message.VoteMessage;
 
 /// Holds votes and certificates from the last finalized slot on, and derives [PoolEvent]s from
 /// them. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class VotePool {
   /// The number of slots by which a vote may be ahead of the highest slot that has a certificate.
   private static final int MAX_SLOTS_AHEAD = 40;

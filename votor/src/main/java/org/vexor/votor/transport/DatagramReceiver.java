@@ -1,12 +1,10 @@
 package org.vexor.votor.transport;
 
-import org.apiguardian.api.API;
 import org.vexor.solana.Pubkey;
 
 /// Receives datagrams from peers. Called concurrently on event loops, so it must be thread-safe and
 /// must not block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
 public interface DatagramReceiver {
   /// Handles a datagram.
   ///

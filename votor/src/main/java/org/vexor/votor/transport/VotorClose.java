@@ -1,12 +1,10 @@
 package org.vexor.votor.transport;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.quic.CloseReason;
 
 /// The reasons for closing a Votor connection. The ordinal is sent as the QUIC application error
 /// code, and the name as the reason phrase.
-@API(status = API.Status.MAINTAINED)
 public enum VotorClose {
   /// The connection was closed without an error.
   NORMAL_CLOSE,

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import org.apiguardian.api.API;
 import org.vexor.base.MemoryBudget;
 import org.vexor.quic.Application;
 import org.vexor.quic.CloseReason;
@@ -26,7 +25,6 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
 /// Accepts QUIC connections from validators and receives their votes and certificates. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class VotorServer implements AutoCloseable {
   /// Two connections are allowed, so that a restarted peer can connect before its old connection
   /// times out.

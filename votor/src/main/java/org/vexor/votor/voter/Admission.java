@@ -3,7 +3,7 @@ package org.vexor.votor.voter;
 import org.apiguardian.api.API;
 
 /// The vote history's decision on whether a vote may be sent.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum Admission {
   /// The vote is consistent with all earlier ones, and has been recorded.
   ADMITTED,

@@ -12,7 +12,7 @@ import org.vexor.solana.certificate.CastVotes;
 import org.vexor.solana.certificate.Vote;
 
 /// Records the votes of one vote account, to prevent equivocation across restarts. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class VoteHistory implements AutoCloseable {
   /// When the root advances, the file is compacted if it has more than this many vote records.
   private static final int COMPACTION_THRESHOLD = 512;

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
-import org.apiguardian.api.API;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.CastVotes;
 import org.vexor.solana.certificate.CertificateKind;
@@ -28,7 +27,6 @@ import org.vexor.votor.pool.VotePool;
 ///   parent is finalized
 /// - to finalize a block that it voted for, once the block has a notarize certificate
 /// - to skip all slots of a window in which it has not voted, once one of them times out
-@API(status = API.Status.MAINTAINED)
 public final class Voter {
   private final VoteHistory history;
   private final VotePool pool;

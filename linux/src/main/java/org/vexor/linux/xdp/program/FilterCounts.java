@@ -2,14 +2,12 @@ package org.vexor.linux.xdp.program;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 
 /// The XDP program's counters for datagrams to open endpoints.
 ///
 /// @param taken redirected to an AF_XDP socket, or passed to the kernel if the queue had none
 /// @param unfinished passed to the kernel because of a partial checksum (CHECKSUM_PARTIAL)
 /// @param refused dropped because the sender is not on the allowlist
-@API(status = API.Status.MAINTAINED)
 public record FilterCounts(long taken, long unfinished, long refused) {
   /// Whole cache lines per queue, since each is served by its own CPU.
   static final int BYTES = 128;

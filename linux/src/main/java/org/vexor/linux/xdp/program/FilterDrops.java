@@ -2,7 +2,6 @@ package org.vexor.linux.xdp.program;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.apiguardian.api.API;
 
 /// Datagrams to open ports that the XDP program dropped.
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// @param tooShort shorter than a shred, see [XdpFilter#requireShreds]
 /// @param wrongVersion another shred version
 /// @param noCredit the queue's [RedirectCredit] was used up
-@API(status = API.Status.MAINTAINED)
 public record FilterDrops(long notAllowed, long tooShort, long wrongVersion, long noCredit) {
   /// No drops.
   public static final FilterDrops NONE = new FilterDrops(0, 0, 0, 0);

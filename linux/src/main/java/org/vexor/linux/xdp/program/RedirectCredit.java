@@ -3,14 +3,12 @@ package org.vexor.linux.xdp.program;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
-import org.apiguardian.api.API;
 
 /// Flow control between the XDP program and the consumer of one queue, through shared memory.
 ///
 /// In zero-copy mode all traffic of a queue needs the consumer's frames, and Intel drivers stop
 /// polling when the RX ring is full. The program therefore redirects only as many packets as were
 /// granted, and drops the consumer's other packets, which recycles their frames. Not thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class RedirectCredit {
   private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
@@ -37,14 +35,12 @@ public final class RedirectCredit {
   }
 
   /// Packets that were passed to the kernel for lack of credit. Thread-safe.
-  @API(status = API.Status.INTERNAL)
   public long overflowed() {
     return (long) LONG.getAcquire(counts, (long) FilterCounts.OVERFLOW);
   }
 
   /// Lets the program pass the next `packets` that have no credit to the kernel, instead of
   /// dropping them.
-  @API(status = API.Status.INTERNAL)
   public void allowOverflow(int packets) {
     long limit = overflowed() + packets;
     if (limit != overflowLimit) {

@@ -1,12 +1,10 @@
 package org.vexor.linux.xdp.program;
 
 import java.net.InetAddress;
-import org.apiguardian.api.API;
 
 /// A CIDR range of source addresses.
 ///
 /// @param bits the prefix length, up to 32 for IPv4 or 128 for IPv6
-@API(status = API.Status.MAINTAINED)
 public record SourceRange(InetAddress address, int bits) {
   private static final int KEY_ADDRESS = 8;
   private static final int MAPPED_BITS = 96;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.linux.MappedMemory;
 import org.vexor.linux.bpf.BpfProgram;
 import org.vexor.linux.bpf.XdpLink;
@@ -27,7 +26,6 @@ import org.vexor.linux.xdp.XdpSocket;
 /// can change while the program is attached.
 ///
 /// Thread-safe. Close its [XdpLink] before closing the filter.
-@API(status = API.Status.MAINTAINED)
 public final class XdpFilter implements AutoCloseable {
   /// Masks out the queue, which is in the upper half.
   private static final long PORT_MASK = 0xffff_ffffL;

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /// @param minPort the start of the port range, inclusive; set both `minPort` and `maxPort` to 0 to
 ///   use ephemeral ports
 /// @param maxPort the end of the port range, exclusive
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record BindService(List<BindAddress> addresses, int minPort, int maxPort) {
   public BindService {
     addresses = List.copyOf(addresses);

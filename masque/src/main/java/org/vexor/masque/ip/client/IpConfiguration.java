@@ -1,7 +1,6 @@
 package org.vexor.masque.ip.client;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.proxy.policy.Network;
 
@@ -10,7 +9,6 @@ import org.vexor.masque.proxy.policy.Network;
 /// @param addresses the addresses that the proxy assigned
 /// @param routes the routes that the proxy advertised
 /// @param mtu the MTU to set on the interface, in bytes; at least 1,280 if there is an IPv6 address
-@API(status = API.Status.MAINTAINED)
 public record IpConfiguration(List<Network> addresses, List<IpRange> routes, int mtu) {
   public IpConfiguration {
     addresses = List.copyOf(addresses);

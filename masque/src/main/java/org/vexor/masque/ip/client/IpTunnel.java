@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import org.apiguardian.api.API;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
@@ -25,7 +24,6 @@ import org.vexor.quic.cache.Backoff;
 
 /// A CONNECT-IP tunnel between a local [IpPort] and a proxy. The tunnel reconnects automatically.
 /// Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class IpTunnel implements AutoCloseable {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(200);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);

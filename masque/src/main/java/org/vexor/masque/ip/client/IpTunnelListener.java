@@ -1,10 +1,8 @@
 package org.vexor.masque.ip.client;
 
-import org.apiguardian.api.API;
 
 /// Receives the state changes of an [IpTunnel]. The methods are called on event loops, and must not
 /// block.
-@API(status = API.Status.MAINTAINED)
 public interface IpTunnelListener {
   /// Called when the tunnel is up, and whenever its configuration changes.
   void configured(IpConfiguration configuration);

@@ -3,10 +3,8 @@ package org.vexor.masque.ip.packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.function.Consumer;
-import org.apiguardian.api.API;
 
 /// Fragments IPv4 packets as a router does (RFC 791 §3.2). Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class Ipv4Fragmenter {
   private static final int MIN_MTU = 68;
   private static final int FIXED_HEADER_BYTES = 20;

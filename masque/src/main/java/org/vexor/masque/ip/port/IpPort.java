@@ -6,7 +6,7 @@ import org.apiguardian.api.API;
 import org.vexor.packet.EngineThread;
 
 /// The local source and sink of tunneled IP packets: a TUN interface, or a user-space stack.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface IpPort extends AutoCloseable {
   /// Receives the packets that the port reads. It is called on the port's own thread, or on the
   /// packet engine thread that was passed to [#start].

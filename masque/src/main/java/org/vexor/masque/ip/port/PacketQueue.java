@@ -7,11 +7,9 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import org.apiguardian.api.API;
 
 /// A bounded queue that accepts packets from any thread, and delivers them in batches on one event
 /// loop.
-@API(status = API.Status.MAINTAINED)
 public final class PacketQueue {
   /// The capacity in packets, which is a few milliseconds of traffic on a fast link. A longer queue
   /// would only add latency.

@@ -3,10 +3,8 @@ package org.vexor.masque.ip.proxy;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import org.apiguardian.api.API;
 
 /// The packet counters of a proxy's IP tunnels. Thread-safe.
-@API(status = API.Status.MAINTAINED)
 public final class IpCounters {
   private final Map<IpDrop, LongAdder> drops = new EnumMap<>(IpDrop.class);
   final LongAdder opened = new LongAdder();

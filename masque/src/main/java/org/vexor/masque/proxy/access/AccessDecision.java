@@ -3,7 +3,7 @@ package org.vexor.masque.proxy.access;
 import org.apiguardian.api.API;
 
 /// The result of authenticating a client.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public sealed interface AccessDecision {
   /// The client is authenticated, or authentication is disabled.
   ///

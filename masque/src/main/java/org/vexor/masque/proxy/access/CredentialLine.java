@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apiguardian.api.API;
 
 /// A line of a credentials file, in the format that both the proxy and the client read: `KIND NAME
 /// SECRET # comment`. `toString` omits the secret.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
 /// @param secret the rest of the line after the name, without the comment; it may contain spaces
 /// @param whole the rest of the line after the name, including the comment. It is kept because text
 ///   that looks like a comment may be part of a password.
-@API(status = API.Status.MAINTAINED)
 public record CredentialLine(Kind kind, String name, String secret, String whole) {
   /// Matches whitespace, including the Unicode spaces that appear in text copied from web pages.
   private static final String SPACES = "[\\h\\s]+";

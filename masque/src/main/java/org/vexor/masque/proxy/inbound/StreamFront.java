@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHandler;
@@ -43,7 +42,6 @@ import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
 /// The proxy's TCP listener, for HTTP/2 and HTTP/1.1 over TLS. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;

@@ -1,12 +1,10 @@
 package org.vexor.masque.proxy.limit;
 
-import org.apiguardian.api.API;
 import org.vexor.base.TokenBucket;
 
 /// The rate limit of one client, shared by all its tunnels. It consists of one token bucket for
 /// datagrams and one for bytes, each with a capacity of one second of traffic. A rate of 0 means no
 /// limit. Thread-safe; [#take] does not lock if there is no limit.
-@API(status = API.Status.INTERNAL)
 public final class Allowance {
   private static final double NANOS_PER_SECOND = 1e9;
 

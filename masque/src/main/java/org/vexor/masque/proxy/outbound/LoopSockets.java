@@ -5,7 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
@@ -17,7 +16,6 @@ import org.vexor.packet.connected.PeerHandler;
 
 /// The packet engine of one of the proxy's event loops, and the UDP sockets to targets that run on
 /// it. Confined to that event loop unless noted.
-@API(status = API.Status.INTERNAL)
 public final class LoopSockets {
   final BoundPortCounters boundPorts = new BoundPortCounters();
 

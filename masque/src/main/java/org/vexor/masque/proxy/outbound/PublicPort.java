@@ -1,12 +1,10 @@
 package org.vexor.masque.proxy.outbound;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 
 /// An unconnected UDP port that the proxy binds for a client (bound UDP), and that can exchange
 /// datagrams with any peer. Confined to the event loop that opened it.
-@API(status = API.Status.INTERNAL)
 public interface PublicPort extends AutoCloseable {
   /// The bound address.
   Endpoint local();

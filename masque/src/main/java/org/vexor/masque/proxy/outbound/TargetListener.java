@@ -1,10 +1,8 @@
 package org.vexor.masque.proxy.outbound;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// Receives the events of a [TargetSocket], on the event loop that opened it.
-@API(status = API.Status.INTERNAL)
 public interface TargetListener {
   /// Called with a datagram, which is valid only during the call.
   void received(ByteBuf payload);

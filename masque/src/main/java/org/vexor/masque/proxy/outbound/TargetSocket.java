@@ -1,10 +1,8 @@
 package org.vexor.masque.proxy.outbound;
 
 import io.netty.buffer.ByteBuf;
-import org.apiguardian.api.API;
 
 /// A UDP socket connected to one target. Confined to the event loop that opened it.
-@API(status = API.Status.INTERNAL)
 public interface TargetSocket extends AutoCloseable {
   /// Queues a datagram for the next flush. If it cannot be queued, it is dropped and counted.
   ///

@@ -13,7 +13,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import org.apiguardian.api.API;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.IdleMode;
@@ -25,7 +24,6 @@ import org.vexor.packet.select.Selection;
 
 /// Owns the proxy's packet event loops, and opens UDP sockets to targets on them. Each loop has a
 /// packet engine that serves both the client-facing ports and the target sockets. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class TargetSockets {
   private final EventLoopGroup loops;
   private final Map<Object, LoopSockets> socketsByLoop = new ConcurrentHashMap<>();

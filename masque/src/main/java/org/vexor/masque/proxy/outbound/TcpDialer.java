@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.masque.dial.AddressRace;
 import org.vexor.packet.Endpoint;
 
 /// Connects to TCP targets. Thread-safe.
-@API(status = API.Status.INTERNAL)
 public final class TcpDialer {
   private final EventLoopGroup loops;
 

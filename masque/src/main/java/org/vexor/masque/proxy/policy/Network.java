@@ -12,7 +12,7 @@ import org.vexor.packet.Subnet;
 /// @param low the lower 64 bits of the address
 /// @param prefixBits the prefix length within the 128 bits; for IPv4, this is the usual length plus
 ///   96
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Network(long high, long low, int prefixBits) {
   private static final int IPV4_MAPPED_PREFIX_BITS = 96;
   private static final int ADDRESS_BITS = 128;

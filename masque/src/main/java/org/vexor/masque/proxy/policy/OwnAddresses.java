@@ -12,7 +12,7 @@ import org.vexor.packet.Endpoint;
 
 /// Tracks the IP addresses of this host. They can change at run time, through temporary IPv6
 /// addresses, DHCP or failover. Thread-safe.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class OwnAddresses {
   /// How long the list of addresses is cached. Listing the interfaces takes about 0.1 ms.
   private static final long CACHE_TTL_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 ///
 /// @param networks one network or, for the wildcard `*`, both `0.0.0.0/0` and `::/0`
 /// @param ports the port ranges; an empty list matches all ports
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record Rule(List<Network> networks, List<Ports> ports) {
   private static final String WILDCARD = "*";
   private static final List<Network> ALL_NETWORKS =

@@ -1,7 +1,6 @@
 package org.vexor.masque.proxy.request;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.FieldLines;
@@ -11,7 +10,6 @@ import org.vexor.masque.http.ResponseHead;
 ///
 /// @param details a human-readable explanation for the client; may be empty
 /// @param rcode the DNS response code, for a DNS error
-@API(status = API.Status.MAINTAINED)
 public record Refusal(RefusalReason reason, String details, Optional<String> rcode) {
   private static final String BASIC_CHALLENGE = "Basic realm=\"proxy\", charset=\"UTF-8\"";
 

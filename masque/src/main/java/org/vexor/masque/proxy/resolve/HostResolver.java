@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 
 /// An asynchronous DNS resolver. Thread-safe; never blocks.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface HostResolver {
   /// Resolves a name to IPv4 and IPv6 addresses. The stage never fails, and may complete on any
   /// thread.

@@ -16,7 +16,7 @@ import org.vexor.masque.proxy.limit.TunnelLedger;
 
 /// Resolves host names with the operating system's resolver, including its hosts file and cache.
 /// Each lookup runs on its own virtual thread.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public final class SystemResolver implements HostResolver {
   /// The `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are classified by
   /// message, because the JDK does not expose the error code.

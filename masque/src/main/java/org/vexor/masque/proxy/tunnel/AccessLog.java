@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 /// Receives a record of each completed request. It is called on event loops, so an implementation
 /// must drop records rather than block.
 @FunctionalInterface
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public interface AccessLog {
   /// Discards all records.
   AccessLog NONE = _ -> {};

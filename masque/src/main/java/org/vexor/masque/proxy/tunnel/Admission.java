@@ -5,7 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BiFunction;
-import org.apiguardian.api.API;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
@@ -20,7 +19,6 @@ import org.vexor.masque.proxy.request.Wanted;
 /// admission control ([Gatekeeper]). A refused request gets its error response and an access log
 /// record; an admitted request gets a [Session]. Thread-safe; each request is handled on its
 /// stream's event loop.
-@API(status = API.Status.INTERNAL)
 public final class Admission {
   private final Gatekeeper gatekeeper;
   private final AccessLog log;

@@ -3,7 +3,6 @@ package org.vexor.masque.proxy.tunnel;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.vexor.quic.tls.PeerIdentity;
 
 /// The address and TLS identity of the client on one connection. Both are suppliers that are
@@ -12,7 +11,6 @@ import org.vexor.quic.tls.PeerIdentity;
 ///
 /// @param close closes the connection; thread-safe
 /// @param hasAuthenticated whether a request on the connection has been admitted
-@API(status = API.Status.INTERNAL)
 public record Client(
     Supplier<InetSocketAddress> address,
     Supplier<PeerIdentity> identity,

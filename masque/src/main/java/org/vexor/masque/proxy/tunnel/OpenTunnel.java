@@ -9,6 +9,6 @@ import org.vexor.masque.http.HttpVersion;
 /// @param user the client's authenticated name; empty without authentication
 /// @param address the client's address at the time of the request
 /// @param startNs the `System.nanoTime` of the request
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record OpenTunnel(
     String user, InetSocketAddress address, HttpVersion version, TunnelKind kind, long startNs) {}

@@ -2,7 +2,6 @@ package org.vexor.masque.proxy.tunnel;
 
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.collections.Long2LongHashMap;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Verdict;
@@ -17,7 +16,6 @@ import org.vexor.packet.Endpoint;
 ///
 /// Parameters named `high` and `low` are the upper and lower 64 bits of an IPv6 or IPv4-mapped
 /// address.
-@API(status = API.Status.INTERNAL)
 public final class PeerFilter {
   /// The value to pass as the port of a non-initial IP fragment, which carries no port.
   public static final int FRAGMENT = -1;

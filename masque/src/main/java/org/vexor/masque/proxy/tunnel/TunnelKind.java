@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 import org.vexor.masque.proxy.request.TunnelProtocol;
 
 /// The tunnel types, as metrics and the access log distinguish them.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum TunnelKind {
   /// CONNECT-UDP to one target.
   UDP,

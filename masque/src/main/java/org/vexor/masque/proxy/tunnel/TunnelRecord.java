@@ -19,7 +19,7 @@ import org.vexor.masque.http.HttpVersion;
 /// @param toClientBytes payload bytes sent to the client
 /// @param durationNs the time from the request to the end of the tunnel
 /// @param assigned the addresses of an IP tunnel, or the public address and port of bound UDP
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public record TunnelRecord(
     HttpVersion version,
     String kind,

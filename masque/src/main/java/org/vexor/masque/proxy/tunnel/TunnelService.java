@@ -1,13 +1,11 @@
 package org.vexor.masque.proxy.tunnel;
 
-import org.apiguardian.api.API;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 
 /// Serves one type of tunnel that has no single target, such as CONNECT-IP or bound UDP.
 /// Thread-safe.
-@API(status = API.Status.INTERNAL)
 public interface TunnelService {
   /// Returns the type under which this service's tunnels appear in metrics and the access log.
   TunnelKind kind();

@@ -1,8 +1,6 @@
 /// The memory sizing that backend selection and the doctor share. Not a public API. The entry point
 /// is [org.vexor.packet.select.internal.XdpSizes].
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.select.internal;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

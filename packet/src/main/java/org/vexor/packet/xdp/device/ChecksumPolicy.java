@@ -1,7 +1,6 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Set;
-import org.apiguardian.api.API;
 
 /// Decides whether every UDP checksum that arrives through AF_XDP can be verified.
 ///
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
 /// valid packets whose checksum has not been computed yet (CHECKSUM_PARTIAL). Such an incomplete
 /// checksum is accepted, except from known hardware drivers and in generic mode, where the XDP
 /// program passes these packets to the kernel. Any other checksum is always verified.
-@API(status = API.Status.INTERNAL)
 public final class ChecksumPolicy {
   private static final Set<String> HARDWARE_DRIVERS =
       Set.of(

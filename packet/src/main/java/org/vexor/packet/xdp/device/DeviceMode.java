@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 
 /// The XDP mode of an interface. After `AUTO`, the modes are in order of increasing cost per
 /// packet.
-@API(status = API.Status.MAINTAINED)
+@API(status = API.Status.STABLE)
 public enum DeviceMode {
   /// Native or generic mode, as [DriverPolicy] decides for the driver and kernel. If the backend is
   /// selected automatically too, sockets take the place of generic mode.

@@ -2,7 +2,6 @@ package org.vexor.packet.xdp.device;
 
 import java.time.Instant;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.linux.netlink.OwnAddress;
@@ -23,7 +22,6 @@ import org.vexor.linux.netlink.OwnAddress;
 ///   also updates this time, except for a failure to recreate the program and the sockets
 /// @param outcome why AF_XDP is inactive, or empty
 /// @param remedy a suggested fix, or empty
-@API(status = API.Status.INTERNAL)
 public record DeviceState(
     long version,
     NetworkSnapshot network,

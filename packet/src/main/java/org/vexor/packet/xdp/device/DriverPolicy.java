@@ -1,7 +1,6 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /// The XDP features that [DeviceMode#AUTO] may use with a given driver and kernel, and the reason.
 ///
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
 /// @param nativeMode whether AF_XDP prefers native XDP; see also [#whyOnRequest]
 /// @param multiBuffer whether a program that accepts jumbo frames may be attached in native mode
 /// @param evidence the reason for this policy, for operators
-@API(status = API.Status.INTERNAL)
 public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evidence) {
   /// The largest MTU that common drivers fit into one 4 KiB XDP buffer. Intel's drivers use only 3
   /// KiB of such a buffer.

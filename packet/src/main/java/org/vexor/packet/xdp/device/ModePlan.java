@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.device;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.xdp.BindMode;
 
@@ -8,7 +7,6 @@ import org.vexor.linux.xdp.BindMode;
 ///
 /// @param attach native or generic
 /// @param bind copy or zero-copy
-@API(status = API.Status.INTERNAL)
 public record ModePlan(XdpMode attach, BindMode bind) {
   static final ModePlan NATIVE_ZERO_COPY = new ModePlan(XdpMode.NATIVE, BindMode.ZERO_COPY);
   static final ModePlan NATIVE_COPY = new ModePlan(XdpMode.NATIVE, BindMode.COPY);

@@ -2,7 +2,6 @@ package org.vexor.packet.xdp.device;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.ethtool.Channels;
 import org.vexor.linux.ethtool.Ethtool;
@@ -14,7 +13,6 @@ import org.vexor.linux.netlink.NetworkReader;
 ///
 /// @param queues the number of receive queues that are active once the XDP program is attached
 /// @param ringEntries the number of descriptors in each hardware receive ring
-@API(status = API.Status.INTERNAL)
 public record NicLayout(int queues, int ringEntries) {
   /// The receive ring size to assume if the driver does not report one.
   private static final int ASSUMED_RING_ENTRIES = 1024;

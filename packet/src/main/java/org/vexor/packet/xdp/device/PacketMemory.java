@@ -1,7 +1,6 @@
 package org.vexor.packet.xdp.device;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.linux.xdp.Umem;
 import org.vexor.packet.frame.FrameLedger;
 
@@ -14,7 +13,6 @@ import org.vexor.packet.frame.FrameLedger;
 ///
 /// The two pools never mix, so a retained frame is never used for transmission. Not thread-safe,
 /// except for releasing retained frames.
-@API(status = API.Status.INTERNAL)
 public final class PacketMemory {
   /// Returned by [#takeTransmit] if no frame is free.
   public static final int NONE = -1;

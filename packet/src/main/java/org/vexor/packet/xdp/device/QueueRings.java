@@ -2,7 +2,6 @@ package org.vexor.packet.xdp.device;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.apiguardian.api.API;
 import org.vexor.linux.xdp.CompletionRing;
 import org.vexor.linux.xdp.FillRing;
 import org.vexor.linux.xdp.ReceiveRing;
@@ -18,7 +17,6 @@ import org.vexor.packet.frame.FrameLedger;
 ///
 /// Every frame given to the kernel is tracked, so that all can be reclaimed after the socket is
 /// closed. Not thread-safe, except for [#wasUsed]. Does not allocate.
-@API(status = API.Status.INTERNAL)
 public final class QueueRings {
   /// Receives packets from the RX ring.
   @FunctionalInterface

@@ -1,7 +1,6 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.XdpSocket;
@@ -20,7 +19,6 @@ import org.vexor.linux.xdp.program.RedirectCredit;
 /// The [#state] determines which thread owns the session: the engine's thread in OPENED, BOUND and
 /// CLOSED, and otherwise the device's control thread (or the thread that opens or closes the
 /// engine). GIVEN_UP means that the engine has stopped using the socket, so that it can be closed.
-@API(status = API.Status.INTERNAL)
 public final class QueueSession {
   /// The lifecycle state.
   public enum State {

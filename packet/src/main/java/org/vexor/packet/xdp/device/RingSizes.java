@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.device;
 
-import org.apiguardian.api.API;
 
 /// The ring sizes of each AF_XDP queue of an engine, which are powers of two, and related settings.
 ///
@@ -10,5 +9,4 @@ import org.apiguardian.api.API;
 /// @param filled the total number of frames to keep on the fill ring, the NIC's ring and the RX
 ///   ring
 /// @param busyPollMicros the SO_BUSY_POLL time; 0 disables busy polling
-@API(status = API.Status.INTERNAL)
 public record RingSizes(int receive, int fill, int transmit, int filled, int busyPollMicros) {}

@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
@@ -21,7 +20,6 @@ import org.vexor.packet.PortException;
 /// This matters only with SO_REUSEPORT or SO_REUSEADDR; otherwise the kernel rejects the second
 /// bind itself. The sockets are read from /proc/net/udp and udp6 of the calling thread's network
 /// namespace (net/ipv4/udp.c, udp4_format_sock).
-@API(status = API.Status.INTERNAL)
 public final class SharedNumber {
   private static final Path SOCKET_TABLES = Path.of("/proc/thread-self/net");
   private static final Path OWN_DESCRIPTORS = Path.of("/proc/self/fd");

@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.header;
 
-import org.apiguardian.api.API;
 import org.vexor.packet.xdp.header.internal.InternetChecksum;
 
 /// A precomputed template of the Ethernet and IP headers for one destination (the target), which
@@ -8,7 +7,6 @@ import org.vexor.packet.xdp.header.internal.InternetChecksum;
 ///
 /// Each IP address is stored as the upper (high) and lower (low) 64 bits of its IPv6 form, in which
 /// an IPv4 address is IPv4-mapped (`::ffff:a.b.c.d`).
-@API(status = API.Status.INTERNAL)
 public final class FrameHeader {
   boolean ipv4;
   long targetHigh;

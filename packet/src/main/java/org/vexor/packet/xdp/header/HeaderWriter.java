@@ -1,7 +1,6 @@
 package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
-import org.apiguardian.api.API;
 import org.vexor.packet.xdp.header.internal.InternetChecksum;
 import org.vexor.packet.xdp.header.internal.Wire;
 
@@ -10,7 +9,6 @@ import org.vexor.packet.xdp.header.internal.Wire;
 ///
 /// IPv4 packets have DF set, an ID of 0 (RFC 6864) and a TTL of 64. The UDP checksum is always
 /// computed, so that the receiver detects corruption by a NIC or in memory.
-@API(status = API.Status.INTERNAL)
 public final class HeaderWriter {
   /// The space before each payload: enough for Ethernet, IPv6 and UDP headers, rounded up to a
   /// cache line.

@@ -1,8 +1,6 @@
 /// Driver details that AF_XDP, the probes and the doctor share. Not a public API. The entry points
 /// are [NativeModeFix] and [OverflowBalance].
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.internal;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

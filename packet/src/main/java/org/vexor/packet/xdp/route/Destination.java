@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.route;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.linux.netlink.Route;
@@ -12,7 +11,6 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 ///
 /// Each IP address is stored and passed as its upper (high) and lower (low) 64 bits. A source
 /// address of 0 selects the route's source address.
-@API(status = API.Status.INTERNAL)
 public final class Destination {
   private final FrameHeader header = new FrameHeader();
   private long destinationHigh;

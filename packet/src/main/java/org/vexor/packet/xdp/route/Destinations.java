@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.route;
 
-import org.apiguardian.api.API;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 
@@ -8,7 +7,6 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 ///
 /// A miss costs a route lookup, which takes about a microsecond. Not thread-safe, and does not
 /// allocate after construction.
-@API(status = API.Status.INTERNAL)
 public final class Destinations {
   /// The cache size. It is about 20 times the 200 peers to which a Solana node retransmits (the
   /// Turbine fanout), which keeps collisions rare.

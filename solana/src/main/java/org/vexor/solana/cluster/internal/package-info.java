@@ -1,8 +1,6 @@
 /// Reads stakes files for the command line, with stricter rules than the library's. Not a public
 /// API. The entry point is [org.vexor.solana.cluster.internal.StakesReader].
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.solana.cluster.internal;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,6 @@
 /// Reads the finalized chain and its blocks from the ledger, for every consumer in a node. Start
 /// with [ChainReader]. Not a public API.
 @NullMarked
-@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.entries.internal;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;
