@@ -489,7 +489,6 @@
           <version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
-            <excludePackageNames>*.internal</excludePackageNames>
             <quiet>true</quiet>
             <source>25</source>
             <skippedModules>vexor-testkit,vexor-proto,vexor-serve,vexor-gateway,vexor-node,vexor-examples,vexor-bench</skippedModules>

@@ -187,10 +187,6 @@ final class ArchitectureTest {
         .should()
         .beFreeOfCycles()
         .ignoreDependency(isFacade(), alwaysTrue())
-        // This package is a part of its parent, apart from it only to stay out of the API.
-        .ignoreDependency(
-            resideInAnyPackage("org.vexor.tpu.landing.internal"),
-            resideInAnyPackage("org.vexor.tpu.landing"))
         .check(vexorClasses);
   }
 
@@ -269,7 +265,7 @@ final class ArchitectureTest {
                         .matches("(java.lang.Thread.join|.*awaitTermination)[(].*"))
             .map(call -> call.getDescription())
             .toList(),
-        "an interrupt must not end the wait: use org.vexor.base.internal.Shutdown");
+        "an interrupt must not end the wait: use org.vexor.base.Shutdown");
   }
 
   @Test

@@ -24,8 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
-import org.vexor.base.internal.Shutdown;
-import org.vexor.base.internal.StoredFiles;
 
 /// Writes files atomically and durably: to a temporary file, which is synced and renamed, followed
 /// by a sync of the directory (fsync(2)). A reader, or a restart after a power failure, sees either

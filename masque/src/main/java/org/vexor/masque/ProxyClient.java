@@ -20,7 +20,7 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.netty.PacketChannelConfig;
-import org.vexor.netty.internal.EventLoops;
+import org.vexor.netty.EventLoops;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.EngineThread;

@@ -12,7 +12,7 @@ import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.base.text.Environment;
 import org.vexor.gateway.outbound.OutboundRouter;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.node.cli.StandardOutput;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.process.SystemTrust;

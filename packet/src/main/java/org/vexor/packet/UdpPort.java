@@ -3,7 +3,7 @@ package org.vexor.packet;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 

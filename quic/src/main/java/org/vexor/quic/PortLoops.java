@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
-import org.vexor.netty.internal.EventLoops;
-import org.vexor.netty.internal.PacketLoops;
+import org.vexor.netty.EventLoops;
+import org.vexor.netty.PacketLoops;
 import org.vexor.packet.PacketEngine;
 
 /// A group of event loops that run on Vexor's packet engines, with a [DatagramTransport] for them.

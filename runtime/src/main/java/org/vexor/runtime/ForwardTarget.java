@@ -11,7 +11,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
-import org.vexor.packet.internal.SendOnly;
+import org.vexor.packet.SendOnly;
 
 /// One `--forward` destination. Each has its own port, so that the kernel's errors are attributed
 /// to it. [#send] and [#flush] belong to the engine's thread; the rest is thread-safe.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;

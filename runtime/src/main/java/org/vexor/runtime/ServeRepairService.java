@@ -2,7 +2,7 @@ package org.vexor.runtime;
 
 import java.util.List;
 import java.util.function.IntFunction;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;

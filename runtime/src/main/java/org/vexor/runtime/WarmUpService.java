@@ -7,8 +7,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.vexor.base.internal.Shutdown;
-import org.vexor.solana.vector.internal.Sha256Lanes;
+import org.vexor.base.Shutdown;
+import org.vexor.solana.vector.Sha256Lanes;
 import org.vexor.turbine.tvu.WarmUp;
 
 /// Makes the JIT compile the receive path, and those of [NodeContext#addWarmUp], before traffic

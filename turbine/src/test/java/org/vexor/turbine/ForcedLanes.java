@@ -3,7 +3,7 @@ package org.vexor.turbine;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.vexor.solana.vector.internal.Sha256Lanes;
+import org.vexor.solana.vector.Sha256Lanes;
 
 /// Makes a test class hash in vector lanes, even where the JDK's digest is faster.
 /// `-Djunit.jupiter.extensions.autodetection.enabled=true` applies it to the whole module.

@@ -5,7 +5,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 
 /// Runs a [VotorAgent] on its own thread with the system clock. Thread-safe; only [#close] blocks.
 public final class AgentThread implements AutoCloseable {

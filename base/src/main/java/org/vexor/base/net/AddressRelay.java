@@ -11,7 +11,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
-import org.vexor.base.internal.DeadlineInputStream;
 
 /// A loopback HTTP proxy that relays every connection to one fixed server. It lets the JDK's HTTP
 /// client use an address other than the first of a name. TLS stays end to end, so the client still

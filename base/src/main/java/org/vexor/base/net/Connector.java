@@ -26,7 +26,6 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.vexor.base.host.Ipv6Support;
-import org.vexor.base.internal.DeadlineInputStream;
 
 /// Opens outbound TCP connections over the route that a [Router] selects. Thread-safe. Selecting a
 /// route may block, so only [#webSocket] may be called on an event loop.

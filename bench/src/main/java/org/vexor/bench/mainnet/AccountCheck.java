@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
-import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.health.JobHealth;
 import org.vexor.serve.stream.table.LookupTableResolver;
 
 /// Checks that a filter for [TransactionMix#WATCHED], which resumes with `from_slot`, gets the

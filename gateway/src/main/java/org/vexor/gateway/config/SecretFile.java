@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 
 /// Recognizes a token or password that was given instead of its file, so that no error quotes it.
 public final class SecretFile {

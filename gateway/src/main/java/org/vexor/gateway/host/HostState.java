@@ -14,8 +14,8 @@ import org.vexor.linux.netlink.Change;
 import org.vexor.linux.netlink.ChangeEvents;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 
 /// Keeps the host's routes, rules, nftables tables and other settings in their wanted state. One
 /// thread compares them with the host, restores them, and logs what it restored. Thread-safe.

@@ -16,7 +16,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.ip.client.IpTunnelListener;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 /// Applies the addresses, routes and MTU from the proxy to a TUN interface, and keeps them. Routes
 /// and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.

@@ -20,7 +20,7 @@ import org.vexor.masque.ip.proxy.IpPool;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 /// The proxy's TUN interface, with the first address of each pool, and optionally NAT. Thread-safe.
 public final class ProxyInterface implements IpPort {

@@ -2,13 +2,13 @@ package org.vexor.gateway.masque;
 
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowDrop;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 
 /// Whether the datagrams that a client or a proxy offers to its tunnels are sent. Each sample in
 /// which more than a few percent are dropped is a failure. Thread-safe.

@@ -15,7 +15,7 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelListener;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
-import org.vexor.masque.internal.ProbeRequest;
+import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Continuously checks a node's proxy: the connection, a [ProxyProbe], and the responses of an echo

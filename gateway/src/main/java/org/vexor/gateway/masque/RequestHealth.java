@@ -14,8 +14,8 @@ import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 
 /// Judges the requests of a client's users. If most are refused, the client is degraded. While they
 /// get no response from their destinations, a successful probe proves nothing. Thread-safe.

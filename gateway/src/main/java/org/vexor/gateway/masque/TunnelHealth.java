@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.masque.internal.ProbeRequest;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.masque.http.ProbeRequest;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 
 /// Whether a MASQUE client carries tunnels. Its users' traffic shows that; a [ProxyProbe] takes the
 /// traffic's place only while the client is idle. One thread calls [#poll]; the rest is

@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.vexor.base.host.FileDescriptors;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.inbound.StreamFront;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 
 /// Whether a proxy accepts new clients. Unless real clients show that, a thread probes the
 /// listeners every five seconds. Thread-safe.

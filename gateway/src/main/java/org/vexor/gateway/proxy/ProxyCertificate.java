@@ -18,9 +18,9 @@ import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsIdentity;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.runtime.status.internal.CertificateExpiry;
+import org.vexor.runtime.status.CertificateExpiry;
 
 /// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
 /// self-signed; open connections are unaffected. One thread calls [#poll].

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowDrop;
 import org.vexor.masque.http.HttpVersion;

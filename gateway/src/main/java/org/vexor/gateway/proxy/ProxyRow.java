@@ -11,11 +11,11 @@ import org.vexor.masque.ip.proxy.IpCounters;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.internal.CertificateExpiry;
+import org.vexor.runtime.status.CertificateExpiry;
 
 /// The proxy's row in `vexor status`.
 final class ProxyRow implements ComponentSource {

@@ -25,7 +25,7 @@ import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;

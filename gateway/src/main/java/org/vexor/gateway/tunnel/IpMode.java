@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.gateway.ip.IpInterface;
 import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.RouteOptions;
@@ -18,7 +18,7 @@ import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.client.IpTunnel;
 import org.vexor.masque.ip.port.TunPort;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 /// A VPN: a TUN interface whose packets travel in a CONNECT-IP tunnel.
 public final class IpMode implements TunnelMode {

@@ -3,7 +3,7 @@ package org.vexor.gateway.tunnel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 

@@ -23,7 +23,7 @@ import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 /// Captures the host's TCP and UDP traffic with TPROXY.
 public final class TransparentMode implements TunnelMode {

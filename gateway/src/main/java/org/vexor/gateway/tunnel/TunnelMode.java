@@ -3,12 +3,12 @@ package org.vexor.gateway.tunnel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.front.FrontCounters;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 /// The local side of a tunnel: its ports, interfaces and rules. Closing it restores the host.
 public interface TunnelMode extends AutoCloseable {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 final class DropHealthTest {
   private long nowNs;

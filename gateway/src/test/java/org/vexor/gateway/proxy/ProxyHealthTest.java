@@ -22,7 +22,7 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.inbound.StreamFront;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.quic.tls.LocalAuthority;
-import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.testkit.Await;

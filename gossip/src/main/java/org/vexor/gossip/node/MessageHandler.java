@@ -10,7 +10,6 @@ import java.util.function.BiConsumer;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.gossip.internal.UnverifiedContacts;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.gossip.message.MessageWriter;
 import org.vexor.gossip.message.Ping;

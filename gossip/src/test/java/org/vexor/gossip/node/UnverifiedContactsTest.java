@@ -20,7 +20,7 @@ import org.vexor.gossip.crds.ClientVersion;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.gossip.internal.UnverifiedContacts.Contact;
+import org.vexor.gossip.node.UnverifiedContacts.Contact;
 import org.vexor.gossip.message.Datagrams;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.gossip.message.Ping;

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowDrop;
 import org.vexor.masque.http.UdpFlow;
-import org.vexor.masque.internal.Listeners;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 

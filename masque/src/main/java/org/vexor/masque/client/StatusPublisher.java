@@ -9,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.vexor.masque.client.ClientStatus.Phase;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.internal.Listeners;
 
 /// Holds the [ClientStatus] and notifies listeners of changes. It logs each change of phase or HTTP
 /// version, except the change to [Phase#CLOSED]. Updates must run on the client's control event

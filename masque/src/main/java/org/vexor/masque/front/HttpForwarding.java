@@ -20,7 +20,7 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 import org.vexor.masque.http1.Http1Connection;
-import org.vexor.masque.internal.LoopTasks;
+import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.page.OriginHead;
 import org.vexor.masque.page.PageStream;
 import org.vexor.masque.page.PageUrl;

@@ -14,7 +14,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
-import org.vexor.masque.internal.LoopTasks;
+import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 

@@ -13,8 +13,8 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.netty.internal.AcceptErrorHandler;
-import org.vexor.netty.internal.BindErrors;
+import org.vexor.netty.AcceptErrorHandler;
+import org.vexor.netty.BindErrors;
 import org.vexor.quic.DatagramTransport;
 
 /// A local SOCKS5 (RFC 1928) and HTTP proxy that forwards traffic through a MASQUE proxy: TCP with

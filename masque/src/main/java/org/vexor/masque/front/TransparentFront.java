@@ -25,9 +25,9 @@ import org.vexor.linux.KernelException;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.netty.internal.AcceptErrorHandler;
-import org.vexor.netty.internal.BindErrors;
-import org.vexor.netty.internal.EventLoops;
+import org.vexor.netty.AcceptErrorHandler;
+import org.vexor.netty.BindErrors;
+import org.vexor.netty.EventLoops;
 import org.vexor.packet.Endpoint;
 
 /// A transparent proxy: accepts traffic that the kernel intercepts (TPROXY, or REDIRECT for TCP

@@ -13,7 +13,7 @@ import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 import org.vexor.linux.socket.AddressFamily;

@@ -14,7 +14,7 @@ import org.vexor.masque.http.ResponseExpectation;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.internal.TlsErrorHandler;
+import org.vexor.masque.channel.TlsErrorHandler;
 
 /// The client side of an HTTP/1.1 connection: sends one request and awaits its response.
 final class ClientHandler extends TunnelHandler {

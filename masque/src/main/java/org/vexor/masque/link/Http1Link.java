@@ -15,7 +15,7 @@ import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http1.Http1Connection;
-import org.vexor.masque.internal.TcpKeepAlive;
+import org.vexor.masque.channel.TcpKeepAlive;
 import org.vexor.quic.Turns;
 
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed

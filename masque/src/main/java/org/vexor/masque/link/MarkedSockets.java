@@ -16,7 +16,7 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketOption;
 import org.vexor.linux.socket.UdpSocket;
-import org.vexor.netty.internal.EventLoops;
+import org.vexor.netty.EventLoops;
 
 /// Creates sockets with a firewall mark (SO_MARK). Policy routing uses the mark to keep the
 /// connection to the proxy out of the tunnel that this connection carries. An instance owns one

@@ -32,7 +32,7 @@ import org.vexor.masque.dial.AddressRace;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
-import org.vexor.masque.internal.TlsErrorHandler;
+import org.vexor.masque.channel.TlsErrorHandler;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.text.Printable;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.ErrorLine;
 import org.vexor.node.cli.common.LogOptions;

@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.node.cli.common.ErrorLine;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;

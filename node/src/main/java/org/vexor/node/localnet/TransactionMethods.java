@@ -19,7 +19,7 @@ import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
-import org.vexor.solana.rpc.internal.Preflight;
+import org.vexor.solana.rpc.Preflight;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionView;

@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 import org.vexor.base.text.Environment;
 import org.vexor.packet.PortException;
-import org.vexor.packet.xdp.internal.ProcessGuard;
-import org.vexor.packet.xdp.internal.ResetGuard;
+import org.vexor.packet.xdp.link.ProcessGuard;
+import org.vexor.packet.xdp.link.ResetGuard;
 import org.vexor.runtime.io.FileFailure;
 
 /// Keeps a service that is restarted in a loop from resetting its NIC at every start. A file counts

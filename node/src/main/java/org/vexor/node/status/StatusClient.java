@@ -24,7 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 
 /// Finds and queries the status socket of a running Vexor process. That is a Unix socket which
 /// responds to each connection with a JSON status document.

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 import org.vexor.base.text.Environment;
 
 /// The private directory of a user's status sockets, the Unix sockets that `vexor status` queries.

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 import org.vexor.base.host.FileDescriptors;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 
 /// Serves the status socket: writes the status document to each client of a Unix socket, and closes
 /// the connection. Only this process's user and root are served. A single thread serves one client

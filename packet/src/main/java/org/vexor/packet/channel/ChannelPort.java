@@ -10,7 +10,7 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import org.jspecify.annotations.Nullable;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;

@@ -15,7 +15,7 @@ import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.xdp.device.DriverPolicy;
-import org.vexor.packet.xdp.internal.NativeModeFix;
+import org.vexor.packet.xdp.device.NativeModeFix;
 
 /// Checks whether a network interface is set up well for AF_XDP: link state, driver, XDP program,
 /// MTU, queues, RSS, offloads, VLANs and NUMA node. Each check yields a [Finding], which may

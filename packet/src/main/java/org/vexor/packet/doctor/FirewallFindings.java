@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.xdp.internal.Firewall;
+import org.vexor.packet.xdp.firewall.Firewall;
 
 /// Checks whether the host's firewall admits all datagrams to a UDP port.
 final class FirewallFindings {

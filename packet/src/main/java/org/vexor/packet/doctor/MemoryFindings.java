@@ -10,7 +10,7 @@ import org.vexor.linux.process.ResourceLimit;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
-import org.vexor.packet.select.internal.XdpSizes;
+import org.vexor.packet.probe.XdpSizes;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.NicLayout;

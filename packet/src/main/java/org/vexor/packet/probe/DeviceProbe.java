@@ -8,7 +8,7 @@ import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.packet.xdp.device.DriverPolicy;
-import org.vexor.packet.xdp.internal.NativeModeFix;
+import org.vexor.packet.xdp.device.NativeModeFix;
 
 /// Predicts from the properties of a network interface ([DeviceFacts]) whether and in which mode
 /// Vexor's XDP program would attach. It does not try to attach the program, because that would

@@ -13,8 +13,8 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.DriverPolicy;
-import org.vexor.packet.xdp.internal.Firewall;
-import org.vexor.packet.xdp.internal.ProcessGuard;
+import org.vexor.packet.xdp.firewall.Firewall;
+import org.vexor.packet.xdp.link.ProcessGuard;
 
 /// The devices to which a selection attaches XDP: the chosen interface or, in native mode, the
 /// members of a bond. A program on the bond itself cannot redirect to a socket in that mode.

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.EventFd;

@@ -12,7 +12,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
-import org.vexor.packet.xdp.internal.BondMembers;
+import org.vexor.packet.xdp.link.BondMembers;
 
 /// The members of a bond on which an engine receives. The kernel socket receives for every other
 /// member, and sends everything, so the bonding driver alone chooses the outgoing link.

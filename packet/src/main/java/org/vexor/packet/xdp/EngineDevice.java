@@ -8,8 +8,8 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
-import org.vexor.packet.xdp.internal.LinkReset;
-import org.vexor.packet.xdp.internal.OverflowBalance;
+import org.vexor.packet.xdp.link.LinkReset;
+import org.vexor.packet.xdp.device.OverflowBalance;
 
 /// An engine's queues on one device: its interface, or one member of its bond. Confined to the
 /// engine's thread, except for the final fields.

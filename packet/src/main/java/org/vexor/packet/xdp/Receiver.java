@@ -4,14 +4,14 @@ import java.lang.foreign.MemorySegment;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.internal.FilteringHandler;
+import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueRings;
 import org.vexor.packet.xdp.header.FrameParser;
-import org.vexor.packet.xdp.header.internal.CommonHeaders;
-import org.vexor.packet.xdp.header.internal.InternetChecksum;
+import org.vexor.packet.xdp.header.CommonHeaders;
+import org.vexor.packet.xdp.header.InternetChecksum;
 
 /// Reads packets from the RX ring of an AF_XDP queue, and passes each datagram to the handler of
 /// its port. Not thread-safe. Does not allocate.

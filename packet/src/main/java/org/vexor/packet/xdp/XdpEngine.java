@@ -18,7 +18,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.internal.SendOnly;
+import org.vexor.packet.SendOnly;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
@@ -26,7 +26,7 @@ import org.vexor.packet.xdp.device.SharedNumber;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
-import org.vexor.packet.xdp.internal.OverflowBalance;
+import org.vexor.packet.xdp.device.OverflowBalance;
 import org.vexor.packet.xdp.route.Destinations;
 
 /// An engine that uses AF_XDP on the queues of one interface, or of a bond's members. It is layered

@@ -11,7 +11,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.AskedAddresses;
-import org.vexor.packet.internal.FilteringHandler;
+import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 

@@ -20,7 +20,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.doctor.Doctor;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.State;
-import org.vexor.packet.internal.SendOnly;
+import org.vexor.packet.SendOnly;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.NetworkNamespace;

@@ -23,7 +23,7 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
-import org.vexor.packet.internal.FilteringHandler;
+import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.packet.xdp.header.HeaderWriter;

@@ -2,10 +2,10 @@ package org.vexor.runtime.cluster;
 
 import java.util.List;
 import java.util.Optional;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;

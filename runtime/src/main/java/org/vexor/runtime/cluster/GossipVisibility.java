@@ -5,7 +5,7 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ReceiveHealth;
 
 /// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.gossip.internal.UnverifiedContacts;
+import org.vexor.gossip.node.UnverifiedContacts;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.AddressSpace;
 

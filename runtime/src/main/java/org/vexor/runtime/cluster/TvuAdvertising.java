@@ -3,7 +3,7 @@ package org.vexor.runtime.cluster;
 import java.util.Optional;
 import org.vexor.gossip.node.GossipNode;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.NodeLog;
 
 /// Runs the [SharedAddressCheck] on a node's peers, logs a neighbor, and keeps the [TvuRecord] up

@@ -10,7 +10,7 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
-import org.vexor.tpu.leader.internal.EpochCache;
+import org.vexor.tpu.leader.EpochCache;
 
 /// The validator sets of recent epochs and of the next. One thread refreshes; reads are
 /// thread-safe.

@@ -1,6 +1,6 @@
 package org.vexor.runtime.finality;
 
-import static org.vexor.turbine.entries.internal.MissingAncestors.MAX_FORK_SLOTS;
+import static org.vexor.turbine.entries.MissingAncestors.MAX_FORK_SLOTS;
 
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
-import org.vexor.turbine.entries.internal.MissingAncestors;
+import org.vexor.turbine.entries.MissingAncestors;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Finds lost blocks under Tower consensus, which has no certificates, from the first complete

@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
@@ -15,8 +15,8 @@ import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.leader.Trouble;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
-import org.vexor.tpu.send.internal.Backlog;
-import org.vexor.tpu.send.internal.LeaderLink;
+import org.vexor.tpu.send.Backlog;
+import org.vexor.tpu.send.LeaderLink;
 
 /// Whether a sender reaches the leaders: one of the current or next ones acknowledges transactions
 /// or, while there are none, the handshakes and keep-alives that the sender makes anyway.

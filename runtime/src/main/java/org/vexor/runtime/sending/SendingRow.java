@@ -4,13 +4,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import org.vexor.base.internal.Metrics;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.base.Metrics;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.SendTransactionService;
-import org.vexor.tpu.landing.internal.EndReason;
+import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.leader.LeaderPlan;
 
 /// The `TPU client` row of the node's status.

@@ -3,7 +3,7 @@ package org.vexor.runtime.status;
 import java.util.Comparator;
 import java.util.Map;
 import org.vexor.packet.DropReason;
-import org.vexor.runtime.internal.CpuShortage;
+import org.vexor.runtime.health.CpuShortage;
 
 /// Explains the most frequent reason for which a receiver lost packets or, if it lost none, that it
 /// rejected unwanted ones.

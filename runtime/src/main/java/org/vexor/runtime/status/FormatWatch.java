@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryRefusal;
 import org.vexor.turbine.block.BlockListener;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.quic.admission.AdmissionControl;
 import org.vexor.quic.admission.AdmissionOutcome;
 import org.vexor.runtime.status.ComponentSource;

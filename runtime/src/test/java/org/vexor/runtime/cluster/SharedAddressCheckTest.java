@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.gossip.crds.ClientVersion;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.gossip.internal.UnverifiedContacts;
+import org.vexor.gossip.node.UnverifiedContacts;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;

@@ -27,7 +27,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.runtime.NodeListener;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.solana.Hash;

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.vexor.base.DurableFile;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.base.text.TextLine;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.io.TextFile;

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.ReconnectingWebSocket;

@@ -11,7 +11,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.vexor.netty.internal.AcceptErrorHandler;
+import org.vexor.netty.AcceptErrorHandler;
 import org.vexor.quic.tls.TcpTlsContext;
 
 /// Binds the ports of an HTTP server. Connections that its [ConnectionLimit] refuses get status

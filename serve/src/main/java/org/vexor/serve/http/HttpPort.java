@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.vexor.netty.internal.BindErrors;
-import org.vexor.netty.internal.EventLoops;
+import org.vexor.netty.BindErrors;
+import org.vexor.netty.EventLoops;
 import org.vexor.quic.tls.TcpTlsContext;
 
 /// An HTTP/1.1 server that serves an [HttpSite] on one or more addresses. It has one event loop,

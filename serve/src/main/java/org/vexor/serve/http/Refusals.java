@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 
 /// Counts, for each limit, the requests that a server refused and the connections that it closed.
 /// Thread-safe.

@@ -2,7 +2,7 @@ package org.vexor.serve.metrics;
 
 import java.util.Arrays;
 import java.util.Map;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 
 /// Maps one value of a component's [Metrics] to its Prometheus name and unit.
 ///

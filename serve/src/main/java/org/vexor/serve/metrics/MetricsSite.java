@@ -2,7 +2,7 @@ package org.vexor.serve.metrics;
 
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.vexor.runtime.internal.JobHealth;
+import org.vexor.runtime.health.JobHealth;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;

@@ -2,7 +2,7 @@ package org.vexor.serve.metrics;
 
 import java.util.Map;
 import java.util.function.Supplier;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 
 /// Supplies the counters of `vexor proxy` or `vexor tunnel` in the Prometheus text format.
 /// Thread-safe.

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.vexor.base.MemoryBudget;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.solana.rpc.internal.Preflight;
+import org.vexor.solana.rpc.Preflight;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Implements `sendTransaction` as Agave does (rpc/src/rpc.rs), for the proxy and the localnet. A

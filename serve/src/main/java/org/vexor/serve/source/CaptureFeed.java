@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.vexor.base.internal.DiskThreads;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.DiskThreads;
+import org.vexor.base.Shutdown;
 
 /// Runs file I/O tasks, such as reloading tokens and saving checkpoints, on a separate thread so
 /// that they do not delay the streams. A failure is logged unless the task's previous run failed

@@ -32,7 +32,7 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
-import org.vexor.tpu.landing.internal.EndReason;
+import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;

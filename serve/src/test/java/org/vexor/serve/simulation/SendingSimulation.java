@@ -52,7 +52,7 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
-import org.vexor.tpu.landing.internal.SendDriver;
+import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.SlotClock;
@@ -63,7 +63,7 @@ import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
-import org.vexor.tpu.send.internal.LeaderLink;
+import org.vexor.tpu.send.LeaderLink;
 
 /// One run of the sending simulation, determined by a seed. Transactions are sent to an
 /// [ExecutingChain] with forks and skipped leaders, under [SendingFaults], and checked by

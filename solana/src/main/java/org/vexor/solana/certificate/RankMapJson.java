@@ -10,7 +10,7 @@ import java.util.Set;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
-import org.vexor.solana.internal.JsonInput;
+import org.vexor.solana.json.JsonInput;
 
 /// Parses the response of RPC getVatActiveSetRankMap, with or without its envelopes.
 public final class RankMapJson {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.internal.JsonInput;
+import org.vexor.solana.json.JsonInput;
 
 /// Parses a leader schedule in the formats of Solana's tools:
 ///

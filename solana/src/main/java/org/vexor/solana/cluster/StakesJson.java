@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.internal.JsonInput;
+import org.vexor.solana.json.JsonInput;
 
 /// Parses stakes by node identity from any of these formats:
 ///

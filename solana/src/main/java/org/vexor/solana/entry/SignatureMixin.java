@@ -1,7 +1,6 @@
 package org.vexor.solana.entry;
 
 import org.vexor.solana.Hash;
-import org.vexor.solana.entry.internal.SignatureTrees;
 
 /// Computes an entry's PoH mixin: the Merkle root of all its transactions' signatures (agave
 /// merkle-tree/src/merkle_tree.rs).

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 
 /// Chooses among the URLs of a client, and demotes those that fail or lag. Thread-safe.
 final class Failover {

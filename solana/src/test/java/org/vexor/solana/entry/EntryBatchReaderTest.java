@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.solana.entry.internal.SignatureTrees;
 import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionConfig;

@@ -12,7 +12,6 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;

@@ -9,9 +9,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.tpu.history.TransactionOutcome;
-import org.vexor.tpu.landing.internal.EndReason;
 
 /// Counts how transactions end, and passes outcomes to their callers outside the pool's lock, so
 /// that a caller may submit again from its callback. Thread-safe.

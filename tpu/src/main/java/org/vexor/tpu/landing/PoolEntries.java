@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.tpu.send.internal.FairQueue;
+import org.vexor.tpu.send.FairQueue;
 
 /// The transactions of a [TransactionPool], and how much of it each fee payer uses. Not
 /// thread-safe.

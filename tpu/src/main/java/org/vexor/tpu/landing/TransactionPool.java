@@ -16,7 +16,6 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionOutcome;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;

@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.vexor.tpu.send.internal.Backlog;
-import org.vexor.tpu.send.internal.FairQueue;
 
 /// A bounded queue of send attempts. Within each [Priority], first attempts go before retries, and
 /// the fee payers take turns. Thread-safe.

@@ -6,7 +6,6 @@ import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.vexor.solana.Signature;
-import org.vexor.tpu.send.internal.FairQueue;
 
 /// Tracks the pending transactions, and reports their events to the counters and the listener. It
 /// also keeps the signatures of recently delivered or landed transactions, to detect duplicates.

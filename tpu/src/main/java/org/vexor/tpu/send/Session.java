@@ -16,7 +16,6 @@ import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamReceiver;
 import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSender.Taken;
-import org.vexor.tpu.send.internal.LeaderLink;
 
 /// One QUIC connection to a target leader. It sends the attempts in the target's queue as far as
 /// stream limits, congestion control and pacing allow. An attempt is one delivery of one

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Target;
-import org.vexor.tpu.send.internal.LeaderLink;
 
 /// The queue of send attempts for one target leader, and the leader's connection (a [Session]) if
 /// one is open. An attempt is one delivery of one transaction to this leader.

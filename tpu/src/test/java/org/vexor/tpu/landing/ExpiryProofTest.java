@@ -16,7 +16,6 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.TransactionOutcome.Expired;
 import org.vexor.tpu.history.TransactionOutcome.Succeeded;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.SlotSource;
 
 /// Tests which responses of an RPC node prove that a transaction has expired.

@@ -21,7 +21,6 @@ import org.vexor.tpu.history.TransactionOutcome.Failed;
 import org.vexor.tpu.history.TransactionOutcome.Rejected;
 import org.vexor.tpu.history.TransactionOutcome.Succeeded;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 

@@ -27,7 +27,6 @@ import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;

@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.landing.internal.SendDriver;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.Trouble;

@@ -43,7 +43,6 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;

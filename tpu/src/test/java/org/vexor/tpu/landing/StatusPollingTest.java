@@ -19,7 +19,6 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.TransactionOutcome;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;

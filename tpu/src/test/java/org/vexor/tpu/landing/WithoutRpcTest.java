@@ -14,7 +14,6 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
-import org.vexor.tpu.landing.internal.EndReason;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.send.SendRequest;
 

@@ -18,7 +18,6 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
-import org.vexor.tpu.send.internal.Backlog;
 
 final class AttemptQueueTest {
   private static final TpuTarget TARGET =

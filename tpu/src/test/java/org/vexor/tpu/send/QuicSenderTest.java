@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
-import org.vexor.tpu.send.internal.LeaderLink;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.TpuServer;
 

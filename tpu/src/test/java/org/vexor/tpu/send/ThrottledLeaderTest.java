@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.tpu.TpuLab;
-import org.vexor.tpu.send.internal.Backlog;
 import org.vexor.tpu.server.ServerLimits;
 
 /// Sends over QUIC to a leader that reads 200 streams a second, and has credit for 512.

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.PohVerifier;
-import org.vexor.solana.entry.internal.SignatureTrees;
+import org.vexor.solana.entry.SignatureTrees;
 
 /// Verifies the proof-of-history (PoH) hash chain of a block. Not thread-safe.
 ///

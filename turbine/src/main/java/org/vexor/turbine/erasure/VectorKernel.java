@@ -5,7 +5,7 @@ import static jdk.incubator.vector.VectorOperators.XOR;
 
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorSpecies;
-import org.vexor.solana.vector.internal.VectorWidth;
+import org.vexor.solana.vector.VectorWidth;
 
 /// A [GaloisKernel] that uses the Vector API. It multiplies a byte by a factor by looking up the
 /// products of the byte's low and high nibbles with vector shuffles, and adding them.

@@ -5,7 +5,6 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 
 import java.util.Arrays;
-import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredView;
 
 /// A cache of the verified Merkle nodes of one FEC set with 32 data and 32 coding shreds, which

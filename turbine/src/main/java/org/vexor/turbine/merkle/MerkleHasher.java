@@ -2,7 +2,6 @@ package org.vexor.turbine.merkle;
 
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 
-import org.vexor.turbine.merkle.internal.MerkleBatch;
 import org.vexor.turbine.shred.ShredView;
 
 /// Computes the leaf, node and root hashes of the Merkle tree over an FEC set's shreds. Each method

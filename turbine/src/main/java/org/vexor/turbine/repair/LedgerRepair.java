@@ -22,7 +22,7 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
-import org.vexor.turbine.store.internal.IdentifiedBlock;
+import org.vexor.turbine.store.IdentifiedBlock;
 
 /// Repairs damaged and unwritten blocks in the ledger. For each slot in [SuspectSlots], it checks
 /// that the stored shreds form the finalized block, and otherwise fetches that block from peers by

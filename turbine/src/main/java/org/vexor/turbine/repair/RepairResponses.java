@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.merkle.MerkleTree;
-import org.vexor.turbine.store.internal.IdentifiedBlock;
+import org.vexor.turbine.store.IdentifiedBlock;
 
 /// Builds the responses to repair requests from the stored blocks. Not thread-safe. The responses
 /// have these little-endian layouts, with sizes in bytes:

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
-import org.vexor.turbine.store.internal.IdentifiedBlock;
+import org.vexor.turbine.store.IdentifiedBlock;
 
 /// The stored data shreds of one slot, and the id of the block that they form. Not thread-safe.
 final class StoredBlock {

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.DurableFile;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 

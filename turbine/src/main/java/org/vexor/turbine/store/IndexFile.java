@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.vexor.base.DurableFile;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 
 /// A file of 64-bit numbers in a ledger's `index` directory. These files are optional: one that is
 /// missing, corrupt or of another version is ignored. The layout is little-endian:

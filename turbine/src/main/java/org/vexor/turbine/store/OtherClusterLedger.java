@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.vexor.base.DurableFile;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 
 /// Sets aside the ledgers of other clusters, and restores them. The newest is in the subdirectory
 /// `other-cluster`, and older ones are in `other-cluster-N`. Not thread-safe.

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 
 /// Lists a ledger's segment files. The file `index/segments` caches the summaries of sealed
 /// segments, so that opening a ledger need not read them. A cached summary is used only if its

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.vexor.base.DurableFile;
 import org.vexor.base.LockedFile;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;

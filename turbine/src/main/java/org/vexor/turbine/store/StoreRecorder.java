@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 

@@ -18,7 +18,6 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
-import org.vexor.turbine.store.internal.SignedRoots;
 
 /// Performs one verification of a ledger: checks the checksums and Merkle proofs, and finds the
 /// finalized blocks that are damaged. Not thread-safe.

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.vexor.base.DurableFile;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 
 /// The slots in which a ledger may hold unverified shreds. Only [#contains] is thread-safe.
 final class UnverifiedSlots {

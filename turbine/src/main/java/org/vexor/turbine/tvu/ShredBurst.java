@@ -2,7 +2,7 @@ package org.vexor.turbine.tvu;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
-import org.vexor.turbine.merkle.internal.MerkleBatch;
+import org.vexor.turbine.merkle.MerkleBatch;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;

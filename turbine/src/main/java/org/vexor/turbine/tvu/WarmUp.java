@@ -12,7 +12,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Ed25519Verifier;
-import org.vexor.solana.vector.internal.Sha256Lanes;
+import org.vexor.solana.vector.Sha256Lanes;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 /// Opens ledgers that the `StoreRecorder` of each release wrote; 66c5a34 had none. Each holds the
 /// blocks of slots 100 to 104 and 110 to 111 with shred version 7, in two sealed segments and an

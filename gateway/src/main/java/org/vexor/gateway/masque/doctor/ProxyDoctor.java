@@ -23,7 +23,7 @@ import org.vexor.masque.link.QuicEndpoints;
 import org.vexor.masque.link.TcpDialer;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.netty.internal.EventLoops;
+import org.vexor.netty.EventLoops;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;

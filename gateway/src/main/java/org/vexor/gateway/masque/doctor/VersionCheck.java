@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
-import org.vexor.masque.internal.ProbeRequest;
+import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.link.DialException;
 import org.vexor.masque.link.Dialer;
 import org.vexor.masque.link.ProxyLink;

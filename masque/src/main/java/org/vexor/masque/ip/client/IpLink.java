@@ -15,7 +15,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
-import org.vexor.masque.internal.Listeners;
+import org.vexor.masque.client.Listeners;
 import org.vexor.masque.ip.AssignedAddress;
 import org.vexor.masque.ip.IpCapsule;
 import org.vexor.masque.ip.IpFlow;

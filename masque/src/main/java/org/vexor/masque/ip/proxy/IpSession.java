@@ -13,7 +13,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.internal.TunnelId;
+import org.vexor.masque.http.TunnelId;
 import org.vexor.masque.ip.AssignedAddress;
 import org.vexor.masque.ip.IpCapsule;
 import org.vexor.masque.ip.IpFlow;

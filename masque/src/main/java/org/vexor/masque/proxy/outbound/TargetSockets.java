@@ -17,7 +17,7 @@ import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
-import org.vexor.netty.internal.PacketLoops;
+import org.vexor.netty.PacketLoops;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.Selection;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apiguardian.api.API;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.masque.proxy.limit.TunnelLedger;
 
 /// Resolves host names with the operating system's resolver, including its hosts file and cache.

@@ -10,7 +10,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
-import org.vexor.masque.internal.ProbeRequest;
+import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.proxy.outbound.TargetListener;
 import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;

@@ -32,7 +32,7 @@ import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
-import org.vexor.runtime.status.internal.CertificateExpiry;
+import org.vexor.runtime.status.CertificateExpiry;
 import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.internal.LibcMessages;
+import org.vexor.linux.LibcMessages;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.node.process.Systemd;

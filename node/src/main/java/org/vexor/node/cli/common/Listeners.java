@@ -6,7 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.vexor.netty.internal.BindErrors;
+import org.vexor.netty.BindErrors;
 import org.vexor.packet.Endpoint;
 import picocli.CommandLine.Model.CommandSpec;
 

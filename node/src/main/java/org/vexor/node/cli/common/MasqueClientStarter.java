@@ -14,7 +14,7 @@ import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.runtime.cluster.ProxyUsage;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
-import org.vexor.solana.cluster.internal.StakesReader;
+import org.vexor.solana.cluster.StakesReader;
 import org.vexor.tpu.server.Stakes;
 
 /// The stake of each validator identity in lamports, read from a file. The formats are those of

@@ -21,7 +21,7 @@ import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.cluster.GossipVisibility;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairClient;

@@ -3,7 +3,7 @@ package org.vexor.node.cli.ledger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;

@@ -24,7 +24,7 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
-import org.vexor.turbine.store.internal.IdentifiedBlock;
+import org.vexor.turbine.store.IdentifiedBlock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;

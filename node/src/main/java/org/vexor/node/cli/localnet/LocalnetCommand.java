@@ -20,7 +20,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.packet.PortException;
 import org.vexor.serve.dashboard.MonitoringSources;
-import org.vexor.solana.vector.internal.Sha256Lanes;
+import org.vexor.solana.vector.Sha256Lanes;
 import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.WarmUp;
 import picocli.CommandLine.Command;

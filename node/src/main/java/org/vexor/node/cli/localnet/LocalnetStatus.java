@@ -3,7 +3,7 @@ package org.vexor.node.cli.localnet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.SlotReport;
 import org.vexor.runtime.status.ComponentSource;

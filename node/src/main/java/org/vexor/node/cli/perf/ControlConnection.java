@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
-import org.vexor.base.internal.DeadlineInputStream;
+import org.vexor.base.net.DeadlineInputStream;
 import org.vexor.node.cli.perf.ControlMessage.Kind;
 import org.vexor.packet.Endpoint;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.node.cli.common.Confirmation;
 import org.vexor.node.cli.common.CpuAffinity;
 import org.vexor.packet.BackendReport;

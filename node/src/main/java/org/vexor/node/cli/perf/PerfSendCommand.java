@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.BackendOptions;

@@ -11,7 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.node.log.LineOutput;

@@ -15,7 +15,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.cluster.internal.StakesReader;
+import org.vexor.solana.cluster.StakesReader;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

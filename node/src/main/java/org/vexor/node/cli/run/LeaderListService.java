@@ -2,7 +2,7 @@ package org.vexor.node.cli.run;
 
 import java.util.List;
 import java.util.Optional;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;

@@ -12,7 +12,7 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.cluster.ProxyUsage;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 

@@ -7,7 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.solana.crypto.Keypair;

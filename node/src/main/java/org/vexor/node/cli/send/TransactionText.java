@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Base58;
-import org.vexor.solana.internal.JsonInput;
+import org.vexor.solana.json.JsonInput;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 

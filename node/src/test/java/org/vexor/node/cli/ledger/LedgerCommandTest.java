@@ -40,7 +40,7 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
-import org.vexor.turbine.store.internal.IdentifiedBlock;
+import org.vexor.turbine.store.IdentifiedBlock;
 
 final class LedgerCommandTest {
   @TempDir private Path directory;

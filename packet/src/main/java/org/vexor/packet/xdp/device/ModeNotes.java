@@ -9,7 +9,6 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
-import org.vexor.packet.xdp.internal.NativeModeFix;
 
 /// Creates notes for the operator about the XDP mode of an interface. In generic mode, a note says
 /// why native mode is not used and, if known, how to enable it, and another states the cost. In

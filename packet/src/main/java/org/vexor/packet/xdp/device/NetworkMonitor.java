@@ -3,7 +3,7 @@ package org.vexor.packet.xdp.device;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.function.LongSupplier;
-import org.vexor.base.internal.Shutdown;
+import org.vexor.base.Shutdown;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Change;
 import org.vexor.linux.netlink.ChangeEvents;

@@ -14,7 +14,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.Subnet;
-import org.vexor.packet.xdp.internal.Firewall;
+import org.vexor.packet.xdp.firewall.Firewall;
 
 /// The addresses and ports that the XDP program (the *filter*) redirects to AF_XDP sockets, kept in
 /// sync with its BPF maps. Thread-safe.

@@ -12,7 +12,7 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.PortException;
-import org.vexor.packet.xdp.internal.Firewall;
+import org.vexor.packet.xdp.firewall.Firewall;
 
 /// Manages AF_XDP on an interface for the engines that use it (its members). It attaches the XDP
 /// program, monitors the interface, and recreates the program and the sockets after a failure.

@@ -1,8 +1,6 @@
 package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
-import org.vexor.packet.xdp.header.internal.InternetChecksum;
-import org.vexor.packet.xdp.header.internal.Wire;
 
 /// Writes the Ethernet, IP and UDP headers, with checksums, in front of a payload. There is one
 /// instance per source port. Does not allocate.

@@ -13,9 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.xdp.header.internal.CommonHeaders;
-import org.vexor.packet.xdp.header.internal.InternetChecksum;
-import org.vexor.packet.xdp.header.internal.Wire;
 
 /// Tests [HeaderWriter] and [FrameParser] with round trips, a known packet and corrupted frames.
 final class FrameTest {

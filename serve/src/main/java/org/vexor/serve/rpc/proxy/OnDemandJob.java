@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 import org.vexor.solana.rpc.RpcException;
 
 /// The health of a job whose probes would cost the user RPC calls. It counts as working until a

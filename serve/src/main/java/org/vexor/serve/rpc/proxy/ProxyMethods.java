@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.serve.rpc.NodeJson;
 import org.vexor.serve.rpc.RpcMethods;
 import org.vexor.serve.rpc.RpcNode;

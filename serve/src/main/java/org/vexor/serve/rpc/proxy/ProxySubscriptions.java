@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.runtime.NodeContext;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.supervisor.Worker;

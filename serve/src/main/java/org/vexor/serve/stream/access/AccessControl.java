@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.io.FileFailure;

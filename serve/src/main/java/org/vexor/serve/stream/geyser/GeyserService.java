@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.vexor.base.internal.Metrics;
+import org.vexor.base.Metrics;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.serve.stream.grpc.GrpcConfig;

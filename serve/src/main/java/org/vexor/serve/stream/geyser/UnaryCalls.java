@@ -20,7 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.vexor.base.internal.DiskThreads;
+import org.vexor.base.DiskThreads;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GetBlockHeightRequest;
 import org.vexor.proto.GetBlockHeightResponse;

@@ -12,7 +12,7 @@ import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.vexor.netty.internal.AcceptErrorHandler;
+import org.vexor.netty.AcceptErrorHandler;
 import org.vexor.serve.http.ConnectionActivity;
 import org.vexor.serve.http.ConnectionLimit;
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
-import org.vexor.turbine.entries.internal.MissingAncestors;
+import org.vexor.turbine.entries.MissingAncestors;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Selects the next block for one consumer that replays stored blocks. The cursor first follows the

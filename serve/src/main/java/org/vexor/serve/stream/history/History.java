@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.internal.JobHealth;
-import org.vexor.runtime.internal.Problem;
+import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
-import org.vexor.turbine.entries.internal.FutureSlotCheck;
+import org.vexor.turbine.entries.FutureSlotCheck;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
-import org.vexor.turbine.entries.internal.FutureSlotCheck;
+import org.vexor.turbine.entries.FutureSlotCheck;
 import org.vexor.turbine.store.ChainEntry;
 
 /// One consumer's position in the event stream. The consumer first receives the events in its

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.entries.EntryStream;
-import org.vexor.turbine.entries.internal.ChainReader;
+import org.vexor.turbine.entries.ChainReader;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.vexor.netty.internal.BindErrors;
+import org.vexor.netty.BindErrors;
 import org.vexor.serve.http.HttpAcceptor;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.vexor.base.DurableFile;
-import org.vexor.base.internal.StoredFiles;
+import org.vexor.base.StoredFiles;
 import org.vexor.solana.Pubkey;
 
 /// Saves the address lookup table cache to a file, so that it survives restarts. The file has a

@@ -1,0 +1,6 @@
+/// Operations on Netty's TCP channels that the client and the proxy share: half-close
+/// ([HalfClosedSocket]), resets, keepalive and TLS errors.
+@NullMarked
+package org.vexor.masque.channel;
+
+import org.jspecify.annotations.NullMarked;
