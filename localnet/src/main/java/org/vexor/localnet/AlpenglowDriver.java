@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.localnet.bank.Banks;
-import org.vexor.localnet.votes.DirectElectors;
-import org.vexor.localnet.votes.Electorate;
-import org.vexor.localnet.votes.Electors;
-import org.vexor.localnet.votes.Pace;
-import org.vexor.localnet.votes.QuicElectors;
-import org.vexor.localnet.votes.Verdicts;
+import org.vexor.localnet.votes.DirectVoters;
+import org.vexor.localnet.votes.ValidatorSet;
+import org.vexor.localnet.votes.Voters;
+import org.vexor.localnet.votes.AdaptiveTimeout;
+import org.vexor.localnet.votes.QuicVoters;
+import org.vexor.localnet.votes.FooterCollector;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.PortLoops;
@@ -36,11 +36,11 @@ import org.vexor.votor.VotorListener;
 final class AlpenglowDriver implements ConsensusDriver {
   private final LocalnetContext context;
   private final Tip genesis;
-  private final Electorate electorate;
-  private final List<Verdicts> verdicts;
-  private final Electors electors;
+  private final ValidatorSet validatorSet;
+  private final List<FooterCollector> footerCollector;
+  private final Voters voters;
   private final StandstillDetector standstillDetector;
-  private final Pace pace;
+  private final AdaptiveTimeout adaptiveTimeout;
   private final Queue<WindowLeaders.Ready> ready = new ConcurrentLinkedQueue<>();
   private volatile Optional<Validators> validators = Optional.empty();
   private Optional<Topology> topology = Optional.empty();
@@ -53,19 +53,19 @@ final class AlpenglowDriver implements ConsensusDriver {
     this.context = context;
     Cluster cluster = context.cluster();
     genesis = WindowLeaders.genesis(cluster);
-    pace = new Pace(context.options().slotNs());
-    electorate = cluster.electorate(genesis.block(), pace);
+    adaptiveTimeout = new AdaptiveTimeout(context.options().slotNs());
+    validatorSet = cluster.validatorSet(genesis.block(), adaptiveTimeout);
     standstillDetector = new StandstillDetector(cluster, context.faults(), context.clockNs());
-    verdicts =
+    footerCollector =
         IntStream.range(0, context.options().nodes())
-            .mapToObj(node -> new Verdicts(new VoteEvents(node)))
+            .mapToObj(node -> new FooterCollector(new VoteEvents(node)))
             .toList();
-    IntFunction<VotorListener> listeners = verdicts::get;
+    IntFunction<VotorListener> listeners = footerCollector::get;
     var binding = new AtomicInteger();
-    electors =
+    voters =
         context.options().byQuic()
-            ? new QuicElectors(
-                electorate,
+            ? new QuicVoters(
+                validatorSet,
                 PortLoops.start(
                     "localnet-votes",
                     1,
@@ -77,11 +77,11 @@ final class AlpenglowDriver implements ConsensusDriver {
                 Endpoint.loopback(0).toSocketAddress(),
                 listeners,
                 binding::set)
-            : new DirectElectors(electorate, listeners, context.clockNs());
+            : new DirectVoters(validatorSet, listeners, context.clockNs());
   }
 
   /// Forwards one node's consensus events to the rest of the localnet.
-  private final class VoteEvents implements Verdicts.Hearer {
+  private final class VoteEvents implements FooterCollector.Hearer {
     private final int node;
 
     VoteEvents(int node) {
@@ -96,7 +96,7 @@ final class AlpenglowDriver implements ConsensusDriver {
       context.events().accept(new SlotEvent.Finalized(slot, node, nowNs, finality.isFast()));
       validators.ifPresent(all -> all.get(node).node().context().finality().finalized(finality));
       if (node == 0) {
-        pace.finalized(slot, nowNs);
+        adaptiveTimeout.finalized(slot, nowNs);
         context.view().finalized(slot);
       }
     }
@@ -111,7 +111,7 @@ final class AlpenglowDriver implements ConsensusDriver {
       if (node == 0
           && context.faults().withheldReason(slot).isEmpty()
           && context.faults().canReceive(node, context.cluster().leaderOf(slot))) {
-        pace.late();
+        adaptiveTimeout.late();
       }
     }
 
@@ -124,7 +124,7 @@ final class AlpenglowDriver implements ConsensusDriver {
                     context
                         .view()
                         .voted(
-                            electorate.ranks().validators().get(rank).voteAccount(),
+                            validatorSet.ranks().validators().get(rank).voteAccount(),
                             certificate.slot()));
       }
     }
@@ -132,7 +132,7 @@ final class AlpenglowDriver implements ConsensusDriver {
 
   @Override
   public Map<SocketKey, Endpoint> sockets(int node) {
-    return electors
+    return voters
         .address(node)
         .map(address -> Map.of(SocketKey.ALPENGLOW, Endpoint.of(address)))
         .orElse(Map.of());
@@ -147,30 +147,30 @@ final class AlpenglowDriver implements ConsensusDriver {
           .node()
           .context()
           .finality()
-          .onVerified(footer -> footer.proof().forEach(each -> electors.certificate(node, each)));
+          .onVerified(footer -> footer.proof().forEach(each -> voters.certificate(node, each)));
     }
     BlockBuilder builder =
         new BlockBuilder(
             context.cluster(),
             context.options(),
             genesis,
-            context.intake(),
+            context.leaderPools(),
             banks,
             context.chain());
     WindowLeaders made =
-        new WindowLeaders(context, builder, routes, verdicts, ready, genesis, pace);
+        new WindowLeaders(context, builder, routes, footerCollector, ready, genesis, adaptiveTimeout);
     leaders = Optional.of(made);
-    return new Parts(made, context.options().byQuic() ? Optional.empty() : Optional.of(electors));
+    return new Parts(made, context.options().byQuic() ? Optional.empty() : Optional.of(voters));
   }
 
   @Override
   public boolean isConnected() {
-    return electors.isConnected();
+    return voters.isConnected();
   }
 
   @Override
   public void close() {
-    electors.onClose();
+    voters.onClose();
   }
 
   @Override
@@ -183,7 +183,7 @@ final class AlpenglowDriver implements ConsensusDriver {
     standstillDetector.begin(context.clockNs().getAsLong());
     BlockRef made = new BlockRef(block.slot(), block.blockId().get());
     leaders.ifPresent(all -> all.onBlockComplete(node, made));
-    electors.complete(
+    voters.complete(
         node, made, new BlockRef(block.parentSlot().orElseThrow(), block.parentBlockId().get()));
   }
 
@@ -198,8 +198,8 @@ final class AlpenglowDriver implements ConsensusDriver {
       return;
     }
     topology = Optional.of(now);
-    electors.follow(
-        new Electors.Links() {
+    voters.follow(
+        new Voters.Links() {
           @Override
           public boolean hears(int to, int from) {
             // Over QUIC the network drops the packets, and voters keep trying to connect.
@@ -223,7 +223,7 @@ final class AlpenglowDriver implements ConsensusDriver {
 
   @Override
   public Optional<RankMap> ranks() {
-    return Optional.of(electorate.ranks());
+    return Optional.of(validatorSet.ranks());
   }
 
   @Override

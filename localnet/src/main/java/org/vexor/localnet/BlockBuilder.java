@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.vexor.localnet.bank.Banks;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -28,7 +28,7 @@ final class BlockBuilder {
   private static final int MAX_TRANSACTIONS_PER_ENTRY = 64;
 
   private final TransactionSource supply;
-  private final Intake intake;
+  private final LeaderPools leaderPools;
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
 
@@ -50,15 +50,15 @@ final class BlockBuilder {
       Cluster cluster,
       LocalnetOptions options,
       Tip genesis,
-      Intake intake,
+      LeaderPools leaderPools,
       Optional<Banks> banks,
       RecentBlocks recent) {
-    this.intake = intake;
+    this.leaderPools = leaderPools;
     this.banks = banks;
     this.recent = recent;
 
     parent = genesis;
-    supply = new TransactionSource(cluster, options, intake);
+    supply = new TransactionSource(cluster, options, leaderPools);
     shredders =
         cluster.members().stream()
             .map(
@@ -74,7 +74,7 @@ final class BlockBuilder {
     leader = newLeader;
     parent = newParent;
     shreds = 0;
-    intake.begin(slot, parent.block().slot());
+    leaderPools.begin(slot, parent.block().slot());
     content = new BlockContent(banks.map(all -> all.at(parent.block().slot())));
     chain = new EntryChain(parent.blockhash());
     Header header = new Header(parent.block().slot(), parent.block().id());
@@ -101,7 +101,7 @@ final class BlockBuilder {
   /// Switches the block to another parent, which discards its transactions so far.
   void updateParent(Tip newParent, Consumer<byte[]> output) {
     parent = newParent;
-    intake.begin(slot, parent.block().slot());
+    leaderPools.begin(slot, parent.block().slot());
     content.restart(banks.map(all -> all.at(parent.block().slot())));
     chain = new EntryChain(parent.blockhash());
     shredders
@@ -121,7 +121,7 @@ final class BlockBuilder {
     Hash id = shredder.end(footer, chain.tick(1), shredsTo(output));
     Hash blockhash = chain.current();
     recent.add(slot, parent.block().slot(), blockhash);
-    intake.made();
+    leaderPools.made();
     banks.ifPresent(all -> all.add(slot, content.bank().orElseThrow()));
 
     Tip tip =

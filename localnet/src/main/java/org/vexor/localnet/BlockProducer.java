@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.vexor.localnet.bank.Banks;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Ed25519Signer;
@@ -31,7 +31,7 @@ final class BlockProducer {
   private static final int TICKS_PER_BATCH = TICKS / BATCHES;
 
   private final TransactionSource supply;
-  private final Intake intake;
+  private final LeaderPools leaderPools;
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
 
@@ -48,20 +48,20 @@ final class BlockProducer {
   private int ticks;
   private int shreds;
 
-  /// @param intake the clients' transactions
+  /// @param leaderPools the clients' transactions
   /// @param banks the account state; empty if transactions are not executed
   /// @param recent receives each completed block
   BlockProducer(
       Cluster cluster,
       LocalnetOptions options,
-      Intake intake,
+      LeaderPools leaderPools,
       Optional<Banks> banks,
       RecentBlocks recent) {
-    this.intake = intake;
+    this.leaderPools = leaderPools;
     this.banks = banks;
     this.recent = recent;
 
-    supply = new TransactionSource(cluster, options, intake);
+    supply = new TransactionSource(cluster, options, leaderPools);
     hashesPerTick = options.hashesPerTick();
     shredders =
         cluster.members().stream()
@@ -126,7 +126,7 @@ final class BlockProducer {
   ProducedBlock finish() {
     recentBlockhash = chain.current();
     recent.add(slot, parentSlot, recentBlockhash);
-    intake.made();
+    leaderPools.made();
     banks.ifPresent(all -> all.add(slot, content.bank().orElseThrow()));
 
     parentSlot = slot;

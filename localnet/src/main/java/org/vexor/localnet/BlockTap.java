@@ -7,7 +7,7 @@ import org.vexor.localnet.chain.SeenBlock.SeenVote;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.solana.vote.VoteReading;
+import org.vexor.solana.vote.VoteParseResult;
 import org.vexor.solana.vote.VoteTransactions;
 import org.vexor.turbine.block.TransactionVisitor;
 
@@ -20,7 +20,7 @@ final class BlockTap implements TransactionVisitor {
   @Override
   public void transaction(TransactionView transaction) {
     signatures.add(Signature.of(transaction.bytes(), transaction.signatureOffset(0)));
-    if (VoteTransactions.read(transaction) instanceof VoteReading.Vote vote) {
+    if (VoteTransactions.read(transaction) instanceof VoteParseResult.Vote vote) {
       votes.add(new SeenVote(vote.voteAccount(), vote.vote().tower()));
     }
   }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.vexor.localnet.votes.Electorate;
-import org.vexor.localnet.votes.Pace;
+import org.vexor.localnet.votes.ValidatorSet;
+import org.vexor.localnet.votes.AdaptiveTimeout;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -118,17 +118,17 @@ public final class Cluster {
   /// Returns the members as an Alpenglow validator set.
   ///
   /// @param genesisBlock the initial root
-  Electorate electorate(BlockRef genesisBlock, Pace pace) {
-    return new Electorate(
+  ValidatorSet validatorSet(BlockRef genesisBlock, AdaptiveTimeout adaptiveTimeout) {
+    return new ValidatorSet(
         members.stream()
             .map(
                 member ->
-                    new Electorate.Elector(
+                    new ValidatorSet.Member(
                         member.identity(), member.voteAccount(), member.lamports()))
             .toList(),
         shredVersion,
         genesisBlock,
-        pace);
+        adaptiveTimeout);
   }
 
   /// Returns the index of a member, or empty for an external node.

@@ -65,7 +65,7 @@ final class FaultyNetwork {
         int from = owner.getAsInt();
         var port =
             new FilteredPort(
-                beneath(),
+                delegate(),
                 bind,
                 handler,
                 (high, low, number) -> {
@@ -116,7 +116,7 @@ final class FaultyNetwork {
   }
 
   /// The counters so far. They reconcile when no shred is in flight.
-  ShredAccount shredTotals(List<TvuReceiver> receivers) {
+  ShredTotals shredTotals(List<TvuReceiver> receivers) {
     Map<String, Long> lost = new TreeMap<>();
     Map<String, Long> refused = new TreeMap<>();
     long byTurbine = 0;
@@ -146,7 +146,7 @@ final class FaultyNetwork {
         missing -= drops.getValue();
       }
     }
-    return new ShredAccount(
+    return new ShredTotals(
         total + direct, dropped, lost, byTurbine + direct, kept, duplicates, surplus, refused);
   }
 

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.vexor.localnet.votes.Pace;
-import org.vexor.localnet.votes.Verdicts;
+import org.vexor.localnet.votes.AdaptiveTimeout;
+import org.vexor.localnet.votes.FooterCollector;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
 
@@ -45,17 +45,17 @@ final class LeaderWindow {
 
   /// The state shared by all windows of a run.
   ///
-  /// @param verdicts the consensus state by node
+  /// @param footerCollector the consensus state by node
   /// @param clockMs Unix time in milliseconds
   record Context(
       BlockBuilder builder,
       ShredRoutes routes,
-      List<Verdicts> verdicts,
+      List<FooterCollector> footerCollector,
       long slotNs,
       LongSupplier clockMs,
       FaultSchedule faults,
       LeaderFaults leaderFaults,
-      Pace pace,
+      AdaptiveTimeout adaptiveTimeout,
       Listener listener) {}
 
   /// Receives produced blocks.
@@ -145,7 +145,7 @@ final class LeaderWindow {
       return 0;
     }
     if (parent.block().slot() >= FIRST_WINDOW_END
-        && nowNs - slotStartNs() > context.pace().slotNs() + BLOCK_TIMEOUT_NS) {
+        && nowNs - slotStartNs() > context.adaptiveTimeout().slotNs() + BLOCK_TIMEOUT_NS) {
       lastSlot = slot - 1;
       return 1;
     }
@@ -163,7 +163,7 @@ final class LeaderWindow {
     Hash bankHash = parent.blockhash();
     long nowTimeNs = TimeUnit.MILLISECONDS.toNanos(context.clockMs().getAsLong());
     long timeNs = Math.max(parent.producerTimeNs() + 1, nowTimeNs);
-    Footer footer = context.verdicts().get(leader).footer(slot, bankHash, timeNs, USER_AGENT);
+    Footer footer = context.footerCollector().get(leader).footer(slot, bankHash, timeNs, USER_AGENT);
     if (context.leaderFaults().isOptimisticParent(slot)) {
       context.faults().onWithheld(slot, "the end of its block reached only the next leader");
       context.listener().onOptimisticParent(context.builder().end(footer, _ -> {}).tip());

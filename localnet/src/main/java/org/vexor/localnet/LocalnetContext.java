@@ -3,7 +3,7 @@ package org.vexor.localnet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.vexor.localnet.chain.ChainView;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.localnet.chain.RecentBlocks;
 
 /// The state shared by the components of a localnet.
@@ -20,7 +20,7 @@ record LocalnetContext(
     EngineFactory engines,
     FaultyNetwork network,
     FaultSchedule faults,
-    Intake intake,
+    LeaderPools leaderPools,
     RecentBlocks chain,
     ChainView view,
     BlockFeed feed,

@@ -33,8 +33,8 @@ public record LocalnetSummary(
     List<Long> transactionsFound,
     long medianCompleteNs,
     long longestCompleteNs,
-    ShredAccount shreds,
-    Optional<ClientAccount> client,
+    ShredTotals shreds,
+    Optional<TransactionTotals> client,
     Optional<Finality> finality) {
   /// The finality latency, from a slot's first shred until half the nodes have finalized it.
   ///

@@ -212,7 +212,7 @@ final class SlotTracker {
   }
 
   /// Reports the remaining slots and returns the summary.
-  LocalnetSummary finish(ShredAccount shreds, Optional<ClientAccount> client) {
+  LocalnetSummary finish(ShredTotals shreds, Optional<TransactionTotals> client) {
     doWork();
     while (!open.isEmpty()) {
       SlotRecord slot = open.pollFirstEntry().getValue();

@@ -16,7 +16,7 @@ final class TowerDriver implements ConsensusDriver {
 
   TowerDriver(LocalnetContext context) {
     this.context = context;
-    ports = new VotePorts(context.options().nodes(), context.engines(), context.intake());
+    ports = new VotePorts(context.options().nodes(), context.engines(), context.leaderPools());
   }
 
   @Override
@@ -37,7 +37,7 @@ final class TowerDriver implements ConsensusDriver {
     context.feed().add(voters::seen);
     BlockProducer producer =
         new BlockProducer(
-            context.cluster(), context.options(), context.intake(), banks, context.chain());
+            context.cluster(), context.options(), context.leaderPools(), banks, context.chain());
     return new Parts(
         new LeaderAgent(
             routes,

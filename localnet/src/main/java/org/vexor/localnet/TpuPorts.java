@@ -2,7 +2,7 @@ package org.vexor.localnet;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.PortLoops;
@@ -25,8 +25,8 @@ final class TpuPorts implements AutoCloseable {
 
   /// Opens a loopback port for each node.
   ///
-  /// @param intake receives the transactions
-  TpuPorts(Cluster cluster, EngineFactory engines, Intake intake) {
+  /// @param leaderPools receives the transactions
+  TpuPorts(Cluster cluster, EngineFactory engines, LeaderPools leaderPools) {
     loops = PortLoops.start("localnet-tpu", 1, () -> engines.open(EngineOptions.DEFAULT));
     for (Cluster.Member member : cluster.members()) {
       servers.add(
@@ -40,7 +40,7 @@ final class TpuPorts implements AutoCloseable {
               (transaction, origin) -> {
                 byte[] bytes = new byte[transaction.remaining()];
                 transaction.get(bytes);
-                intake.offer(member.number(), bytes);
+                leaderPools.offer(member.number(), bytes);
               }));
     }
   }

@@ -2,7 +2,7 @@ package org.vexor.localnet;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.solana.Hash;
 import org.vexor.solana.transaction.Transaction;
 
@@ -13,12 +13,12 @@ final class TransactionSource {
   private static final int MAX_CLIENT_TRANSACTIONS = 500;
 
   private final Transfers transfers;
-  private final Intake intake;
+  private final LeaderPools leaderPools;
   private final double perSlot;
   private double due;
 
-  TransactionSource(Cluster cluster, LocalnetOptions options, Intake intake) {
-    this.intake = intake;
+  TransactionSource(Cluster cluster, LocalnetOptions options, LeaderPools leaderPools) {
+    this.leaderPools = leaderPools;
     transfers = new Transfers(cluster.payers());
     perSlot = options.byQuic() ? 0 : options.transactionsPerSecond() * (options.slotNs() / 1e9);
   }
@@ -36,7 +36,7 @@ final class TransactionSource {
         added.add(transfer);
       }
     }
-    added.addAll(intake.take(leader, MAX_CLIENT_TRANSACTIONS, block::add));
+    added.addAll(leaderPools.take(leader, MAX_CLIENT_TRANSACTIONS, block::add));
     return added;
   }
 }

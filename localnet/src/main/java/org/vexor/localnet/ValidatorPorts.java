@@ -19,7 +19,7 @@ record ValidatorPorts(ConsensusDriver consensus, Optional<TpuPorts> tpu) {
     return new ValidatorPorts(
         ConsensusDriver.of(context),
         context.options().byQuic()
-            ? Optional.of(new TpuPorts(context.cluster(), context.engines(), context.intake()))
+            ? Optional.of(new TpuPorts(context.cluster(), context.engines(), context.leaderPools()))
             : Optional.empty());
   }
 

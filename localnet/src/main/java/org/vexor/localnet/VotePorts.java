@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -20,8 +20,8 @@ final class VotePorts implements AutoCloseable {
 
   /// Opens a loopback port for each node.
   ///
-  /// @param intake receives the vote transactions
-  VotePorts(int nodes, EngineFactory engines, Intake intake) {
+  /// @param leaderPools receives the vote transactions
+  VotePorts(int nodes, EngineFactory engines, LeaderPools leaderPools) {
     engine = engines.open(ENGINE);
     for (int node = 0; node < nodes; node++) {
       int number = node;
@@ -29,7 +29,7 @@ final class VotePorts implements AutoCloseable {
           engine.open(
               PortOptions.bind(Endpoint.loopback(0)),
               (port, datagram) ->
-                  intake.offer(
+                  leaderPools.offer(
                       number,
                       datagram
                           .segment()

@@ -1,7 +1,7 @@
 package org.vexor.localnet;
 
 import java.util.Optional;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.solana.entry.BlockComponent.Footer;
 
@@ -13,7 +13,7 @@ final class WarmUp {
     Cluster cluster = context.cluster();
     LocalnetOptions options = context.options();
     RecentBlocks scratchChain = new RecentBlocks(cluster.genesis());
-    Intake emptyIntake = new Intake(1, scratchChain);
+    LeaderPools emptyIntake = new LeaderPools(1, scratchChain);
     switch (options.rules().consensus()) {
       case TOWER -> {
         BlockProducer producer =

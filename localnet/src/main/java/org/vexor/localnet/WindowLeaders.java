@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.vexor.localnet.votes.Pace;
-import org.vexor.localnet.votes.Verdicts;
+import org.vexor.localnet.votes.AdaptiveTimeout;
+import org.vexor.localnet.votes.FooterCollector;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.certificate.BlockRef;
 
@@ -39,16 +39,16 @@ final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
   /// A node's parent-ready event.
   record Ready(int node, long slot, BlockRef parent) {}
 
-  /// @param verdicts the consensus state by node
+  /// @param footerCollector the consensus state by node
   /// @param ready a thread-safe queue of the nodes' parent-ready events
   WindowLeaders(
       LocalnetContext context,
       BlockBuilder builder,
       ShredRoutes routes,
-      List<Verdicts> verdicts,
+      List<FooterCollector> footerCollector,
       Queue<Ready> ready,
       Tip genesis,
-      Pace pace) {
+      AdaptiveTimeout adaptiveTimeout) {
     super(routes, context.options().slots(), context.clockNs());
 
     this.ready = ready;
@@ -61,12 +61,12 @@ final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
         new LeaderWindow.Context(
             builder,
             routes,
-            verdicts,
+            footerCollector,
             options.slotNs(),
             context.clockMs(),
             faults,
             options.rules().leaderFaults(),
-            pace,
+            adaptiveTimeout,
             this);
     tips.put(genesis.block(), genesis);
   }

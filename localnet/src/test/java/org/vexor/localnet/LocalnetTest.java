@@ -107,7 +107,7 @@ final class LocalnetTest {
     running.add(localnet);
     LocalnetSummary summary = localnet.run();
     assertTrue(summary.isGood(), summary.toString());
-    ClientAccount client = summary.client().orElseThrow();
+    TransactionTotals client = summary.client().orElseThrow();
     assertTrue(client.landed() > 0, summary.toString());
     assertEquals(
         client.sent(), client.landed() + client.expired() + client.ended() + client.open());

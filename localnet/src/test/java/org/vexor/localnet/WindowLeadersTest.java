@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.localnet.chain.ChainView;
-import org.vexor.localnet.chain.Intake;
+import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.localnet.chain.RecentBlocks;
-import org.vexor.localnet.votes.Pace;
-import org.vexor.localnet.votes.Verdicts;
+import org.vexor.localnet.votes.AdaptiveTimeout;
+import org.vexor.localnet.votes.FooterCollector;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
@@ -28,7 +28,7 @@ final class WindowLeadersTest {
   private final Queue<WindowLeaders.Ready> ready = new ArrayDeque<>();
   private final List<Long> produced = new ArrayList<>();
 
-  private static final class Discard implements ShredRoutes, Verdicts.Hearer {
+  private static final class Discard implements ShredRoutes, FooterCollector.Hearer {
     @Override
     public void add(int leader, byte[] shred) {}
 
@@ -61,7 +61,7 @@ final class WindowLeadersTest {
   private WindowLeaders leaders() {
     LocalnetOptions options = LocalnetOptions.DEFAULT.withNodes(2).withTransactionsPerSecond(0);
     var chain = new RecentBlocks(cluster.genesis());
-    var intake = new Intake(2, chain);
+    var leaderPools = new LeaderPools(2, chain);
     EngineFactory engines = new MemoryNetwork(1)::engine;
     var faults = new FaultSchedule(2, List.of());
     var context =
@@ -71,23 +71,23 @@ final class WindowLeadersTest {
             engines,
             new FaultyNetwork(engines, faults, options),
             faults,
-            intake,
+            leaderPools,
             chain,
             new ChainView(cluster.genesis(), Map.of()),
             new BlockFeed(),
             event -> produced.add(event.slot()),
             clock::get,
             () -> 1);
-    var pace = new Pace(options.slotNs());
-    var verdicts = new Verdicts(new Discard());
+    var adaptiveTimeout = new AdaptiveTimeout(options.slotNs());
+    var footerCollector = new FooterCollector(new Discard());
     return new WindowLeaders(
         context,
-        new BlockBuilder(cluster, options, genesis, intake, Optional.empty(), chain),
+        new BlockBuilder(cluster, options, genesis, leaderPools, Optional.empty(), chain),
         new Discard(),
-        List.of(verdicts, verdicts),
+        List.of(footerCollector, footerCollector),
         ready,
         genesis,
-        pace);
+        adaptiveTimeout);
   }
 
   @Test

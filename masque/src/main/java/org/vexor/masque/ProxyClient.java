@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.UdpTunnel;
-import org.vexor.masque.link.LastingEpoll;
+import org.vexor.masque.link.HalfCloseEpollHandler;
 import org.vexor.masque.link.MarkedSockets;
 import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.link.TcpTransport;
@@ -99,7 +99,7 @@ public final class ProxyClient implements AutoCloseable {
     var threads = new DefaultThreadFactory("masque-tcp", true);
     return Epoll.isAvailable()
         ? new TcpTransport(
-            new MultiThreadIoEventLoopGroup(1, threads, LastingEpoll.newFactory()),
+            new MultiThreadIoEventLoopGroup(1, threads, HalfCloseEpollHandler.newFactory()),
             EpollSocketChannel::new)
         : TcpTransport.nio(new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()));
   }

@@ -33,15 +33,15 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
   /// The classes that declare the metrics of each component, or of the command `proxy` or `tunnel`.
   private static final Map<String, List<String>> CLASSES =
       Map.ofEntries(
-          entry("proxy", List.of("ProxyFigures")),
-          entry("tunnel", List.of("FrontCounters", "IpMode")),
+          entry("proxy", List.of("ProxyStatistics")),
+          entry("tunnel", List.of("ListenerCounters", "IpMode")),
           entry("BACKEND", List.of("BackendRows")),
           entry("aggregator", List.of("Uplink")),
           entry("certificate", List.of("CertificateExpiry")),
           entry("cluster", List.of("LocalnetStatus")),
-          entry("consensus", List.of("ConsensusWatch")),
+          entry("consensus", List.of("ConsensusMonitor")),
           entry("finality", List.of("FinalityRow")),
-          entry("formats", List.of("FormatWatch")),
+          entry("formats", List.of("FormatMonitor")),
           entry("forward", List.of("ForwardService")),
           entry("gossip", List.of("GossipRow")),
           entry("leader_list", List.of("LeaderListService")),
@@ -55,7 +55,7 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
           entry("output", List.of("LineOutput")),
           entry("repair", List.of("RepairService")),
           entry("retransmit", List.of("RetransmitService")),
-          entry("routes", List.of("RouteBook")),
+          entry("routes", List.of("RouteTracker")),
           entry("rpc_subscriptions", List.of("UpstreamSocket")),
           entry("serve_repair", List.of("ServeRepairService")),
           entry("source", List.of("Sources")),

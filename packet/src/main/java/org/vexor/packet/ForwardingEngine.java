@@ -16,7 +16,7 @@ public abstract class ForwardingEngine implements PacketEngine {
   }
 
   /// Returns the delegate.
-  protected final PacketEngine beneath() {
+  protected final PacketEngine delegate() {
     return delegate;
   }
 
@@ -41,13 +41,13 @@ public abstract class ForwardingEngine implements PacketEngine {
   }
 
   @Override
-  public boolean attend(Companion companion) {
-    return delegate.attend(companion);
+  public boolean addDevice(PolledDevice device) {
+    return delegate.addDevice(device);
   }
 
   @Override
-  public void leave(Companion companion) {
-    delegate.leave(companion);
+  public void removeDevice(PolledDevice device) {
+    delegate.removeDevice(device);
   }
 
   @Override

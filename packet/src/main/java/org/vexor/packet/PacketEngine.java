@@ -20,7 +20,7 @@ public interface PacketEngine extends AutoCloseable {
   /// and recycles frames (receive buffers). Does a bounded amount of work and never blocks.
   ///
   /// @return the number of datagrams received and sent, plus the number of items processed by the
-  ///   devices that were registered with [#attend]; 0 if idle
+  ///   devices that were registered with [#addDevice]; 0 if idle
   int doWork();
 
   /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires. It may
@@ -33,18 +33,18 @@ public interface PacketEngine extends AutoCloseable {
 
   /// Registers a device to be polled by this engine. [#doWork] then polls the device, and [#await]
   /// also returns when the device is readable. The caller keeps ownership of the device and must
-  /// call [#leave] before closing it. Allocates.
+  /// call [#removeDevice] before closing it. Allocates.
   ///
   /// @return false if this engine cannot poll devices
   /// @hidden
-  default boolean attend(Companion companion) {
+  default boolean addDevice(PolledDevice device) {
     return false;
   }
 
-  /// Unregisters a device that was passed to [#attend]. Allocates.
+  /// Unregisters a device that was passed to [#addDevice]. Allocates.
   ///
   /// @hidden
-  default void leave(Companion companion) {}
+  default void removeDevice(PolledDevice device) {}
 
   /// Enables generic receive offload (UDP_GRO) for one of this engine's ports: the kernel then
   /// queues consecutive datagrams of one flow as one buffer. The handler still receives them one by

@@ -22,7 +22,7 @@
 /// is bound to the wildcard address then replies from that address.
 ///
 /// **Devices.** The AF_XDP, io_uring and recvmmsg engines can also poll a device such as a TUN
-/// interface ([PacketEngine#attend]).
+/// interface ([PacketEngine#addDevice]).
 ///
 /// **Counters.** A port's [TrafficCounters] reconcile: committed datagrams are sent, queued or
 /// dropped, and received datagrams are delivered or dropped.

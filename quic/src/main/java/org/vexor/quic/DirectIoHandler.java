@@ -10,27 +10,27 @@ import java.util.Queue;
 import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.netty.UndeliveredDatagram;
 import org.vexor.quic.direct.DirectConnection;
-import org.vexor.quic.direct.MovedPeers;
+import org.vexor.quic.direct.MigratedPeers;
 import org.vexor.quic.direct.PacketIntake;
 import org.vexor.quic.direct.PacketOutlet;
-import org.vexor.quic.message.TurnListener;
+import org.vexor.quic.message.ReadBatchListener;
 import org.vexor.quic.quiche.QuicheCalls;
-import org.vexor.quic.silence.SilenceWatch;
+import org.vexor.quic.liveness.DeadPeerDetector;
 
 /// The handler in front of a datagram channel's QUIC codec. If direct packet I/O is enabled, it
 /// makes packets of established connections bypass the codec and go straight to quiche, the QUIC
 /// library.
 ///
 /// A read batch is a group of packets that the event loop reads together. At the end of each batch,
-/// this handler calls the [TurnListener] of each connection that received packets, before the
+/// this handler calls the [ReadBatchListener] of each connection that received packets, before the
 /// connection's outgoing packets are sent. It then resumes the blocked datagram senders, because
 /// the batch may have contained acknowledgements that open a congestion window, and Netty has no
 /// event for that. Event loop only.
 final class DirectIoHandler extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blockedSenders = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
-  private final MovedPeers movedPeers = new MovedPeers();
-  private final SilenceWatch silenceWatch = new SilenceWatch(System::nanoTime);
+  private final MigratedPeers movedPeers = new MigratedPeers();
+  private final DeadPeerDetector deadPeerDetector = new DeadPeerDetector(System::nanoTime);
 
   /// Writes outgoing packets directly to the UDP port. It is present only if the channel runs on a
   /// Vexor packet engine and direct packet I/O is enabled.
@@ -65,8 +65,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   }
 
   /// Returns the dead peer detector of this channel.
-  SilenceWatch silenceWatch() {
-    return silenceWatch;
+  DeadPeerDetector deadPeerDetector() {
+    return deadPeerDetector;
   }
 
   /// Registers a blocked sender, to be resumed after the next read batch or change of the channel's
@@ -96,7 +96,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   }
 
   /// Returns the address translation for peers that have migrated to another address.
-  MovedPeers movedPeers() {
+  MigratedPeers movedPeers() {
     return movedPeers;
   }
 
@@ -125,7 +125,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     intake.endReadBatch(context.pipeline().last());
-    TurnListener.notifyListeners(context.pipeline().last());
+    ReadBatchListener.notifyListeners(context.pipeline().last());
     intake.send(outlet);
     context.fireChannelReadComplete();
     resumeBlocked();
@@ -134,7 +134,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof UndeliveredDatagram(var destination, var quotedPacket)) {
-      silenceWatch.undelivered(destination, quotedPacket);
+      deadPeerDetector.undelivered(destination, quotedPacket);
     } else {
       super.userEventTriggered(context, event);
     }

@@ -3,10 +3,10 @@ package org.vexor.quic;
 import java.time.Duration;
 import java.util.Optional;
 import org.vexor.quic.message.MessageReceiver;
-import org.vexor.quic.message.TurnListener;
+import org.vexor.quic.message.ReadBatchListener;
 
 /// Reads the messages of a connection and passes them to its [MessageHandler].
-final class MessageDriver implements ConnectionHandler, TurnListener {
+final class MessageDriver implements ConnectionHandler, ReadBatchListener {
   private final MessageHandler handler;
   private final int maxBytes;
   private final Duration timeout;

@@ -23,11 +23,11 @@ public final class PortLoops implements AutoCloseable {
 
   private final EventLoopGroup loops;
   private final DatagramTransport transport;
-  private final Turns handshakes;
+  private final AsyncSemaphore handshakes;
 
   private PortLoops(String name, int count, EventLoopGroup loops) {
     this.loops = loops;
-    this.handshakes = new Turns(count * HANDSHAKES_PER_LOOP, loops);
+    this.handshakes = new AsyncSemaphore(count * HANDSHAKES_PER_LOOP, loops);
     this.transport = DatagramTransport.ports(name, loops);
   }
 
@@ -67,7 +67,7 @@ public final class PortLoops implements AutoCloseable {
   /// at once.
   ///
   /// @hidden
-  public Turns handshakes() {
+  public AsyncSemaphore handshakes() {
     return handshakes;
   }
 

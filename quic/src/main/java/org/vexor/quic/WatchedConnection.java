@@ -4,7 +4,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import org.vexor.quic.silence.SilentPeer;
+import org.vexor.quic.liveness.SilentPeer;
 
 /// Adapts a [QuicConnection] to the interface that dead peer detection uses.
 ///

@@ -24,7 +24,7 @@
 ///
 /// See [org.vexor.quic.tls] for TLS, [org.vexor.quic.admission] for admission control,
 /// [org.vexor.quic.direct] for direct packet I/O, `org.vexor.quic.path` for route selection,
-/// `org.vexor.quic.cache` for connection caching and [org.vexor.quic.silence] for dead peer
+/// `org.vexor.quic.cache` for connection caching and [org.vexor.quic.liveness] for dead peer
 /// detection. Like Netty, this package supports neither packet pacing nor ECN.
 @NullMarked
 package org.vexor.quic;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.vexor.runtime.cluster.ClusterStartup;
-import org.vexor.runtime.cluster.ConsensusWatch;
+import org.vexor.runtime.cluster.ConsensusMonitor;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.LeadersRow;
@@ -67,7 +67,7 @@ final class ClusterService extends ReportingService {
       FinalityTracker finality,
       Optional<Membership> membership) {
     var consensus =
-        new ConsensusWatch(
+        new ConsensusMonitor(
             follower, finality.metrics()::newestSlot, receiver::finishedBlocks, node.log());
     rows.add(consensus);
     follower.ifPresent(epochs -> rows.add(new LeadersRow(epochs, receiver::newestSlot)));

@@ -14,7 +14,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.tvu.TvuReceiver;
 
@@ -24,7 +24,7 @@ final class LedgerService extends ReportingService {
 
   /// Monitors an open ledger, and repairs its damaged blocks.
   LedgerService(
-      NodeContext node, Ledger ledger, TvuReceiver receiver, Optional<RepairDesk> repair) {
+      NodeContext node, Ledger ledger, TvuReceiver receiver, Optional<RepairQueues> repair) {
     this.ledger = ledger;
     rows.add(ledger);
     node.supervisor().addDiskWorker(ledger.repairWorker(repair));

@@ -10,7 +10,7 @@ import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.repair.RepairClient;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 import org.vexor.turbine.tvu.TvuReceiver;
 
@@ -28,7 +28,7 @@ final class NodeAssembly {
   private final NodeConfig config;
   private final Subscriptions subscriptions;
   private final ShredSenders senders = new ShredSenders();
-  private final Optional<RepairDesk> repairDesk;
+  private final Optional<RepairQueues> repairQueues;
   private final Optional<RetransmitQueue> retransmitQueue;
   private final Optional<RetransmitQueue> forwardQueue;
 
@@ -39,7 +39,7 @@ final class NodeAssembly {
     this.node = node;
     config = node.config;
     subscriptions = node.subscriptions();
-    repairDesk = config.isRepairEnabled() ? Optional.of(new RepairDesk()) : Optional.empty();
+    repairQueues = config.isRepairEnabled() ? Optional.of(new RepairQueues()) : Optional.empty();
     retransmitQueue = config.retransmit.map(_ -> new RetransmitQueue());
     forwardQueue = config.forward.isEmpty() ? Optional.empty() : Optional.of(new RetransmitQueue());
     added = new ArrayList<>(config.services);
@@ -58,7 +58,7 @@ final class NodeAssembly {
     Optional<Ledger> ledger = LedgerService.open(node);
     node.setLedger(ledger);
     ledger.ifPresent(opened -> subscriptions.backPressure(opened::isCongested));
-    repairDesk.ifPresent(desk -> desk.pauseBacklogWhile(subscriptions::isCongested));
+    repairQueues.ifPresent(repairQueues -> repairQueues.pauseBacklogWhile(subscriptions::isCongested));
     config.listeners.forEach(subscriptions::decodedBlocks);
     for (Service service : added) {
       service.prepare(node);
@@ -66,11 +66,11 @@ final class NodeAssembly {
 
     ChainListener chainListener = chainListener(ledger);
     FinalityTracker finality = FinalityService.openTracker(node, ledger, chainListener);
-    var tvu = new TvuService(node, shredSinks(ledger), finality, repairDesk, senders);
+    var tvu = new TvuService(node, shredSinks(ledger), finality, repairQueues, senders);
     TvuReceiver receiver = tvu.receiver();
     node.services.addFirst(tvu);
     register(new FinalityService(node, finality, chainListener, tvu, ledger));
-    ledger.ifPresent(opened -> register(new LedgerService(node, opened, receiver, repairDesk)));
+    ledger.ifPresent(opened -> register(new LedgerService(node, opened, receiver, repairQueues)));
     if (config.votor.isPresent()) {
       register(new VotorService(node, config.votor.get(), finality, receiver));
     }
@@ -85,9 +85,9 @@ final class NodeAssembly {
             : Optional.empty();
     node.cluster.watch(node, receiver, finality, gossip);
     Optional<RepairClient> repairClient =
-        repairDesk.isPresent()
+        repairQueues.isPresent()
             ? Optional.of(
-                register(new RepairService(node, repairDesk.get(), receiver, gossip.orElseThrow()))
+                register(new RepairService(node, repairQueues.get(), receiver, gossip.orElseThrow()))
                     .client())
             : Optional.empty();
     if (retransmitQueue.isPresent()) {

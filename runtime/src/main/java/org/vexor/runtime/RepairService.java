@@ -18,7 +18,7 @@ import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairClient;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -32,7 +32,7 @@ final class RepairService extends ReportingService {
 
   private final RepairClient client;
 
-  RepairService(NodeContext node, RepairDesk desk, TvuReceiver receiver, Membership gossip)
+  RepairService(NodeContext node, RepairQueues repairQueues, TvuReceiver receiver, Membership gossip)
       throws ConfigException {
     NodeEnvironment host = node.environment();
     PacketEngine engine = host.engine("repair", EngineOptions.DEFAULT);
@@ -47,7 +47,7 @@ final class RepairService extends ReportingService {
                           PortOptions.bind(receiver.port().localEndpoint().withPort(port)),
                           new Ed25519Signer(node.identity()),
                           host.verifier(),
-                          desk,
+                          repairQueues,
                           gossip::repairPeers,
                           host::nanoTime,
                           host::currentTimeMillis,

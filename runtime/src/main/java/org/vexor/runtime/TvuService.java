@@ -24,11 +24,11 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.health.QueueDelay;
 import org.vexor.runtime.status.BackendRows;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.runtime.status.FormatWatch;
+import org.vexor.runtime.status.FormatMonitor;
 import org.vexor.runtime.status.TvuRow;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.runtime.tvu.IdleMode;
-import org.vexor.runtime.tvu.TvuWatch;
+import org.vexor.runtime.tvu.TvuMonitor;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.tpu.leader.SlotClock;
@@ -37,7 +37,7 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.fec.ShredSink;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.IntakeCounters;
@@ -68,7 +68,7 @@ final class TvuService extends ReportingService {
   record Sinks(ShredSink verified, ShredSink turbine, ShredSink forward) {}
 
   private final TvuReceiver receiver;
-  private final TvuWatch watch;
+  private final TvuMonitor monitor;
   private final QueueDelay queueDelay;
 
   /// Opens the TVU port.
@@ -79,12 +79,12 @@ final class TvuService extends ReportingService {
       NodeContext node,
       Sinks sinks,
       BlockListener finality,
-      Optional<RepairDesk> repair,
+      Optional<RepairQueues> repair,
       ShredSenders senders)
       throws ConfigException {
     List<PacketEngine> engines = engines(node);
     var formats =
-        new FormatWatch(
+        new FormatMonitor(
             () -> receiver().counters().refused(ShredRefusal.UNKNOWN_VARIANT), node.log());
     receiver = open(node, engines, sinks, formats, finality, repair);
     queueDelay =
@@ -95,8 +95,8 @@ final class TvuService extends ReportingService {
             () -> nominalSlotNs(node));
     addWorkers(node, engines, senders);
     node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
-    watch =
-        new TvuWatch(
+    monitor =
+        new TvuMonitor(
             receiver,
             node.environment()::nanoTime,
             node.log().named("tvu"),
@@ -112,8 +112,8 @@ final class TvuService extends ReportingService {
     return receiver;
   }
 
-  TvuWatch watch() {
-    return watch;
+  TvuMonitor watch() {
+    return monitor;
   }
 
   private void addWorkers(NodeContext node, List<PacketEngine> engines, ShredSenders senders) {
@@ -155,8 +155,8 @@ final class TvuService extends ReportingService {
 
   private void addRows(NodeContext node) {
     var row =
-        new TvuRow(receiver, watch::status, watch.receiveHealth()::diagnosis, watch::recentDrops);
-    watch.logStartup();
+        new TvuRow(receiver, monitor::status, monitor.receiveHealth()::diagnosis, monitor::recentDrops);
+    monitor.logStartup();
     if (node.leaders().isEmpty()) {
       node.log()
           .named("tvu")
@@ -171,11 +171,11 @@ final class TvuService extends ReportingService {
             queueDelay::delayNs,
             () -> queueDrops.getAsLong() + bufferDrops(),
             () -> CpuLimits.read(Path.of("/")));
-    watch.receiveHealth().includeQueues(queueDelay::arrivingSlot, cpu::problem);
+    monitor.receiveHealth().includeQueues(queueDelay::arrivingSlot, cpu::problem);
     node.supervisor().everySecond(queueDelay::tick);
     node.supervisor().everySecond(cpu::tick);
-    node.supervisor().everySecond(watch::tick);
-    rows.add(new BackendRows(watch::status));
+    node.supervisor().everySecond(monitor::tick);
+    rows.add(new BackendRows(monitor::status));
     var overload = new RecentDrops(queueDrops, () -> counters.datagrams() - queueDrops.getAsLong());
     node.supervisor().everySecond(overload::sample);
     var repairShare = RepairShare.of(counters);
@@ -189,7 +189,7 @@ final class TvuService extends ReportingService {
     node.epochs()
         .ifPresent(
             epochs ->
-                watch
+                monitor
                     .receiveHealth()
                     .compareWith(() -> epochs.latestPoll().slot(), epochs::standstill));
   }
@@ -234,7 +234,7 @@ final class TvuService extends ReportingService {
       Sinks sinks,
       BlockListener formats,
       BlockListener finality,
-      Optional<RepairDesk> repair) {
+      Optional<RepairQueues> repair) {
     NodeConfig config = node.config;
     Subscriptions outputs = node.subscriptions();
     var checks =
@@ -312,6 +312,6 @@ final class TvuService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return watch.receiveHealth().problem().map(Problem::reason);
+    return monitor.receiveHealth().problem().map(Problem::reason);
   }
 }

@@ -12,7 +12,7 @@ import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.finality.RankSource;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.votor.VotorRow;
-import org.vexor.runtime.votor.VotorWatch;
+import org.vexor.runtime.votor.VotorMonitor;
 import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.votor.VotorNode;
@@ -29,7 +29,7 @@ final class VotorService extends ReportingService {
       throw new ConfigException("--votor-bind: cannot load the BLS library: " + fault.get());
     }
     RankSource ranks = node.ranks();
-    var voters = new VotorWatch(finality);
+    var voters = new VotorMonitor(finality);
     try {
       PacketEngine engine = node.environment().engine("votor", EngineOptions.DEFAULT);
       PortLoops loops = PortLoops.start("votor-quic", 1, () -> engine);

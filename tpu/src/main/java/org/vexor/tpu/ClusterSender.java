@@ -22,7 +22,7 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
@@ -39,8 +39,8 @@ import org.vexor.tpu.send.Submission;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. An instance runs on the daemon threads of a [Landing] and of the JDK's
-/// `HttpClient`. Thread-safe. Use [Landing] directly to supply your own leader addresses, blocks or
+/// signature statuses. An instance runs on the daemon threads of a [TransactionSubmitter] and of the JDK's
+/// `HttpClient`. Thread-safe. Use [TransactionSubmitter] directly to supply your own leader addresses, blocks or
 /// retry rules.
 @API(status = API.Status.STABLE)
 public final class ClusterSender implements AutoCloseable {
@@ -57,15 +57,15 @@ public final class ClusterSender implements AutoCloseable {
   private static final long MAX_BLOCKHASH_SLOTS = 200;
 
   private final ClusterRpc rpc;
-  private final Landing landing;
+  private final TransactionSubmitter submitter;
   private volatile Optional<Throwable> failure = Optional.empty();
 
   private ClusterSender(ClusterRpc rpc, Keypair identity, SendOptions sendOptions)
       throws IOException {
     this.rpc = rpc;
     var wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
-    landing =
-        new Landing(
+    submitter =
+        new TransactionSubmitter(
             rpc,
             Optional.empty(),
             loops -> LeaderPaths.direct(loops, wildcardAddress, 1, identity),
@@ -108,20 +108,20 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private void start(RpcUrl url) throws IOException {
-    landing.subscribeSlots();
-    var _ = landing.failure().thenAccept(cause -> failure = Optional.of(cause));
-    landing.start();
+    submitter.subscribeSlots();
+    var _ = submitter.failure().thenAccept(cause -> failure = Optional.of(cause));
+    submitter.start();
     long startNs = System.nanoTime();
-    while (landing.plan().targets().isEmpty()) {
+    while (submitter.plan().targets().isEmpty()) {
       if (System.nanoTime() - startNs > CONNECT_TIMEOUT_NS) {
-        landing.close();
+        submitter.close();
         throw new IOException(
-            landing
+            submitter
                 .rpcFailure()
-                .orElse("cannot get the upcoming leaders from " + url + ": " + landing.plan()));
+                .orElse("cannot get the upcoming leaders from " + url + ": " + submitter.plan()));
       }
       if (Thread.currentThread().isInterrupted()) {
-        landing.close();
+        submitter.close();
         throw new InterruptedIOException("interrupted while connecting to " + url);
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
@@ -187,7 +187,7 @@ public final class ClusterSender implements AutoCloseable {
       return CompletableFuture.failedFuture(
           new IOException("the sender failed; " + signature + " may still land", failure.get()));
     }
-    return landing
+    return submitter
         .history()
         .find(signature)
         .map(CompletableFuture::completedFuture)
@@ -215,14 +215,14 @@ public final class ClusterSender implements AutoCloseable {
 
   private CompletableFuture<TransactionOutcome> submit(TransactionView view) {
     Signature signature = signatureOf(view);
-    if (landing.history().find(signature).filter(ClusterSender::isConfirmed).isEmpty()) {
-      Submission _ = landing.submit(signature, view.bytes(), estimateLastValidSlot());
+    if (submitter.history().find(signature).filter(ClusterSender::isConfirmed).isEmpty()) {
+      Submission _ = submitter.submit(signature, view.bytes(), estimateLastValidSlot());
     }
-    return landing.outcome(signature);
+    return submitter.outcome(signature);
   }
 
   private long estimateLastValidSlot() {
-    return landing
+    return submitter
         .plan()
         .estimate()
         .map(SlotEstimate::slot)
@@ -244,15 +244,15 @@ public final class ClusterSender implements AutoCloseable {
   /// The underlying service, with the current leaders and the transaction history.
   ///
   /// @hidden
-  public Landing landing() {
-    return landing;
+  public TransactionSubmitter submitter() {
+    return submitter;
   }
 
   /// Closes the client and completes all pending futures. A transaction that has not been seen in a
   /// block ends in [Stage#ENDED].
   @Override
   public void close() {
-    landing.close();
+    submitter.close();
     rpc.client().close();
   }
 }

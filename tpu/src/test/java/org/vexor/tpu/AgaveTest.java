@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.AgavePeer;
 import org.vexor.testkit.net.FreePorts;
-import org.vexor.tpu.send.Ending;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SendRequest;
@@ -99,7 +99,7 @@ final class AgaveTest {
       submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of all transactions",
-          () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+          () -> lab.events.endings(StopReason.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
@@ -114,7 +114,7 @@ final class AgaveTest {
       submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of all transactions",
-          () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+          () -> lab.events.endings(StopReason.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
@@ -130,7 +130,7 @@ final class AgaveTest {
       submitAtRate(sender, transfersBeforeRestart, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of the transfers submitted before the restart",
-          () -> lab.events.endings(Ending.DELIVERED) == transfersBeforeRestart.size());
+          () -> lab.events.endings(StopReason.DELIVERED) == transfersBeforeRestart.size());
       originalServer.peer().kill();
     }
     List<SendRequest> transfersAfterRestart = transfers(100, originalServer.target());
@@ -140,7 +140,7 @@ final class AgaveTest {
       TpuLab.await(
           "the delivery of the transfers submitted during the restart",
           () ->
-              lab.events.endings(Ending.DELIVERED)
+              lab.events.endings(StopReason.DELIVERED)
                   == transfersBeforeRestart.size() + transfersAfterRestart.size());
       restartedServer.assertReceived(
           transfersAfterRestart.size(), totalBytes(transfersAfterRestart));
@@ -159,13 +159,13 @@ final class AgaveTest {
       QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, firstSender.submit(transfers.getFirst()));
       TpuLab.await(
-          "the delivery by the first sender", () -> lab.events.endings(Ending.DELIVERED) == 1);
+          "the delivery by the first sender", () -> lab.events.endings(StopReason.DELIVERED) == 1);
       QuicSender secondSender =
           lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, secondSender.submit(transfers.getLast()));
       TpuLab.await(
           "the second sender's transaction to end as undelivered",
-          () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+          () -> lab.events.endings(StopReason.UNDELIVERED) == 1);
       assertTrue(
           lab.events.lossDetails.stream().anyMatch(each -> each.contains("too_many")),
           lab.events.lossDetails::toString);

@@ -31,7 +31,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.testkit.Await;
-import org.vexor.tpu.send.Ending;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.LossReason;
@@ -70,7 +70,7 @@ public final class TpuLab implements AutoCloseable {
     public final Queue<String> lossDetails = new ConcurrentLinkedQueue<>();
 
     /// How each transaction ended.
-    public final Map<Signature, Ending> ended = new ConcurrentHashMap<>();
+    public final Map<Signature, StopReason> ended = new ConcurrentHashMap<>();
 
     @Override
     public void queued(Signature signature, TpuTarget target) {
@@ -95,8 +95,8 @@ public final class TpuLab implements AutoCloseable {
     }
 
     @Override
-    public void ended(Signature signature, Ending ending) {
-      if (ended.put(signature, ending) != null) {
+    public void ended(Signature signature, StopReason stopReason) {
+      if (ended.put(signature, stopReason) != null) {
         throw new AssertionError(signature + " ended twice");
       }
     }
@@ -105,8 +105,8 @@ public final class TpuLab implements AutoCloseable {
       return lost.getOrDefault(reason, new AtomicInteger()).get();
     }
 
-    public long endings(Ending ending) {
-      return ended.values().stream().filter(ending::equals).count();
+    public long endings(StopReason stopReason) {
+      return ended.values().stream().filter(stopReason::equals).count();
     }
   }
 

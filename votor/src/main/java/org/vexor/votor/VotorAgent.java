@@ -14,7 +14,7 @@ import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.message.CertificateMessage;
 import org.vexor.votor.message.VoteMessage;
 import org.vexor.votor.message.VotorDatagrams;
-import org.vexor.votor.message.VotorReading;
+import org.vexor.votor.message.VotorParseResult;
 import org.vexor.votor.pool.PoolEvent;
 import org.vexor.votor.pool.PoolVerdict;
 import org.vexor.votor.pool.VotePool;
@@ -59,7 +59,7 @@ public final class VotorAgent {
   /// @return true if the sender should be banned, because no honest node sends such a message
   public boolean received(Pubkey sender, byte[] datagram, long nowNs) {
     return switch (VotorDatagrams.read(datagram)) {
-      case VotorReading.Refused refused -> {
+      case VotorParseResult.Refused refused -> {
         listener.refused(sender, refused.why());
         yield true;
       }

@@ -14,7 +14,7 @@ import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.turbine.block.AssemblerOptions;
@@ -46,7 +46,7 @@ public final class SetCost {
   private final MemorySegment frames =
       Arena.global().allocate((long) ShredPool.BLOCK_SHREDS * ShredLayout.MAX_SHRED_BYTES);
   private final int[] lengths = new int[ShredPool.BLOCK_SHREDS];
-  private final FrameDatagram datagram = new FrameDatagram(frames, new FrameLedger(1, 0));
+  private final FrameDatagram datagram = new FrameDatagram(frames, new ReceiveFramePool(1, 0));
 
   /// Exposes the handler of the port, so that datagrams need not pass through the engine.
   private static final class DirectEngine extends ForwardingEngine {

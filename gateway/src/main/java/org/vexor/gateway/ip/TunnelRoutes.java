@@ -19,7 +19,7 @@ import org.vexor.linux.netlink.IpPrefix;
 import org.vexor.linux.netlink.TunnelRouting;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
-import org.vexor.masque.ip.Ipv6Room;
+import org.vexor.masque.ip.Ipv6MtuCheck;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
@@ -92,7 +92,7 @@ final class TunnelRoutes implements AutoCloseable {
   String apply(IpConfiguration configuration) {
     int mtu = Math.min(configuration.mtu(), options.mtu());
     // Below 1,280 the kernel deletes the IPv6 routes, so a smaller MTU is set on the IPv4 routes.
-    linkMtu = Math.max(mtu, Ipv6Room.MIN_MTU_BYTES);
+    linkMtu = Math.max(mtu, Ipv6MtuCheck.MIN_MTU_BYTES);
     bringUp();
     List<Network> usable =
         configuration.addresses().stream().filter(each -> addAddress(prefix(each))).toList();

@@ -8,17 +8,17 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.masque.ProxyClient;
-import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.FrontListener;
-import org.vexor.masque.front.SocksFront;
-import org.vexor.masque.front.SocksLogin;
+import org.vexor.masque.local.ListenerLimits;
+import org.vexor.masque.local.TunnelObserver;
+import org.vexor.masque.local.SocksServer;
+import org.vexor.masque.local.SocksLogin;
 
 /// A loopback HTTP proxy that relays this process's TCP connections into the tunnel. A random
 /// password keeps other processes out.
 final class LoopbackProxy implements AutoCloseable {
   private static final int SECRET_BYTES = 16;
 
-  private final SocksFront server;
+  private final SocksServer server;
   private final String secret;
 
   LoopbackProxy(ProxyClient proxyClient) {
@@ -26,14 +26,14 @@ final class LoopbackProxy implements AutoCloseable {
     new SecureRandom().nextBytes(random);
     secret = HexFormat.of().formatHex(random);
     server =
-        SocksFront.start(
+        SocksServer.start(
             proxyClient.tcpLoops(),
             proxyClient.transport(),
             proxyClient.client(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            FrontLimits.DEFAULT,
+            ListenerLimits.DEFAULT,
             Optional.of(new SocksLogin(secret, secret)),
-            FrontListener.NONE);
+            TunnelObserver.NONE);
   }
 
   HttpProxy proxy() {

@@ -10,7 +10,7 @@ import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
 import org.vexor.gateway.outbound.TunnelRoute;
 import org.vexor.runtime.route.Egress;
-import org.vexor.runtime.route.RouteBook;
+import org.vexor.runtime.route.RouteTracker;
 import org.vexor.runtime.status.Components;
 
 /// A program's MASQUE proxy with the record of its routing decisions. Thread-safe. Call [#close]
@@ -19,14 +19,14 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(6);
 
   private final MasqueNode node;
-  private final RouteBook routeLog;
+  private final RouteTracker routeLog;
   private Optional<LoopbackProxy> loopbackProxy = Optional.empty();
 
   /// @param node closed with this object
   /// @param logger receives a log line for each route change
   public ProxyUse(MasqueNode node, Consumer<String> logger) {
     this.node = node;
-    this.routeLog = new RouteBook(logger);
+    this.routeLog = new RouteTracker(logger);
   }
 
   /// The routes for UDP and QUIC.
@@ -41,7 +41,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   }
 
   /// Recent route changes, latest first.
-  public List<RouteBook.Turn> decisions() {
+  public List<RouteTracker.Turn> decisions() {
     return routeLog.recentChanges();
   }
 
@@ -71,7 +71,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   public void onRouteChanged(Target target, String failure) {
     routeLog.turned(
         (target.kind() == Target.Kind.IP_ECHO ? "IP echo to " : "TCP to ") + target,
-        failure.isEmpty() ? RouteBook.DIRECT : node.name(),
+        failure.isEmpty() ? RouteTracker.DIRECT : node.name(),
         failure.isEmpty()
             ? "which has recovered"
             : "because the direct connection failed: " + failure);

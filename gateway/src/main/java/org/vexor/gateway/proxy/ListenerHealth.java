@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.linux.LibcMessages;
 import org.vexor.masque.proxy.MasqueProxy;
-import org.vexor.masque.proxy.inbound.StreamFront;
+import org.vexor.masque.proxy.inbound.TcpListener;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.health.JobHealth;
@@ -26,7 +26,7 @@ final class ListenerHealth implements AutoCloseable {
       "check that the host has this address, and that its firewall allows the port";
 
   private final MasqueProxy proxy;
-  private final StreamFront listener;
+  private final TcpListener listener;
   private final ListenerProbe probe;
   private final JobHealth tcp;
   private final JobHealth quic;

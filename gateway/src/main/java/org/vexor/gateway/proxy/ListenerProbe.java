@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.vexor.gateway.masque.doctor.QuicProbe;
-import org.vexor.masque.proxy.inbound.StreamFront;
+import org.vexor.masque.proxy.inbound.TcpListener;
 
 /// Connects to the proxy's own listeners, as a client would. The methods block for a bounded time.
 /// Not thread-safe.
@@ -26,7 +26,7 @@ final class ListenerProbe {
   private static final Duration TCP_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration UDP_TIMEOUT = Duration.ofSeconds(1);
 
-  private final StreamFront listener;
+  private final TcpListener listener;
   private final InetSocketAddress address;
   private final InetSocketAddress udpAddress;
   private final SSLContext tls;
@@ -34,7 +34,7 @@ final class ListenerProbe {
   /// @param udpBound the address of the UDP port
   /// @param certificate supplies the leaf certificate that the listener must present
   ListenerProbe(
-      StreamFront listener, InetSocketAddress udpBound, Supplier<X509Certificate> certificate) {
+      TcpListener listener, InetSocketAddress udpBound, Supplier<X509Certificate> certificate) {
     this.listener = listener;
     // The TCP port is dual-stack, but the UDP port has only the configured family.
     address = reachable(listener.address(), "127.0.0.1");

@@ -29,11 +29,11 @@ final class ProxyRow implements ComponentSource {
     drops =
         new DropHealth(
             () ->
-                ProxyFigures.sum(proxy, FlowCounters::sent) + packets(proxy, IpCounters::toClients),
+                ProxyStatistics.sum(proxy, FlowCounters::sent) + packets(proxy, IpCounters::toClients),
             () ->
-                ProxyFigures.sum(proxy, flows -> flows.total(FlowDrop.SEND_QUEUE_FULL))
+                ProxyStatistics.sum(proxy, flows -> flows.total(FlowDrop.SEND_QUEUE_FULL))
                     + packets(proxy, ip -> ip.dropped(IpDrop.QUEUE_FULL)),
-            () -> ProxyFigures.sum(proxy, flows -> flows.total(FlowDrop.SEND_TOO_LARGE)),
+            () -> ProxyStatistics.sum(proxy, flows -> flows.total(FlowDrop.SEND_TOO_LARGE)),
             System::nanoTime);
     this.proxy = proxy;
     this.listeners = listeners;
@@ -55,7 +55,7 @@ final class ProxyRow implements ComponentSource {
     if (proxy.gate().isDraining()) {
       return Optional.of(new Problem(JobHealth.DRAINING, ""));
     }
-    if (proxy.gate().ledger().tunnels() >= maxTunnels) {
+    if (proxy.gate().quotas().tunnels() >= maxTunnels) {
       return Optional.of(
           new Problem("tunnel limit reached", "raise proxy.limits.tunnels from " + maxTunnels));
     }
@@ -64,7 +64,7 @@ final class ProxyRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    Map<String, Number> metrics = ProxyFigures.of(proxy);
+    Map<String, Number> metrics = ProxyStatistics.of(proxy);
     long others = proxy.counters().open(TunnelKind.IP) + proxy.counters().open(TunnelKind.BIND);
     Optional<Problem> problem = problem().or(listeners::quicProblem).or(drops::problem);
     return List.of(
@@ -79,7 +79,7 @@ final class ProxyRow implements ComponentSource {
                     proxy.counters().open(TunnelKind.UDP),
                     proxy.counters().open(TunnelKind.TCP),
                     others == 0 ? "" : ", " + others + " IP tunnels or bound ports,",
-                    proxy.gate().ledger().clients()),
+                    proxy.gate().quotas().clients()),
             problem.map(Problem::action).orElse(""),
             metrics));
   }

@@ -206,7 +206,7 @@ public final class ProxyService implements AutoCloseable {
   }
 
   private void drain() {
-    int tunnels = proxy.gate().ledger().tunnels();
+    int tunnels = proxy.gate().quotas().tunnels();
     if (tunnels > 0 && !config.drain().isZero()) {
       messages.accept(
           "draining; %d open tunnels may continue for %d s"

@@ -18,7 +18,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.IpPrefix;
 import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.linux.socket.NamespaceLock;
-import org.vexor.masque.front.TransparentFront;
+import org.vexor.masque.local.TransparentProxy;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
@@ -59,7 +59,7 @@ public final class TransparentRules implements AutoCloseable {
   /// @throws IllegalStateException if the kernel supports neither, `nft` fails, or another instance
   ///   is running
   public static TransparentRules open(
-      HostState host, Supplier<RedirectRules> traffic, TransparentFront front) {
+      HostState host, Supplier<RedirectRules> traffic, TransparentProxy proxy) {
     // A second instance must not touch the policy routing, even before the first has its table.
     NamespaceLock lock =
         NamespaceLock.tryAcquire("vexor-transparent")
@@ -68,7 +68,7 @@ public final class TransparentRules implements AutoCloseable {
                     new IllegalStateException(
                         ALREADY_RUNNING + " (`ss -xap` shows the owner of @vexor-transparent)"));
     try {
-      return install(host, traffic, front, lock);
+      return install(host, traffic, proxy, lock);
     } catch (RuntimeException e) {
       lock.close();
       throw e;
@@ -76,7 +76,7 @@ public final class TransparentRules implements AutoCloseable {
   }
 
   private static TransparentRules install(
-      HostState host, Supplier<RedirectRules> traffic, TransparentFront front, NamespaceLock lock) {
+      HostState host, Supplier<RedirectRules> traffic, TransparentProxy proxy, NamespaceLock lock) {
     if (!NftTable.deleteStale(TABLE)) {
       throw new IllegalStateException(ALREADY_RUNNING);
     }
@@ -89,12 +89,12 @@ public final class TransparentRules implements AutoCloseable {
               ~KUBE_PROXY_BIT,
               ROUTING_TABLE,
               ownRoutes,
-              front.udp().size() > 1);
+              proxy.udp().size() > 1);
     } catch (KernelException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
     try {
-      if (openTable(host, TABLE, () -> traffic.get().tproxy(front.tcp(), front.udp()))
+      if (openTable(host, TABLE, () -> traffic.get().tproxy(proxy.tcp(), proxy.udp()))
           instanceof NftTable.Attempt.Done) {
         host.keep("the policy routing", HostState.ON_CHANGE, () -> restore(routes));
         host.keep(
@@ -110,7 +110,7 @@ public final class TransparentRules implements AutoCloseable {
     routes.close();
     List<Network> connected = ownRoutes ? connectedNetworks() : List.of();
     return switch (openTable(
-        host, TABLE, () -> traffic.get().except(connected).redirect(front.tcp()))) {
+        host, TABLE, () -> traffic.get().except(connected).redirect(proxy.tcp()))) {
       case NftTable.Attempt.Done _ -> new TransparentRules(lock, host, Optional.empty());
       case NftTable.Attempt.Refused refused ->
           throw new IllegalStateException(

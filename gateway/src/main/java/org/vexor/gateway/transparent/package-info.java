@@ -1,4 +1,4 @@
-/// The nftables and routing rules that divert traffic to [org.vexor.masque.front.TransparentFront].
+/// The nftables and routing rules that divert traffic to [org.vexor.masque.local.TransparentProxy].
 /// Start with [TransparentRules], which one thread opens and maintains.
 ///
 /// Packets are marked on output, routed to the loopback, and diverted there by TPROXY; without

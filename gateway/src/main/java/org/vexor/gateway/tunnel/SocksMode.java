@@ -3,25 +3,25 @@ package org.vexor.gateway.tunnel;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.ProxyClient;
-import org.vexor.masque.front.FrontCounters;
-import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.SocksFront;
-import org.vexor.masque.front.SocksLogin;
+import org.vexor.masque.local.ListenerCounters;
+import org.vexor.masque.local.ListenerLimits;
+import org.vexor.masque.local.SocksServer;
+import org.vexor.masque.local.SocksLogin;
 import org.vexor.packet.Endpoint;
 
 /// A local SOCKS5 and HTTP proxy.
 public final class SocksMode implements TunnelMode {
-  private final SocksFront listener;
+  private final SocksServer listener;
 
   /// @throws IllegalStateException if the address cannot be bound
   public SocksMode(
       ProxyClient proxy,
       TunnelEvents events,
       Endpoint listen,
-      FrontLimits limits,
+      ListenerLimits limits,
       Optional<SocksLogin> login) {
     listener =
-        SocksFront.start(
+        SocksServer.start(
             proxy.tcpLoops(),
             proxy.transport(),
             proxy.client(),
@@ -33,7 +33,7 @@ public final class SocksMode implements TunnelMode {
   }
 
   @Override
-  public List<FrontCounters> counters() {
+  public List<ListenerCounters> counters() {
     return List.of(listener.counters());
   }
 

@@ -16,9 +16,9 @@ import org.vexor.gateway.ip.NameServers;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
 import org.vexor.masque.ProxyClient;
-import org.vexor.masque.front.FrontCounters;
-import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.TransparentFront;
+import org.vexor.masque.local.ListenerCounters;
+import org.vexor.masque.local.ListenerLimits;
+import org.vexor.masque.local.TransparentProxy;
 import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
@@ -28,7 +28,7 @@ import org.vexor.runtime.health.Problem;
 /// Captures the host's TCP and UDP traffic with TPROXY.
 public final class TransparentMode implements TunnelMode {
   private final TunnelEvents events;
-  private final TransparentFront listener;
+  private final TransparentProxy listener;
   private final TransparentRules rules;
 
   private final HostState host;
@@ -41,7 +41,7 @@ public final class TransparentMode implements TunnelMode {
   public TransparentMode(
       ProxyClient proxy,
       TunnelEvents events,
-      FrontLimits limits,
+      ListenerLimits limits,
       RedirectRules selection,
       boolean captureBridges,
       ProxyResolver resolver,
@@ -61,7 +61,7 @@ public final class TransparentMode implements TunnelMode {
                         hosts(killSwitch.isPresent() ? List.of() : NameServers.ofHost()),
                         fixed.stream())
                     .toList());
-    listener = TransparentFront.start(proxy.client(), limits, events);
+    listener = TransparentProxy.start(proxy.client(), limits, events);
     host = new HostState(warning -> report(Level.WARNING, warning));
     // IPv6 destinations are selected, but there is no IPv6 listener.
     boolean missesIpv6 =
@@ -147,7 +147,7 @@ public final class TransparentMode implements TunnelMode {
   }
 
   @Override
-  public List<FrontCounters> counters() {
+  public List<ListenerCounters> counters() {
     return List.of(listener.counters());
   }
 

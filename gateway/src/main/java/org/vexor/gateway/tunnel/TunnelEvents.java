@@ -12,13 +12,13 @@ import org.vexor.gateway.masque.RequestHealth;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
-import org.vexor.masque.front.FrontListener;
+import org.vexor.masque.local.TunnelObserver;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
 /// Turns a tunnel's state changes into events for the user, without repetitions. Thread-safe.
-public final class TunnelEvents implements FrontListener {
+public final class TunnelEvents implements TunnelObserver {
   /// The name of the event for a datagram that exceeded the tunnel's maximum size.
   public static final String TOO_LARGE = "too_large";
 

@@ -7,7 +7,7 @@ import org.vexor.base.Metrics;
 import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.masque.front.FrontCounters;
+import org.vexor.masque.local.ListenerCounters;
 import org.vexor.runtime.health.Problem;
 
 /// The local side of a tunnel: its ports, interfaces and rules. Closing it restores the host.
@@ -38,11 +38,11 @@ public interface TunnelMode extends AutoCloseable {
 
   /// A counter that grows when datagrams or packets arrive through the proxy.
   default long received() {
-    return counters().stream().mapToLong(FrontCounters::payloadsIn).sum();
+    return counters().stream().mapToLong(ListenerCounters::payloadsIn).sum();
   }
 
   /// The counters of the local listeners. Thread-safe.
-  default List<FrontCounters> counters() {
+  default List<ListenerCounters> counters() {
     return List.of();
   }
 

@@ -11,7 +11,7 @@ import org.vexor.gateway.masque.ClientRow;
 import org.vexor.gateway.masque.TunnelHealth;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.masque.front.FrontCounters;
+import org.vexor.masque.local.ListenerCounters;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
@@ -118,8 +118,8 @@ public final class TunnelRunner implements AutoCloseable {
         proxy.tick();
 
         limits.sample(
-            mode.counters().stream().mapToLong(FrontCounters::connectionsRefused).sum(),
-            mode.counters().stream().mapToLong(FrontCounters::flowsLostAtTunnelLimit).sum());
+            mode.counters().stream().mapToLong(ListenerCounters::connectionsRefused).sum(),
+            mode.counters().stream().mapToLong(ListenerCounters::flowsLostAtTunnelLimit).sum());
       }
     }
   }

@@ -5,28 +5,28 @@ import java.util.List;
 import org.vexor.gateway.masque.ProxyProbe;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.masque.front.FrontCounters;
-import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.UdpFront;
+import org.vexor.masque.local.ListenerCounters;
+import org.vexor.masque.local.ListenerLimits;
+import org.vexor.masque.local.UdpForwarder;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
 /// Forwards local UDP ports, each to one target behind the proxy.
 public final class UdpMode implements TunnelMode {
-  private final List<UdpFront> listeners = new ArrayList<>();
+  private final List<UdpForwarder> listeners = new ArrayList<>();
   private final List<UdpTarget> targets;
 
   /// A local address, and the target of its datagrams.
   public record Port(UdpTarget target, Endpoint listen) {}
 
   /// @throws IllegalStateException if a port cannot be bound
-  public UdpMode(ProxyClient proxy, TunnelEvents events, List<Port> ports, FrontLimits limits) {
+  public UdpMode(ProxyClient proxy, TunnelEvents events, List<Port> ports, ListenerLimits limits) {
     targets = ports.stream().map(Port::target).distinct().toList();
     events.requests().setFixedTargets(targets);
     try {
       for (Port port : ports) {
-        UdpFront listener =
-            UdpFront.start(
+        UdpForwarder listener =
+            UdpForwarder.start(
                 proxy.transport(),
                 proxy.client(),
                 port.target(),
@@ -53,12 +53,12 @@ public final class UdpMode implements TunnelMode {
   }
 
   @Override
-  public List<FrontCounters> counters() {
-    return listeners.stream().map(UdpFront::counters).toList();
+  public List<ListenerCounters> counters() {
+    return listeners.stream().map(UdpForwarder::counters).toList();
   }
 
   @Override
   public void close() {
-    listeners.forEach(UdpFront::close);
+    listeners.forEach(UdpForwarder::close);
   }
 }

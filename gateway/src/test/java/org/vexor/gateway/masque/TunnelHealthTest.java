@@ -36,16 +36,16 @@ import org.vexor.gateway.tunnel.TunnelRunner;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelState;
-import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.FrontListener;
-import org.vexor.masque.front.UdpFront;
+import org.vexor.masque.local.ListenerLimits;
+import org.vexor.masque.local.TunnelObserver;
+import org.vexor.masque.local.UdpForwarder;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.ProxyOptions;
-import org.vexor.masque.proxy.inbound.StreamFront;
+import org.vexor.masque.proxy.inbound.TcpListener;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
@@ -158,14 +158,14 @@ final class TunnelHealthTest {
     ProxyClient proxy = proxyClient(proxy("").localAddress().getPort(), "2");
     DropHealth drops = DropHealth.of(proxy.client(), proxy::oversizedDatagrams, nowNs::get);
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (UdpFront front =
-            UdpFront.start(
+    try (UdpForwarder front =
+            UdpForwarder.start(
                 proxy.transport(),
                 proxy.client(),
                 ALLOWED,
                 anyPort,
-                FrontLimits.DEFAULT,
-                FrontListener.NONE);
+                ListenerLimits.DEFAULT,
+                TunnelObserver.NONE);
         var application = new DatagramSocket(anyPort)) {
       for (int second = 0; second <= JobHealth.TIMEOUT.toSeconds() + 1; second++) {
         long before = proxy.oversizedDatagrams();
@@ -190,7 +190,7 @@ final class TunnelHealthTest {
         0, Arrays.stream(HttpVersion.values()).mapToLong(proxy.counters()::requests).sum());
     assertEquals(0, proxy.counters().granted(TunnelKind.UDP));
     assertEquals(0, proxy.counters().refused(RefusalReason.PROHIBITED));
-    assertEquals(0, proxy.gate().ledger().tunnels());
+    assertEquals(0, proxy.gate().quotas().tunnels());
     Await.until(() -> proxy.sockets().openSockets() == 0);
   }
 
@@ -278,7 +278,7 @@ final class TunnelHealthTest {
     resources.push(() -> loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync());
     ProxyOptions options = ProxySetup.options(config(""));
     var server =
-        new StreamFront(
+        new TcpListener(
             options.listen(),
             loops,
             options.tls(),
@@ -286,7 +286,7 @@ final class TunnelHealthTest {
             _ ->
                 (stream, _) -> {
                   stream.respond(response, true);
-                  return Unheard.STREAM;
+                  return NoopStreamListener.STREAM;
                 });
     resources.push(server);
     return server.address().getPort();

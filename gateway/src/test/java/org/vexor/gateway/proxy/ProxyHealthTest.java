@@ -19,7 +19,7 @@ import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.proxy.MasqueProxy;
-import org.vexor.masque.proxy.inbound.StreamFront;
+import org.vexor.masque.proxy.inbound.TcpListener;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.runtime.health.JobHealth;
@@ -91,7 +91,7 @@ final class ProxyHealthTest {
       Await.until(() -> row(service, "MASQUE proxy").state() == State.READY);
       assertEquals(Optional.empty(), service.notReadyReason());
       assertEquals(State.READY, row(service, "certificate").state());
-      ProxyFigures.of(service.proxy())
+      ProxyStatistics.of(service.proxy())
           .forEach((name, value) -> assertEquals(0, value.longValue(), name));
       service.proxy().gate().drain();
       assertEquals(Optional.of("shutting down"), service.notReadyReason());
@@ -151,7 +151,7 @@ final class ProxyHealthTest {
   @Test
   void noticesTheConnectionLimitAndRecovers() throws Exception {
     try (ProxyService service = service(0, "connections = 1")) {
-      StreamFront listener = service.proxy().streams().orElseThrow();
+      TcpListener listener = service.proxy().streams().orElseThrow();
       ListenerHealth health = listeners(service);
       try (var _ = new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort())) {
         Await.until(listener::isFull);

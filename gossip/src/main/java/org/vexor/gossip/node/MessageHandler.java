@@ -23,7 +23,7 @@ import org.vexor.gossip.push.ReceivedCache;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.gossip.table.CrdsTable;
 import org.vexor.gossip.table.InsertOutcome;
-import org.vexor.gossip.table.Route;
+import org.vexor.gossip.table.ValueOrigin;
 import org.vexor.gossip.verify.Verified;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
@@ -45,7 +45,7 @@ final class MessageHandler {
   private final PullServer pullServer;
   private final PullBudget pullBudget;
   private final UnverifiedContacts unverified;
-  private final Outbox outbox;
+  private final MessageOutput outbox;
   private final GossipCounters counters;
   private final GossipClock clock;
   private final OwnContact ownContact;
@@ -93,7 +93,7 @@ final class MessageHandler {
         var sender = new Peer(response.from(), source);
         verified
             .validValues()
-            .forEach(value -> onRelayed(value, Route.PULL_RESPONSE, sender, nowMs));
+            .forEach(value -> onRelayed(value, ValueOrigin.PULL_RESPONSE, sender, nowMs));
         table.touch(response.from(), nowMs);
       }
       case GossipMessage.Push push ->
@@ -120,7 +120,7 @@ final class MessageHandler {
       return;
     }
     if (request.caller().data() instanceof ContactInfo info && shouldStore(info)) {
-      insert(request.caller(), Route.PULL_REQUEST, nowMs);
+      insert(request.caller(), ValueOrigin.PULL_REQUEST, nowMs);
     }
     table.touch(caller, nowMs);
     int budgetBytes = pullBudget.available(caller, nowMs);
@@ -137,7 +137,7 @@ final class MessageHandler {
   private void onPush(Peer sender, List<CrdsValue> values, long nowMs) {
     Pubkey from = sender.identity();
     for (CrdsValue value : values) {
-      InsertOutcome outcome = onRelayed(value, Route.PUSH, sender, nowMs);
+      InsertOutcome outcome = onRelayed(value, ValueOrigin.PUSH, sender, nowMs);
       Pubkey origin = value.data().owner();
       switch (outcome) {
         case INSERTED, REPLACED -> receivedCache.record(origin, from, 0);
@@ -158,7 +158,7 @@ final class MessageHandler {
   /// Inserts a value that `sender` relayed. A node relays only the contact infos whose owners have
   /// answered its ping, so one from a verified peer is tracked even if its owner does not answer
   /// us.
-  private InsertOutcome onRelayed(CrdsValue value, Route route, Peer sender, long nowMs) {
+  private InsertOutcome onRelayed(CrdsValue value, ValueOrigin route, Peer sender, long nowMs) {
     InsertOutcome outcome = insert(value, route, nowMs);
     if (outcome == InsertOutcome.UNREACHABLE
         && value.data() instanceof ContactInfo info
@@ -170,7 +170,7 @@ final class MessageHandler {
   }
 
   /// Inserts a value, unless it is a contact info whose gossip address is not verified yet.
-  private InsertOutcome insert(CrdsValue value, Route route, long nowMs) {
+  private InsertOutcome insert(CrdsValue value, ValueOrigin route, long nowMs) {
     boolean isForeign = !value.data().owner().equals(signer.publicKey());
     if (isForeign
         && value.data() instanceof ContactInfo info
@@ -180,7 +180,7 @@ final class MessageHandler {
       counters.count(GossipCount.CONTACTS_UNVERIFIED);
       return InsertOutcome.UNREACHABLE;
     }
-    if (!isForeign && route == Route.PULL_RESPONSE && value.data() instanceof ContactInfo info) {
+    if (!isForeign && route == ValueOrigin.PULL_RESPONSE && value.data() instanceof ContactInfo info) {
       ownContact.supersedeIfOlder(info);
     }
     InsertOutcome outcome = table.insert(value, route, nowMs, clock.unixMs());
@@ -208,7 +208,7 @@ final class MessageHandler {
       counters.count(GossipCount.PONGS_UNEXPECTED);
       return;
     }
-    peerVerifier.takePending(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
+    peerVerifier.takePending(peer).ifPresent(value -> insert(value, ValueOrigin.PULL_RESPONSE, nowMs));
   }
 
   /// Sends prune messages to the peers that redundantly push values of the origins in

@@ -16,6 +16,6 @@ record NodeState(
     PingCache pings,
     ActiveSet activeSet,
     ReceivedCache receivedCache,
-    Outbox outbox,
+    MessageOutput outbox,
     GossipCounters counters,
     GossipClock clock) {}

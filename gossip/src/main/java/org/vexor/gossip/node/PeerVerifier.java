@@ -28,10 +28,10 @@ final class PeerVerifier {
   private final Pubkey self;
   private final CrdsTable table;
   private final PingCache pings;
-  private final Outbox outbox;
+  private final MessageOutput outbox;
   private final Map<Peer, Pending> pending = BoundedMaps.fifo(MAX_PENDING);
 
-  PeerVerifier(Pubkey self, CrdsTable table, PingCache pings, Outbox outbox) {
+  PeerVerifier(Pubkey self, CrdsTable table, PingCache pings, MessageOutput outbox) {
     this.self = self;
     this.table = table;
     this.pings = pings;

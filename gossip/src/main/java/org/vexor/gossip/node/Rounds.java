@@ -46,7 +46,7 @@ final class Rounds {
   private final PeerVerifier peerVerifier;
   private final ActiveSet activeSet;
   private final PullFilters filters;
-  private final Outbox outbox;
+  private final MessageOutput outbox;
   private final GossipCounters counters;
   private final GossipClock clock;
   private final ChaCha random;

@@ -30,7 +30,7 @@ final class AcceptRules {
   ///
   /// @param contact the owner's stored contact info, if any
   InsertOutcome check(
-      CrdsValue value, Route route, Stakes stakes, @Nullable ContactInfo contact, long unixMs) {
+      CrdsValue value, ValueOrigin route, Stakes stakes, @Nullable ContactInfo contact, long unixMs) {
     Pubkey owner = value.data().owner();
     if (owner.equals(options.self())) {
       return checkOwnValue(value, contact);
@@ -47,7 +47,7 @@ final class AcceptRules {
       return InsertOutcome.OWNER_UNSTAKED;
     }
     long wallclockMs = value.data().wallclockMs();
-    if (route != Route.PULL_RESPONSE) {
+    if (route != ValueOrigin.PULL_RESPONSE) {
       return Math.abs(unixMs - wallclockMs) <= PUSH_WINDOW_MS
           ? InsertOutcome.INSERTED
           : InsertOutcome.WALLCLOCK;
@@ -91,10 +91,10 @@ final class AcceptRules {
 
   /// Returns the age with which a value enters the table. An expired value from a pull response
   /// keeps its age, so the next purge removes it unless its owner is still active.
-  long initialAgeMs(CrdsValue value, Route route, Stakes stakes, long unixMs) {
+  long initialAgeMs(CrdsValue value, ValueOrigin route, Stakes stakes, long unixMs) {
     long ageMs = unixMs - value.data().wallclockMs();
     boolean expired =
-        route == Route.PULL_RESPONSE && ageMs > timeoutMs(value.data().owner(), stakes);
+        route == ValueOrigin.PULL_RESPONSE && ageMs > timeoutMs(value.data().owner(), stakes);
     return expired ? ageMs : 0;
   }
 

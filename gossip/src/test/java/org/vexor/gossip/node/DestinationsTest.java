@@ -41,7 +41,7 @@ final class DestinationsTest {
     try (PacketEngine engine = new MemoryNetwork(1, () -> 0).engine(EngineOptions.DEFAULT)) {
       var counters = new GossipCounters();
       var outbox =
-          new Outbox(
+          new MessageOutput(
               engine.open(PortOptions.bind(PUBLIC.withPort(1)), (_, _) -> {}),
               GossipSigner.of(Keypair.generate()),
               counters,

@@ -18,7 +18,7 @@ import org.vexor.gossip.message.Datagrams;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.gossip.message.MessageReader;
 import org.vexor.gossip.table.CrdsTable;
-import org.vexor.gossip.table.Route;
+import org.vexor.gossip.table.ValueOrigin;
 import org.vexor.gossip.table.TableListener;
 import org.vexor.gossip.table.TableOptions;
 import org.vexor.solana.random.ChaCha;
@@ -49,13 +49,13 @@ final class PullTest {
   @Test
   void repeatedRoundsFetchEveryValueOnce() {
     for (int i = 1; i <= 2000; i++) {
-      server.insert(signedContact(i, START_MS), Route.PUSH, START_MS, START_MS);
+      server.insert(signedContact(i, START_MS), ValueOrigin.PUSH, START_MS, START_MS);
     }
     Set<CrdsValue> received = new HashSet<>();
     for (int round = 0; round < 100; round++) {
       for (CrdsFilter filter : pullFilters.round(200)) {
         for (CrdsValue value : pullServer.missing(filter, START_MS, 1 << 20)) {
-          client.insert(value, Route.PULL_RESPONSE, START_MS, START_MS);
+          client.insert(value, ValueOrigin.PULL_RESPONSE, START_MS, START_MS);
           assertTrue(received.add(value), "what the filter has is not sent again");
         }
       }
@@ -66,9 +66,9 @@ final class PullTest {
   @Test
   void responseIsLimitedByBudgetAndCallerWallclock() {
     for (int i = 1; i <= 500; i++) {
-      server.insert(signedContact(i, START_MS), Route.PUSH, START_MS, START_MS);
+      server.insert(signedContact(i, START_MS), ValueOrigin.PUSH, START_MS, START_MS);
     }
-    server.insert(signedContact(501, START_MS + 10_000), Route.PUSH, START_MS, START_MS);
+    server.insert(signedContact(501, START_MS + 10_000), ValueOrigin.PUSH, START_MS, START_MS);
     CrdsFilter matchAllFilter = new CrdsFilter(Bloom.of(64, 1), -1, 0);
     List<CrdsValue> budgetLimitedValues = pullServer.missing(matchAllFilter, START_MS, 10_000);
     int bytes = budgetLimitedValues.stream().mapToInt(CrdsValue::length).sum();

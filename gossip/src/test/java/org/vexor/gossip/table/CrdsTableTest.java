@@ -213,7 +213,7 @@ final class CrdsTableTest {
     smallTable.stakes(Stakes.of(Map.of(key(50), 1L)));
     smallTable.insertOwn(signedContact(SELF, START_MS), START_MS);
     for (int i = 1; i <= 10_000; i++) {
-      smallTable.insert(signedContact(i, START_MS), Route.PUSH, START_MS, START_MS);
+      smallTable.insert(signedContact(i, START_MS), ValueOrigin.PUSH, START_MS, START_MS);
       assertTrue(smallTable.ownerCount() <= 110, "bounded");
     }
     assertTrue(smallTable.contact(key(50)).isPresent(), "has stake");
@@ -240,7 +240,7 @@ final class CrdsTableTest {
                   new CrdsData.SlotHash(1, RandomValues.hash(random)),
                   List.of(),
                   START_MS + random.nextInt(100));
-      randomTable.insert(signed(number, data), Route.PUSH, START_MS, START_MS);
+      randomTable.insert(signed(number, data), ValueOrigin.PUSH, START_MS, START_MS);
     }
     randomTable.purge(START_MS + random.nextInt(100_000_000));
     long lowBits = bits == 0 ? -1 : -1L >>> bits;
@@ -253,10 +253,10 @@ final class CrdsTableTest {
   }
 
   private InsertOutcome push(CrdsValue value) {
-    return table.insert(value, Route.PUSH, START_MS, START_MS);
+    return table.insert(value, ValueOrigin.PUSH, START_MS, START_MS);
   }
 
   private InsertOutcome pull(CrdsValue value) {
-    return table.insert(value, Route.PULL_RESPONSE, START_MS, START_MS);
+    return table.insert(value, ValueOrigin.PULL_RESPONSE, START_MS, START_MS);
   }
 }

@@ -8,7 +8,7 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 
 /// A [MovableRequest] on one connection, from when it is sent until its stream closes. Thread-safe.
 final class TrackedRequest implements ResponseHandler {
@@ -34,7 +34,7 @@ final class TrackedRequest implements ResponseHandler {
   public StreamListener response(RequestStream stream, ResponseHead head) {
     if (!state.compareAndSet(State.PENDING, State.RESPONDING)) {
       stream.abort(StreamError.CANCELLED);
-      return Unheard.STREAM;
+      return NoopStreamListener.STREAM;
     }
     try {
       return handler.response(stream, head);

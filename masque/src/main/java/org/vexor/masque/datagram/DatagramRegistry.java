@@ -35,7 +35,7 @@ public final class DatagramRegistry implements AutoCloseable {
   private final Deque<EarlyDatagram> earlyDatagrams = new ArrayDeque<>();
   private int earlyBytes;
   private final List<DatagramReceiver> batchReceivers = new ArrayList<>();
-  private final AtomicLongArray outcomeCounts = new AtomicLongArray(DatagramFate.values().length);
+  private final AtomicLongArray outcomeCounts = new AtomicLongArray(DatagramOutcome.values().length);
 
   /// A datagram that arrived before its request.
   private record EarlyDatagram(long quarterId, ByteBuf payload, long expiresNs) {}
@@ -80,8 +80,8 @@ public final class DatagramRegistry implements AutoCloseable {
       try {
         count(
             receiver instanceof AbortingReceiver
-                ? DatagramFate.NOT_ALLOWED
-                : DatagramFate.DELIVERED);
+                ? DatagramOutcome.NOT_ALLOWED
+                : DatagramOutcome.DELIVERED);
         receiver.datagram(payload);
       } finally {
         payload.release();
@@ -113,24 +113,24 @@ public final class DatagramRegistry implements AutoCloseable {
   /// Dispatches the payload of a QUIC DATAGRAM frame.
   ///
   /// @param datagram not released by this method; it is copied if it must be buffered
-  public DatagramFate receive(ByteBuf datagram) {
+  public DatagramOutcome receive(ByteBuf datagram) {
     long quarterId = DatagramHeader.readQuarterId(datagram);
     if (quarterId == DatagramHeader.MALFORMED) {
-      return count(DatagramFate.MALFORMED);
+      return count(DatagramOutcome.MALFORMED);
     }
     DatagramReceiver receiver = open.get(quarterId);
     if (receiver == null) {
       return count(
-          isFinished(quarterId) ? DatagramFate.FINISHED : bufferEarly(quarterId, datagram));
+          isFinished(quarterId) ? DatagramOutcome.FINISHED : bufferEarly(quarterId, datagram));
     }
     if (receiver instanceof AbortingReceiver abortingReceiver) {
       abortingReceiver.abort().run();
-      return count(DatagramFate.NOT_ALLOWED);
+      return count(DatagramOutcome.NOT_ALLOWED);
     }
-    count(DatagramFate.DELIVERED);
+    count(DatagramOutcome.DELIVERED);
     addBatchReceiver(receiver);
     receiver.datagram(datagram);
-    return DatagramFate.DELIVERED;
+    return DatagramOutcome.DELIVERED;
   }
 
   /// Adds a receiver to those that [#readComplete] notifies. Only the last entry is checked for a
@@ -163,17 +163,17 @@ public final class DatagramRegistry implements AutoCloseable {
     return false;
   }
 
-  private DatagramFate bufferEarly(long quarterId, ByteBuf payload) {
+  private DatagramOutcome bufferEarly(long quarterId, ByteBuf payload) {
     long nowNs = clockNs.getAsLong();
     expire(nowNs);
     int length = payload.readableBytes();
     if (earlyDatagrams.size() >= limits.datagrams() || earlyBytes + length > limits.bytes()) {
-      return DatagramFate.EARLY_FULL;
+      return DatagramOutcome.EARLY_FULL;
     }
     earlyBytes += length;
     earlyDatagrams.add(
         new EarlyDatagram(quarterId, payload.copy(), nowNs + limits.age().toNanos()));
-    return DatagramFate.HELD;
+    return DatagramOutcome.HELD;
   }
 
   private void expire(long nowNs) {
@@ -187,7 +187,7 @@ public final class DatagramRegistry implements AutoCloseable {
   private void drop(EarlyDatagram datagram) {
     earlyBytes -= datagram.payload().readableBytes();
     datagram.payload().release();
-    count(DatagramFate.EARLY_EXPIRED);
+    count(DatagramOutcome.EARLY_EXPIRED);
   }
 
   /// The number of buffered datagrams.
@@ -195,15 +195,15 @@ public final class DatagramRegistry implements AutoCloseable {
     return earlyDatagrams.size();
   }
 
-  private DatagramFate count(DatagramFate fate) {
-    int index = fate.ordinal();
+  private DatagramOutcome count(DatagramOutcome outcome) {
+    int index = outcome.ordinal();
     outcomeCounts.setRelease(index, outcomeCounts.getPlain(index) + 1);
-    return fate;
+    return outcome;
   }
 
   /// The number of datagrams with this outcome. Thread-safe.
-  public long total(DatagramFate fate) {
-    return outcomeCounts.getAcquire(fate.ordinal());
+  public long total(DatagramOutcome outcome) {
+    return outcomeCounts.getAcquire(outcome.ordinal());
   }
 
   /// Drops the buffered datagrams, and unregisters all requests.

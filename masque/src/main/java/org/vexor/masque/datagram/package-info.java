@@ -2,7 +2,7 @@
 ///
 /// Start with [DatagramRegistry], which runs on the connection's event loop. A datagram that
 /// precedes its request is buffered for about a round trip, within [EarlyLimits]. Every datagram is
-/// counted under a [DatagramFate].
+/// counted under a [DatagramOutcome].
 @NullMarked
 package org.vexor.masque.datagram;
 

@@ -42,7 +42,7 @@ public record ProbeRequest(boolean isUdp, UdpTarget target) {
       public StreamListener response(RequestStream stream, ResponseHead head) {
         stream.abort(StreamError.CANCELLED);
         onResponse.accept(head);
-        return Unheard.STREAM;
+        return NoopStreamListener.STREAM;
       }
 
       @Override

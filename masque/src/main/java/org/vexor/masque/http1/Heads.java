@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
-import org.vexor.masque.page.PageUrl;
+import org.vexor.masque.forward.AbsoluteUrl;
 
 /// Converts between Netty's HTTP/1.1 messages and the version-independent [RequestHead] and
 /// [ResponseHead]. An Upgrade request corresponds to Extended CONNECT, and status 101 corresponds
@@ -76,7 +76,7 @@ final class Heads {
     boolean isConnect = request.method().equals(HttpMethod.CONNECT);
     // HTTP/1.0 is accepted for CONNECT and for absolute URLs, because many clients send such proxy
     // requests. Only HTTP/1.1 requires a Host field (RFC 9112 §3.2).
-    Optional<PageUrl> absoluteUrl = PageUrl.parse(request.uri());
+    Optional<AbsoluteUrl> absoluteUrl = AbsoluteUrl.parse(request.uri());
     boolean isHttp10ProxyRequest =
         (isConnect || absoluteUrl.isPresent())
             && request.protocolVersion().equals(HttpVersion.HTTP_1_0);

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamResetException;
 import io.netty.handler.codec.quic.QuicStreamType;
-import org.vexor.masque.datagram.DatagramFate;
+import org.vexor.masque.datagram.DatagramOutcome;
 import org.vexor.masque.datagram.DatagramRegistry;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.direct.DatagramSink;
@@ -25,7 +25,7 @@ final class DatagramHandler extends ChannelInboundHandlerAdapter implements Data
 
   @Override
   public void datagram(ByteBuf payload) {
-    if (registry.receive(payload) == DatagramFate.MALFORMED) {
+    if (registry.receive(payload) == DatagramOutcome.MALFORMED) {
       connection
           .quic()
           .close(Http3Connection.DATAGRAM_ERROR, "a datagram without a quarter stream id");

@@ -30,7 +30,7 @@ import org.vexor.quic.Application;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.StreamKind;
 import org.vexor.quic.message.AbandonedStream;
-import org.vexor.quic.silence.SilenceTimes;
+import org.vexor.quic.liveness.SilenceTimes;
 
 /// An HTTP/3 connection, on either the client or the server side. Confined to its event loop unless
 /// noted.

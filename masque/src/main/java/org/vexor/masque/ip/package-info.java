@@ -3,7 +3,7 @@
 ///
 /// A malformed capsule aborts only its stream. An address is represented as two longs, the upper
 /// and lower half of its IPv6 or IPv4-mapped form. The records are immutable; [IpFlow] and
-/// [Ipv6Room] are confined to the stream's event loop.
+/// [Ipv6MtuCheck] are confined to the stream's event loop.
 @NullMarked
 package org.vexor.masque.ip;
 

@@ -16,7 +16,7 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.channel.TcpKeepAlive;
-import org.vexor.quic.Turns;
+import org.vexor.quic.AsyncSemaphore;
 
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed
 /// as soon as one connection attempt fails, or the host's address changes.
@@ -35,7 +35,7 @@ final class Http1Link implements ProxyLink {
   private final AtomicReference<@Nullable Channel> spareChannel;
 
   /// An asynchronous semaphore that enforces [#MAX_CONCURRENT_DIALS].
-  private final Turns dialLimiter;
+  private final AsyncSemaphore dialLimiter;
 
   private final @Nullable SocketAddress initialLocalAddress;
   private final @Nullable SocketAddress initialRemoteAddress;
@@ -50,7 +50,7 @@ final class Http1Link implements ProxyLink {
     this.spareChannel = new AtomicReference<>(initialChannel);
     this.initialLocalAddress = initialChannel.localAddress();
     this.initialRemoteAddress = initialChannel.remoteAddress();
-    this.dialLimiter = new Turns(MAX_CONCURRENT_DIALS, initialChannel.eventLoop());
+    this.dialLimiter = new AsyncSemaphore(MAX_CONCURRENT_DIALS, initialChannel.eventLoop());
   }
 
   @Override

@@ -6,7 +6,7 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http3.Http3Connection;
 import org.vexor.quic.CloseReason;
-import org.vexor.quic.silence.SilenceTimes;
+import org.vexor.quic.liveness.SilenceTimes;
 
 /// A [ProxyLink] over one HTTP/3 connection.
 final class Http3Link extends MultiplexedLink {

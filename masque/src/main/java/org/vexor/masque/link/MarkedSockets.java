@@ -50,7 +50,7 @@ public final class MarkedSockets implements AutoCloseable {
     this.mark = mark;
     loops =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("masque-marked", true), LastingEpoll.newFactory());
+            1, new DefaultThreadFactory("masque-marked", true), HalfCloseEpollHandler.newFactory());
   }
 
   /// Returns the firewall mark that is set on each socket.

@@ -16,7 +16,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.channel.HalfClosedSocket;
 import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.channel.ResetOnClose;
@@ -28,7 +28,7 @@ final class SocketStream implements RequestStream {
   private final DuplexChannel channel;
   private final EventLoop loop;
   private final Handler handler = new Handler();
-  private volatile StreamListener listener = Unheard.STREAM;
+  private volatile StreamListener listener = NoopStreamListener.STREAM;
   private volatile String failure = "connection closed";
   private boolean isReading = true;
   private boolean isReadDue;

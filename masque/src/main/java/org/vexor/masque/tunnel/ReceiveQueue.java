@@ -11,7 +11,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 
 /// The receive path of a tunneled packet engine. Methods must be called on the engine's thread
 /// unless they are marked thread-safe.
@@ -30,10 +30,10 @@ final class ReceiveQueue {
   private final AtomicLong overflows = new AtomicLong();
   private final TrafficCounters drops;
   private final int frameBytes;
-  private final FrameLedger framePool;
+  private final ReceiveFramePool framePool;
   private final MemorySegment frames;
   private final FrameDatagram datagram;
-  private int borrowedFrame = FrameLedger.NONE;
+  private int borrowedFrame = ReceiveFramePool.NONE;
 
   /// Receives the queued payloads.
   interface Handler {
@@ -56,7 +56,7 @@ final class ReceiveQueue {
     memory = ring.memory();
     drops = new TrafficCounters(engineCounters);
     frameBytes = options.maxPayloadBytes();
-    framePool = new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
+    framePool = new ReceiveFramePool(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
     frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes);
     datagram = new FrameDatagram(frames, framePool);
   }
@@ -110,7 +110,7 @@ final class ReceiveQueue {
       return null;
     }
     borrowedFrame = framePool.take();
-    if (borrowedFrame == FrameLedger.NONE) {
+    if (borrowedFrame == ReceiveFramePool.NONE) {
       counters.dropped(DropReason.RECEIVE_NO_FRAME, 1);
       return null;
     }

@@ -27,7 +27,7 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.link.Dialer;
 import org.vexor.masque.link.ProxyLink;
 import org.vexor.masque.uri.UriTemplate;
@@ -205,7 +205,7 @@ final class FailbackTest {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
       isOpen = true;
-      return Unheard.STREAM;
+      return NoopStreamListener.STREAM;
     }
 
     @Override

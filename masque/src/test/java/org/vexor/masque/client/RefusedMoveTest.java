@@ -13,7 +13,7 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.ResponseHead;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.masque.http3.Http3Options;
 import org.vexor.masque.uri.UriTemplate;
@@ -27,7 +27,7 @@ final class RefusedMoveTest extends ClientLab {
     RequestHandler refuse =
         (stream, _) -> {
           stream.respond(new ResponseHead(503, FieldLines.EMPTY), true);
-          return Unheard.STREAM;
+          return NoopStreamListener.STREAM;
         };
     EchoProxy udpProxy = proxy(refuse, 0).http3(Http3Options.SERVER, 100);
     UdpRelay udp =

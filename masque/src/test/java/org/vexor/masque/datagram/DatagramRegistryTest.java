@@ -51,7 +51,7 @@ final class DatagramRegistryTest {
     return out;
   }
 
-  private DatagramFate receive(ByteBuf datagram) {
+  private DatagramOutcome receive(ByteBuf datagram) {
     try {
       return registry.receive(datagram);
     } finally {
@@ -63,8 +63,8 @@ final class DatagramRegistryTest {
   @ValueSource(longs = {0, 63, 64, 16_383, 16_384, DatagramHeader.MAX_QUARTER_ID})
   void deliversByQuarterStreamId(long quarterId) {
     registry.open(quarterId, receiver);
-    assertEquals(DatagramFate.DELIVERED, receive(datagram(quarterId, 0xab)));
-    assertEquals(DatagramFate.DELIVERED, receive(datagram(quarterId)));
+    assertEquals(DatagramOutcome.DELIVERED, receive(datagram(quarterId, 0xab)));
+    assertEquals(DatagramOutcome.DELIVERED, receive(datagram(quarterId)));
     registry.readComplete();
     assertEquals(List.of("ab", ""), received);
     assertEquals(1, batchCount);
@@ -72,17 +72,17 @@ final class DatagramRegistryTest {
 
   @Test
   void anInvalidOrMissingIdIsAConnectionError() {
-    assertEquals(DatagramFate.MALFORMED, receive(datagram(DatagramHeader.MAX_QUARTER_ID + 1, 1)));
-    assertEquals(DatagramFate.MALFORMED, receive(Unpooled.buffer()));
-    assertEquals(DatagramFate.MALFORMED, receive(Unpooled.wrappedBuffer(new byte[] {0x40})));
-    assertEquals(3, registry.total(DatagramFate.MALFORMED));
+    assertEquals(DatagramOutcome.MALFORMED, receive(datagram(DatagramHeader.MAX_QUARTER_ID + 1, 1)));
+    assertEquals(DatagramOutcome.MALFORMED, receive(Unpooled.buffer()));
+    assertEquals(DatagramOutcome.MALFORMED, receive(Unpooled.wrappedBuffer(new byte[] {0x40})));
+    assertEquals(3, registry.total(DatagramOutcome.MALFORMED));
   }
 
   @Test
   void deliversEarlyDatagrams() {
-    assertEquals(DatagramFate.HELD, receive(datagram(5, 1)));
-    assertEquals(DatagramFate.HELD, receive(datagram(6, 2)));
-    assertEquals(DatagramFate.HELD, receive(datagram(5, 3)));
+    assertEquals(DatagramOutcome.HELD, receive(datagram(5, 1)));
+    assertEquals(DatagramOutcome.HELD, receive(datagram(6, 2)));
+    assertEquals(DatagramOutcome.HELD, receive(datagram(5, 3)));
     registry.open(5, receiver);
     assertEquals(List.of("01", "03"), received);
     assertEquals(1, registry.held());
@@ -92,14 +92,14 @@ final class DatagramRegistryTest {
   @Test
   void boundsEarlyDatagramsAndCountsDrops() {
     for (int i = 0; i < 4; i++) {
-      assertEquals(DatagramFate.HELD, receive(datagram(i, 1)));
+      assertEquals(DatagramOutcome.HELD, receive(datagram(i, 1)));
     }
-    assertEquals(DatagramFate.EARLY_FULL, receive(datagram(9, 1)));
+    assertEquals(DatagramOutcome.EARLY_FULL, receive(datagram(9, 1)));
     nowNs += LIMITS.age().toNanos();
-    assertEquals(DatagramFate.HELD, receive(datagram(9, new int[100])));
-    assertEquals(4, registry.total(DatagramFate.EARLY_EXPIRED));
-    assertEquals(DatagramFate.EARLY_FULL, receive(datagram(9, 1)));
-    assertEquals(2, registry.total(DatagramFate.EARLY_FULL));
+    assertEquals(DatagramOutcome.HELD, receive(datagram(9, new int[100])));
+    assertEquals(4, registry.total(DatagramOutcome.EARLY_EXPIRED));
+    assertEquals(DatagramOutcome.EARLY_FULL, receive(datagram(9, 1)));
+    assertEquals(2, registry.total(DatagramOutcome.EARLY_FULL));
   }
 
   @Test
@@ -119,20 +119,20 @@ final class DatagramRegistryTest {
   void dropsDatagramsOfAFinishedRequest() {
     registry.open(1, receiver);
     registry.finish(1);
-    assertEquals(DatagramFate.FINISHED, receive(datagram(1, 1)));
+    assertEquals(DatagramOutcome.FINISHED, receive(datagram(1, 1)));
     assertTrue(received.isEmpty());
   }
 
   @Test
   void abortsARequestThatDoesNotAcceptDatagrams() {
     registry.refuse(1, () -> abortCount++);
-    assertEquals(DatagramFate.NOT_ALLOWED, receive(datagram(1, 1)));
+    assertEquals(DatagramOutcome.NOT_ALLOWED, receive(datagram(1, 1)));
     assertEquals(1, abortCount);
     receive(datagram(2, 1));
     registry.refuse(2, () -> abortCount++);
     assertEquals(2, abortCount);
-    assertEquals(2, registry.total(DatagramFate.NOT_ALLOWED));
-    assertEquals(0, registry.total(DatagramFate.DELIVERED));
+    assertEquals(2, registry.total(DatagramOutcome.NOT_ALLOWED));
+    assertEquals(0, registry.total(DatagramOutcome.DELIVERED));
   }
 
   @Test

@@ -20,7 +20,7 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 
 final class ResetLimitTest {
   private final EmbeddedChannel clientChannel = new EmbeddedChannel();
@@ -37,7 +37,7 @@ final class ResetLimitTest {
             Http2Options.SERVER,
             (stream, _) -> {
               stream.respond(new ResponseHead(nextStatus, FieldLines.EMPTY), nextStatus != 200);
-              return Unheard.STREAM;
+              return NoopStreamListener.STREAM;
             });
     Http2Connection client = Http2Connection.client(clientChannel, Http2Options.CLIENT);
     nextStatus = firstStatus;
@@ -53,7 +53,7 @@ final class ResetLimitTest {
 
   @Test
   void malformedRequestsCountToo() {
-    var _ = Http2Connection.server(serverChannel, Http2Options.SERVER, (_, _) -> Unheard.STREAM);
+    var _ = Http2Connection.server(serverChannel, Http2Options.SERVER, (_, _) -> NoopStreamListener.STREAM);
     ByteBuf frames = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());
     frames.writeMedium(0).writeByte(Http2FrameTypes.SETTINGS).writeByte(0).writeInt(0);
     for (int stream = 1; stream < 2 * 2_100; stream += 2) {
@@ -73,7 +73,7 @@ final class ResetLimitTest {
           @Override
           public StreamListener response(RequestStream stream, ResponseHead head) {
             onResponse.accept(stream);
-            return Unheard.STREAM;
+            return NoopStreamListener.STREAM;
           }
 
           @Override

@@ -19,7 +19,7 @@ import org.vexor.masque.MasqueLab;
 import org.vexor.masque.capsule.CapsuleType;
 import org.vexor.masque.capsule.CapsuleWriter;
 import org.vexor.masque.capsule.Varint;
-import org.vexor.masque.datagram.DatagramFate;
+import org.vexor.masque.datagram.DatagramOutcome;
 import org.vexor.masque.datagram.DatagramHeader;
 import org.vexor.masque.datagram.EarlyLimits;
 import org.vexor.masque.http.EchoServer;
@@ -244,7 +244,7 @@ final class Http3ConnectionTest {
     sendDatagram(peer, 0, 0, 0xaa);
     MasqueLab.await(
         "the datagram to be buffered",
-        () -> serverConnections.element().registry().total(DatagramFate.HELD) == 1);
+        () -> serverConnections.element().registry().total(DatagramOutcome.HELD) == 1);
     sendRequest(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     MasqueLab.await("the echoed datagram", () -> !peer.datagrams.isEmpty());
     assertArrayEquals(new byte[] {0, 0, (byte) 0xaa}, peer.datagrams.remove());
@@ -260,7 +260,7 @@ final class Http3ConnectionTest {
     sendDatagram(peer, 0, 0, 1);
     MasqueLab.await(
         "the datagram to be dropped",
-        () -> serverConnections.element().registry().total(DatagramFate.FINISHED) == 1);
+        () -> serverConnections.element().registry().total(DatagramOutcome.FINISHED) == 1);
     assertTrue(peer.opened.join().isOpen());
   }
 
@@ -346,11 +346,11 @@ final class Http3ConnectionTest {
     sendDatagram(peer, 7, 1);
     MasqueLab.await(
         "the datagram to be buffered",
-        () -> serverConnections.element().registry().total(DatagramFate.HELD) == 1);
+        () -> serverConnections.element().registry().total(DatagramOutcome.HELD) == 1);
     QuicConnection connection = peer.opened.join();
     connection.close(0x100, "");
     MasqueLab.await(
         "the buffered datagram to be discarded",
-        () -> serverConnections.element().registry().total(DatagramFate.EARLY_EXPIRED) == 1);
+        () -> serverConnections.element().registry().total(DatagramOutcome.EARLY_EXPIRED) == 1);
   }
 }

@@ -8,7 +8,7 @@ import org.vexor.gossip.crds.CrdsData;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.solana.vote.VoteReading;
+import org.vexor.solana.vote.VoteParseResult;
 import org.vexor.solana.vote.VoteTransactions;
 
 /// Tracks the nodes whose votes arrive through gossip. The leaders are among these nodes. Only one
@@ -26,7 +26,7 @@ public final class GossipVoters {
   public void onVote(CrdsData.Vote vote) {
     byte[] bytes = vote.transaction().bytes();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
-        || !(VoteTransactions.read(view) instanceof VoteReading.Vote parsed)
+        || !(VoteTransactions.read(view) instanceof VoteParseResult.Vote parsed)
         || parsed.vote().tower().lockouts().isEmpty()
         || (lastVotedSlots.size() >= MAX_VOTERS && !lastVotedSlots.containsKey(vote.owner()))) {
       return;

@@ -7,7 +7,7 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
-import org.vexor.packet.Companion;
+import org.vexor.packet.PolledDevice;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
@@ -68,14 +68,14 @@ public final class BatchEngine implements SocketEngine {
   }
 
   @Override
-  public boolean attend(Companion companion) {
-    ports.attend(companion);
+  public boolean addDevice(PolledDevice device) {
+    ports.addDevice(device);
     return true;
   }
 
   @Override
-  public void leave(Companion companion) {
-    ports.leave(companion);
+  public void removeDevice(PolledDevice device) {
+    ports.removeDevice(device);
   }
 
   @Override
@@ -88,13 +88,13 @@ public final class BatchEngine implements SocketEngine {
   @Override
   public int doWork() {
     // Recycle the frames that handlers retained and have since released.
-    receiver.ledger().reclaim();
+    receiver.framePool().reclaim();
     int work = receiver.resumeDelivery();
     // `now()` returns a snapshot of the open ports, so handlers may open and close ports.
     for (SocketPort port : ports.now()) {
       work += receiver.receive(port);
     }
-    // Poll the devices that were registered with `attend`, then send the queued datagrams.
+    // Poll the devices that were registered with `addDevice`, then send the queued datagrams.
     work += ports.serve() + ports.flush();
     if (work == 0) {
       // While there is no work, periodically check the kernel's drop counters.
@@ -117,7 +117,7 @@ public final class BatchEngine implements SocketEngine {
 
   @Override
   public void release(long frame) {
-    receiver.ledger().release(Math.toIntExact(frame));
+    receiver.framePool().release(Math.toIntExact(frame));
   }
 
   @Override

@@ -12,14 +12,14 @@ import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams with recvmmsg for all ports of an engine in turn, and passes them to the
 /// ports' handlers.
 ///
 /// The buffers that handlers read are called frames, and are identified by their index. A
-/// [FrameLedger] tracks which of them are free: `take` allocates a frame, and `give` frees it
+/// [ReceiveFramePool] tracks which of them are free: `take` allocates a frame, and `give` frees it
 /// unless a handler has retained it for later use.
 ///
 /// A slot is one entry of the recvmmsg array. It normally receives one message, which is one
@@ -44,7 +44,7 @@ final class Receiver {
   /// keeps the buffers from all starting in the same CPU cache set.
   private static final int GRO_BUFFER_BYTES = 64 * 1024 + CACHE_LINE_BYTES;
 
-  private final FrameLedger ledger;
+  private final ReceiveFramePool framePool;
 
   /// The memory of all frames. Frame `i` starts at offset `i * frameBytes`.
   private final MemorySegment frames;
@@ -61,12 +61,12 @@ final class Receiver {
   /// The batch that all ports with UDP_GRO share. It is created on first use.
   private Optional<ReceiveBatch> groBatch = Optional.empty();
 
-  /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE] if the slot
+  /// The frame that each message slot of the batch receives into, or [ReceiveFramePool#NONE] if the slot
   /// has no frame.
   private final int[] slotFrames;
 
   /// The number of leading slots that were given a frame. A slot whose datagram has been delivered
-  /// holds [FrameLedger#NONE] until [#refillSlots] runs.
+  /// holds [ReceiveFramePool#NONE] until [#refillSlots] runs.
   private int filledSlots;
 
   /// Whether any of the first [#filledSlots] slots has been emptied by a delivery.
@@ -84,21 +84,21 @@ final class Receiver {
   Receiver(EngineOptions options) {
     int frameCount = options.receiveFrames();
     int nonRetainableFrames = Math.max(1, frameCount / 8);
-    ledger = new FrameLedger(frameCount, nonRetainableFrames);
+    framePool = new ReceiveFramePool(frameCount, nonRetainableFrames);
     frameBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most are never touched and use no physical memory.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) frameCount * frameBytes);
     slotFrames = new int[Math.min(BATCH_SIZE, frameCount)];
-    Arrays.fill(slotFrames, FrameLedger.NONE);
+    Arrays.fill(slotFrames, ReceiveFramePool.NONE);
     batch = new ReceiveBatch(Arena.ofAuto(), slotFrames.length, frames, options.maxPayloadBytes());
     maxPayloadBytes = options.maxPayloadBytes();
     cursor = new SegmentCursor(batch);
-    datagram = new FrameDatagram(frames, ledger);
+    datagram = new FrameDatagram(frames, framePool);
   }
 
-  FrameLedger ledger() {
-    return ledger;
+  ReceiveFramePool framePool() {
+    return framePool;
   }
 
   /// Returns whether a handler's exception left datagrams undelivered.
@@ -205,7 +205,7 @@ final class Receiver {
         receivingPort.setTarget(datagram, packetInfo, hasPacketInfo);
         receivingPort.handler().onDatagram(receivingPort, datagram);
       } finally {
-        ledger.give(frame);
+        framePool.give(frame);
       }
     }
     return work;
@@ -214,7 +214,7 @@ final class Receiver {
   /// Empties a slot, and returns the frame that it held.
   private int takeFrame(int slot) {
     int frame = slotFrames[slot];
-    slotFrames[slot] = FrameLedger.NONE;
+    slotFrames[slot] = ReceiveFramePool.NONE;
     hasEmptySlots = true;
     return frame;
   }
@@ -225,7 +225,7 @@ final class Receiver {
   private int copyToFrame() {
     filledSlots = refillSlots() - 1;
     int frame = slotFrames[filledSlots];
-    slotFrames[filledSlots] = FrameLedger.NONE;
+    slotFrames[filledSlots] = ReceiveFramePool.NONE;
     MemorySegment.copy(
         cursor.batch().payload(),
         cursor.offset(),
@@ -244,8 +244,8 @@ final class Receiver {
       int compactedSlots = 0;
       for (int slot = 0; slot < filledSlots; slot++) {
         int frame = slotFrames[slot];
-        if (frame != FrameLedger.NONE) {
-          slotFrames[slot] = FrameLedger.NONE;
+        if (frame != ReceiveFramePool.NONE) {
+          slotFrames[slot] = ReceiveFramePool.NONE;
           assignFrame(compactedSlots++, frame);
         }
       }
@@ -253,8 +253,8 @@ final class Receiver {
       hasEmptySlots = false;
     }
     while (filledSlots < slotFrames.length) {
-      int frame = ledger.take();
-      if (frame == FrameLedger.NONE) {
+      int frame = framePool.take();
+      if (frame == ReceiveFramePool.NONE) {
         break;
       }
       assignFrame(filledSlots++, frame);

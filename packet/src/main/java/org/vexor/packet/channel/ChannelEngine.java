@@ -21,7 +21,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 
 /// An engine based on `DatagramChannel` and a selector. It receives into a pool of off-heap
 /// buffers, called frames, which are identified by their index. A handler may retain a frame to
@@ -36,7 +36,7 @@ public final class ChannelEngine implements PacketEngine {
   private final Instant openedAt;
 
   /// Tracks which frames are free, in use or retained.
-  private final FrameLedger ledger;
+  private final ReceiveFramePool framePool;
 
   /// The memory of all frames.
   private final MemorySegment frames;
@@ -59,7 +59,7 @@ public final class ChannelEngine implements PacketEngine {
     this.failedAttempts = List.copyOf(failedAttempts);
     this.openedAt = clock.instant();
     int nonRetainableFrames = Math.max(1, options.receiveFrames() / 8);
-    this.ledger = new FrameLedger(options.receiveFrames(), nonRetainableFrames);
+    this.framePool = new ReceiveFramePool(options.receiveFrames(), nonRetainableFrames);
     int frameBytes = frameBytes(options);
     // An automatic arena lets retained frames outlive the engine.
     this.frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes, Long.BYTES);
@@ -105,7 +105,7 @@ public final class ChannelEngine implements PacketEngine {
   @Override
   public int doWork() {
     // Recycle the frames that handlers retained and have since released.
-    ledger.reclaim();
+    framePool.reclaim();
     int work = 0;
     for (ChannelPort port : ports) {
       work += port.receive();
@@ -141,7 +141,7 @@ public final class ChannelEngine implements PacketEngine {
 
   @Override
   public void release(long frame) {
-    ledger.release(Math.toIntExact(frame));
+    framePool.release(Math.toIntExact(frame));
   }
 
   @Override
@@ -175,8 +175,8 @@ public final class ChannelEngine implements PacketEngine {
     }
   }
 
-  FrameLedger ledger() {
-    return ledger;
+  ReceiveFramePool framePool() {
+    return framePool;
   }
 
   MemorySegment frames() {

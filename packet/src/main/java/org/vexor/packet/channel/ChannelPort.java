@@ -19,9 +19,9 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.frame.AskedAddresses;
+import org.vexor.packet.frame.LocalAddressCache;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
@@ -40,7 +40,7 @@ final class ChannelPort extends RingPort {
   private final Endpoint local;
 
   /// The local address that each peer last sent to, which is the source address for replies.
-  private final AskedAddresses replyAddresses;
+  private final LocalAddressCache replyAddresses;
 
   private final PortOptions portOptions;
   private final DatagramHandler handler;
@@ -68,7 +68,7 @@ final class ChannelPort extends RingPort {
       EngineOptions options,
       DatagramHandler handler,
       TrafficCounters counters,
-      AskedAddresses replyAddresses) {
+      LocalAddressCache replyAddresses) {
     super(createRing(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
     this.replyAddresses = replyAddresses;
     this.engine = engine;
@@ -77,13 +77,13 @@ final class ChannelPort extends RingPort {
     this.local = channels.local();
     this.handler = handler;
     this.sendBuffer = sendSegment().asByteBuffer();
-    this.datagram = new FrameDatagram(engine.frames(), engine.ledger());
+    this.datagram = new FrameDatagram(engine.frames(), engine.framePool());
   }
 
   /// Returns the cache for [#replyAddresses]. A port that is bound to a specific address always
   /// replies from that address, so its cache stores nothing.
-  private static AskedAddresses createReplyAddresses(PortChannels channels) {
-    return channels.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
+  private static LocalAddressCache createReplyAddresses(PortChannels channels) {
+    return channels.local().isAnyLocal() ? LocalAddressCache.create() : LocalAddressCache.NONE;
   }
 
   private static SendRing createRing(EngineOptions options, TrafficCounters counters) {
@@ -144,10 +144,10 @@ final class ChannelPort extends RingPort {
   /// Receives one datagram, and delivers or drops it. Returns false if no datagram was available or
   /// no receive buffer was free.
   private boolean receiveOne(PortChannels.BoundChannel boundChannel) {
-    FrameLedger ledger = engine.ledger();
+    ReceiveFramePool framePool = engine.framePool();
     // Allocate a frame from the engine's pool.
-    int frame = ledger.take();
-    if (frame == FrameLedger.NONE) {
+    int frame = framePool.take();
+    if (frame == ReceiveFramePool.NONE) {
       return false;
     }
     try {
@@ -174,7 +174,7 @@ final class ChannelPort extends RingPort {
       return true;
     } finally {
       // Free the frame, unless the handler has retained it.
-      ledger.give(frame);
+      framePool.give(frame);
     }
   }
 

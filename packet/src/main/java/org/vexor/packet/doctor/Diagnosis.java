@@ -3,20 +3,20 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Backend;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.select.Prospect;
 
 /// The result of [Doctor#examine], which checks whether this host supports the fastest packet I/O
 /// backends.
 ///
-/// @param surroundings the environment of the process (privileges and host files) on which the
+/// @param hostEnvironment the environment of the process (privileges and host files) on which the
 ///   checks were based
 /// @param findings the results of the checks: first those about the process and the host, then
 ///   those about each interface
 /// @param prospects the predicted availability of each backend, in order of preference. A
 ///   [Prospect.Open] means that the backend is available
 public record Diagnosis(
-    Surroundings surroundings, List<Finding> findings, List<Prospect> prospects) {
+    HostEnvironment hostEnvironment, List<Finding> findings, List<Prospect> prospects) {
   public Diagnosis {
     findings = List.copyOf(findings);
     prospects = List.copyOf(prospects);

@@ -14,7 +14,7 @@ import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.probe.DeviceFacts;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.XdpOptions;
@@ -23,9 +23,9 @@ import org.vexor.packet.xdp.XdpOptions;
 /// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
 /// change nothing, and usually take tens of milliseconds. Linux only.
 public final class Doctor {
-  private final Surroundings environment;
+  private final HostEnvironment environment;
 
-  public Doctor(Surroundings environment) {
+  public Doctor(HostEnvironment environment) {
     this.environment = environment;
   }
 
@@ -68,7 +68,7 @@ public final class Doctor {
   ///   are up are checked
   /// @param program the validator's executable, or empty to search PATH for it
   public List<Finding> examineFor(
-      Validator validator, Selection selection, Optional<Path> program) {
+      ValidatorClient validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
     String searchPath = Environment.PROCESS.getOrDefault("PATH", "");
     findings.add(new ProgramFinding(validator, searchPath).of(program));

@@ -12,7 +12,7 @@ import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ProcessStatus;
 import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.Probe;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 
 /// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls. Each check yields a
 /// [Finding], which consists of a topic, a severity, an observation, its consequence and any fixes.
@@ -31,10 +31,10 @@ final class KernelFindings {
 
   private static final String SYSCTL_FILE = "/etc/sysctl.d/90-vexor.conf";
 
-  private final Surroundings environment;
+  private final HostEnvironment environment;
   private final HostFiles files;
 
-  KernelFindings(Surroundings environment) {
+  KernelFindings(HostEnvironment environment) {
     this.environment = environment;
     files = environment.files();
   }

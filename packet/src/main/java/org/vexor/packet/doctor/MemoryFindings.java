@@ -9,7 +9,7 @@ import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ResourceLimit;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.Privileges;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.probe.XdpSizes;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
@@ -20,7 +20,7 @@ import org.vexor.packet.xdp.device.NicLayout;
 final class MemoryFindings {
   private static final int HUGE_PAGE_BYTES = 1 << 21;
 
-  private final Surroundings environment;
+  private final HostEnvironment environment;
   private final Privileges privileges;
   private final EngineOptions engine;
   private final List<XdpOptions> group;
@@ -34,7 +34,7 @@ final class MemoryFindings {
   /// @param heapBytes the node's maximum heap size
   /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
   MemoryFindings(
-      Surroundings environment,
+      HostEnvironment environment,
       EngineOptions engine,
       List<XdpOptions> group,
       long heapBytes,

@@ -13,18 +13,18 @@ import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.CapabilityRemedy;
 import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 
 /// Checks the process's capabilities, file capabilities on `java`, and container restrictions. Each
 /// check yields a [Finding], which consists of a topic, a severity, an observation, its consequence
 /// and any fixes.
 final class PrivilegeFindings {
-  private final Surroundings environment;
+  private final HostEnvironment environment;
   private final Privileges privileges;
   private final ProcessStatus status;
   private final CapabilityRemedy capabilityRemedy;
 
-  PrivilegeFindings(Surroundings environment) {
+  PrivilegeFindings(HostEnvironment environment) {
     this.environment = environment;
     privileges = environment.privileges();
     status = privileges.status();

@@ -17,13 +17,13 @@ import org.vexor.linux.process.FileCapabilities;
 final class ProgramFinding {
   private static final String TOPIC = "program";
 
-  private final Validator validator;
+  private final ValidatorClient validator;
   private final String searchPath;
 
   /// Prepares the check.
   ///
   /// @param searchPath the value of the PATH environment variable
-  ProgramFinding(Validator validator, String searchPath) {
+  ProgramFinding(ValidatorClient validator, String searchPath) {
     this.validator = validator;
     this.searchPath = searchPath;
   }

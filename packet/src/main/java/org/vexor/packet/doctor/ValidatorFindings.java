@@ -16,11 +16,11 @@ final class ValidatorFindings {
   /// Drivers whose zero-copy mode is unreliable, according to Agave's documentation or users.
   private static final Set<String> UNRELIABLE_ZERO_COPY_DRIVERS = Set.of("bnxt_en");
 
-  private final Validator validator;
+  private final ValidatorClient validator;
   private final DeviceFacts device;
   private final String interfaceName;
 
-  ValidatorFindings(Validator validator, DeviceFacts device) {
+  ValidatorFindings(ValidatorClient validator, DeviceFacts device) {
     this.validator = validator;
     this.device = device;
     interfaceName = device.link().name();
@@ -32,7 +32,7 @@ final class ValidatorFindings {
     findings.add(checkDriver());
     findings.add(checkXdpProgram());
     findings.add(checkQueues());
-    if (validator == Validator.FIREDANCER) {
+    if (validator == ValidatorClient.FIREDANCER) {
       findings.add(checkChannels());
       findings.add(checkOffloads());
     }
@@ -52,7 +52,7 @@ final class ValidatorFindings {
   private Finding checkDriver() {
     String driver = device.driver().map(info -> info.driver()).orElse("unknown driver");
     if (device.link().kind().equals("bond")) {
-      return validator == Validator.AGAVE
+      return validator == ValidatorClient.AGAVE
           ? finding(
               "driver",
               State.WARN,
@@ -89,7 +89,7 @@ final class ValidatorFindings {
           driver + ": zero-copy",
           "supported by the driver; test it with console access first");
     }
-    return validator == Validator.AGAVE
+    return validator == ValidatorClient.AGAVE
         ? finding(
             "driver",
             State.OK,
@@ -119,7 +119,7 @@ final class ValidatorFindings {
         State.PROBLEM,
         description + " is attached",
         "an interface can have only one XDP program: "
-            + (validator == Validator.AGAVE
+            + (validator == ValidatorClient.AGAVE
                 ? "the validator can use only copy mode"
                 : "the validator cannot start on this interface"),
         Remedy.advice(

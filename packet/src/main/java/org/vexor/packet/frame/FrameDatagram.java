@@ -6,7 +6,7 @@ import org.vexor.packet.Datagram;
 /// A reusable [Datagram], which an engine points at each received frame in turn. Not thread-safe.
 public final class FrameDatagram implements Datagram {
   private final MemorySegment frames;
-  private final FrameLedger ledger;
+  private final ReceiveFramePool framePool;
   private final long tag;
   private int frame;
   private long offset;
@@ -22,16 +22,16 @@ public final class FrameDatagram implements Datagram {
   /// Creates a datagram that does not point at a frame yet.
   ///
   /// @param frames the memory of all frames
-  /// @param ledger the pool in which [#retain] retains the frame
-  public FrameDatagram(MemorySegment frames, FrameLedger ledger) {
-    this(frames, ledger, 0);
+  /// @param framePool the pool in which [#retain] retains the frame
+  public FrameDatagram(MemorySegment frames, ReceiveFramePool framePool) {
+    this(frames, framePool, 0);
   }
 
   /// Creates a datagram whose [#retain] sets the bits of `tag` in its result, to identify the pool.
-  public FrameDatagram(MemorySegment frames, FrameLedger ledger, long tag) {
+  public FrameDatagram(MemorySegment frames, ReceiveFramePool framePool, long tag) {
     this.tag = tag;
     this.frames = frames;
-    this.ledger = ledger;
+    this.framePool = framePool;
   }
 
   /// Sets the frame number, the offset and length of the payload, and the time of reception.
@@ -110,6 +110,6 @@ public final class FrameDatagram implements Datagram {
 
   @Override
   public long retain() {
-    return ledger.retain(frame) ? tag | frame : NOT_RETAINED;
+    return framePool.retain(frame) ? tag | frame : NOT_RETAINED;
   }
 }

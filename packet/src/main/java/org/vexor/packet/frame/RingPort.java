@@ -17,7 +17,7 @@ public abstract class RingPort implements PacketPort {
   private final SendRing ring;
   private final TrafficCounters counters;
   private final int maxPayloadBytes;
-  private final AskedAddresses replyAddresses;
+  private final LocalAddressCache replyAddresses;
   private volatile boolean open = true;
 
   /// Creates a port that never sets the source address of outgoing datagrams. A source address that
@@ -26,17 +26,17 @@ public abstract class RingPort implements PacketPort {
   /// @param ring the port's send queue
   /// @param counters the port's counters, which the ring also updates
   protected RingPort(SendRing ring, TrafficCounters counters, int maxPayloadBytes) {
-    this(ring, counters, maxPayloadBytes, AskedAddresses.NONE);
+    this(ring, counters, maxPayloadBytes, LocalAddressCache.NONE);
   }
 
   /// Creates a port whose default source address is the local address that the destination last
-  /// sent to, if the cache has it. With [AskedAddresses#NONE], the port never sets a source
+  /// sent to, if the cache has it. With [LocalAddressCache#NONE], the port never sets a source
   /// address.
   ///
   /// @param replyAddresses the local address that each recent peer sent to. The subclass fills this
   ///   cache as it receives datagrams
   protected RingPort(
-      SendRing ring, TrafficCounters counters, int maxPayloadBytes, AskedAddresses replyAddresses) {
+      SendRing ring, TrafficCounters counters, int maxPayloadBytes, LocalAddressCache replyAddresses) {
     this.replyAddresses = replyAddresses;
     this.ring = ring;
     this.counters = counters;
@@ -69,7 +69,7 @@ public abstract class RingPort implements PacketPort {
   @Override
   public final void commit(int lengthBytes, long high, long low, int port) {
     int entry = replyAddresses.find(high, low, port);
-    if (entry == AskedAddresses.UNKNOWN) {
+    if (entry == LocalAddressCache.UNKNOWN) {
       ring.commit(lengthBytes, high, low, port);
     } else {
       ring.commit(
@@ -80,7 +80,7 @@ public abstract class RingPort implements PacketPort {
   @Override
   public final void commit(
       int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
-    if ((fromHigh | fromLow) == 0 || replyAddresses == AskedAddresses.NONE) {
+    if ((fromHigh | fromLow) == 0 || replyAddresses == LocalAddressCache.NONE) {
       commit(lengthBytes, high, low, port);
     } else {
       ring.commit(lengthBytes, high, low, port, fromHigh, fromLow);

@@ -7,7 +7,7 @@
 ///   send:     free ──reserve──▶ user ──commit──▶ queued ──pop──▶ free
 /// ```
 ///
-/// Reception uses [FrameLedger] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
+/// Reception uses [ReceiveFramePool] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
 /// [ByteRing] passes copies of data between threads.
 ///
 /// Only the engine's thread calls `take`, `retain`, `give` and `reclaim` on receive frames, and

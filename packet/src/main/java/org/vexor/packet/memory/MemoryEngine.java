@@ -16,7 +16,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 
 /// An engine that simulates one host on a [MemoryNetwork]. It copies received datagrams into a pool
 /// of buffers, called frames. A handler may retain a frame to keep its datagram, and frees it later
@@ -27,7 +27,7 @@ final class MemoryEngine implements PacketEngine {
   private final Instant openedAt = Instant.now();
 
   /// Tracks which frames are free, in use or retained.
-  private final FrameLedger ledger;
+  private final ReceiveFramePool framePool;
 
   /// The memory of all frames.
   private final MemorySegment frames;
@@ -45,7 +45,7 @@ final class MemoryEngine implements PacketEngine {
     this.network = network;
     this.options = options;
     int nonRetainableFrames = Math.max(1, options.receiveFrames() / 8);
-    this.ledger = new FrameLedger(options.receiveFrames(), nonRetainableFrames);
+    this.framePool = new ReceiveFramePool(options.receiveFrames(), nonRetainableFrames);
     this.frames =
         Arena.ofAuto().allocate((long) options.receiveFrames() * options.maxPayloadBytes());
   }
@@ -63,7 +63,7 @@ final class MemoryEngine implements PacketEngine {
   @Override
   public int doWork() {
     // Recycle the frames that handlers retained and have since released.
-    ledger.reclaim();
+    framePool.reclaim();
     arrivals.drainPermits();
     int work = 0;
     for (MemoryPort port : ports) {
@@ -97,7 +97,7 @@ final class MemoryEngine implements PacketEngine {
 
   @Override
   public void release(long frame) {
-    ledger.release(Math.toIntExact(frame));
+    framePool.release(Math.toIntExact(frame));
   }
 
   @Override
@@ -131,8 +131,8 @@ final class MemoryEngine implements PacketEngine {
     return network;
   }
 
-  FrameLedger ledger() {
-    return ledger;
+  ReceiveFramePool framePool() {
+    return framePool;
   }
 
   MemorySegment frames() {

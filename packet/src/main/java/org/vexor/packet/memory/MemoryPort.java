@@ -12,7 +12,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 import org.vexor.packet.memory.MemoryNetwork.InFlight;
@@ -53,7 +53,7 @@ final class MemoryPort extends RingPort {
     this.engine = engine;
     this.portOptions = portOptions;
     this.handler = handler;
-    this.datagram = new FrameDatagram(engine.frames(), engine.ledger());
+    this.datagram = new FrameDatagram(engine.frames(), engine.framePool());
     this.local = engine.network().bind(this, portOptions.bind());
   }
 
@@ -126,10 +126,10 @@ final class MemoryPort extends RingPort {
       counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
       return;
     }
-    FrameLedger ledger = engine.ledger();
+    ReceiveFramePool framePool = engine.framePool();
     // Allocate a frame from the engine's pool.
-    int frame = ledger.take();
-    if (frame == FrameLedger.NONE) {
+    int frame = framePool.take();
+    if (frame == ReceiveFramePool.NONE) {
       counters().dropped(DropReason.RECEIVE_NO_FRAME, 1);
       return;
     }
@@ -145,7 +145,7 @@ final class MemoryPort extends RingPort {
       handler.onDatagram(this, datagram);
     } finally {
       // Free the frame, unless the handler has retained it.
-      ledger.give(frame);
+      framePool.give(frame);
     }
   }
 

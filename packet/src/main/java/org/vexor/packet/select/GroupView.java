@@ -23,7 +23,7 @@ final class GroupView extends ForwardingEngine {
   }
 
   PacketEngine first() {
-    return beneath();
+    return delegate();
   }
 
   @Override

@@ -31,7 +31,7 @@ final class SelectedEngine extends ForwardingEngine {
   /// timeout keeps its XDP program attached. Does nothing for other engines. See
   /// [PacketEngines#confirm].
   void confirm() {
-    if (beneath() instanceof XdpEngine xdp) {
+    if (delegate() instanceof XdpEngine xdp) {
       xdp.confirm();
     }
   }

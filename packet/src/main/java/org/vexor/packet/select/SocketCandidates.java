@@ -11,7 +11,7 @@ import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.Probe;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.uring.UringEngine;
 
@@ -52,7 +52,7 @@ final class SocketCandidates {
       if (!isLinux()) {
         return new Prospect.Closed(Backend.IO_URING, "io_uring " + NEEDS_LINUX, "");
       }
-      return switch (Surroundings.here().uring().receive()) {
+      return switch (HostEnvironment.here().uring().receive()) {
         case Probe.Supported(String details) -> new Prospect.Open(Backend.IO_URING, details);
         case Probe.Unsupported(Cause _, String reason, String remedy) ->
             new Prospect.Closed(Backend.IO_URING, reason, remedy);
@@ -66,7 +66,7 @@ final class SocketCandidates {
       if (!isLinux()) {
         throw new PortException("io_uring " + NEEDS_LINUX, "");
       }
-      Surroundings environment = Surroundings.here();
+      HostEnvironment environment = HostEnvironment.here();
       // Fail early if a seccomp filter would kill the process for using io_uring.
       throwIfPresent(environment.uring().deadly());
       try {
@@ -95,7 +95,7 @@ final class SocketCandidates {
         return new Prospect.Closed(Backend.UDP, "recvmmsg " + NEEDS_LINUX, "");
       }
       // Probe whether recvmmsg and sendmmsg work on this host.
-      return switch (Surroundings.here().batches().move()) {
+      return switch (HostEnvironment.here().batches().move()) {
         case Probe.Supported(String details) -> new Prospect.Open(Backend.UDP, details);
         case Probe.Unsupported(Cause _, String reason, String remedy) ->
             new Prospect.Closed(Backend.UDP, reason, remedy);
@@ -109,7 +109,7 @@ final class SocketCandidates {
       // Probe recvmmsg and sendmmsg first. The engine would fail only on its first datagram, which
       // is too late for a fallback.
       if (isLinux()
-          && Surroundings.here().batches().move()
+          && HostEnvironment.here().batches().move()
               instanceof Probe.Unsupported(Cause _, String reason, String remedy)) {
         throw new PortException(reason, remedy);
       }

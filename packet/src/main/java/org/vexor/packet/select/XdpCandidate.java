@@ -19,7 +19,7 @@ import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.select.SocketCandidates.SocketCandidate;
 import org.vexor.packet.probe.XdpSizes;
 import org.vexor.packet.socket.SocketEngine;
@@ -98,7 +98,7 @@ final class XdpCandidate implements Candidate {
 
   private Optional<Probe.Unsupported> obstacle(
       Selection selection, XdpTarget target, DeviceFacts device) {
-    Surroundings environment = Surroundings.here();
+    HostEnvironment environment = HostEnvironment.here();
     var deviceProbe = new DeviceProbe(environment.root());
     Probe modeSupport =
         switch (selection.xdpMode()) {
@@ -161,7 +161,7 @@ final class XdpCandidate implements Candidate {
     return XdpSizes.of(
         selection.engine().receiveFrames(),
         activeQueues,
-        XdpSizes.allowsLongRings(Surroundings.here().privileges(), MemoryBudget.HEAP_BYTES));
+        XdpSizes.allowsLongRings(HostEnvironment.here().privileges(), MemoryBudget.HEAP_BYTES));
   }
 
   /// Returns the requested engine options, with the receive frames that the queues need.
@@ -249,7 +249,7 @@ final class XdpCandidate implements Candidate {
       throw new PortException("AF_XDP " + SocketCandidates.NEEDS_LINUX, "");
     }
     // Fail early if a seccomp filter would kill the process for calling bpf().
-    SocketCandidates.throwIfPresent(Surroundings.here().xdp().deadly());
+    SocketCandidates.throwIfPresent(HostEnvironment.here().xdp().deadly());
     try {
       // While one thread's attach resets the link, another would find no interface.
       synchronized (XdpCandidate.class) {

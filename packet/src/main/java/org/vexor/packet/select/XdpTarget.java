@@ -10,7 +10,7 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.DriverPolicy;
 import org.vexor.packet.xdp.firewall.Firewall;
@@ -38,7 +38,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
   }
 
   private static XdpTarget of(Selection selection, Link link, String reason, List<Link> links) {
-    HostFiles files = Surroundings.here().files();
+    HostFiles files = HostEnvironment.here().files();
     DeviceMode mode = isAutomatic(selection) ? DeviceMode.NATIVE : selection.xdpMode();
     if (link.kind().equals("bond")
         && link.master() == 0
@@ -99,7 +99,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
               "native XDP is untested on a bond of %s (%s)".formatted(driver, device.link().name()),
               orGenericMode("try --xdp-mode native, with console access to the host")));
     }
-    return new DeviceProbe(Surroundings.here().root())
+    return new DeviceProbe(HostEnvironment.here().root())
         .automaticMode(device)
         .obstacle()
         .map(obstacle -> new PortException(obstacle.why(), orGenericMode(obstacle.remedy())))

@@ -7,7 +7,7 @@ import org.vexor.linux.uring.BufferRing;
 import org.vexor.linux.uring.IoUring;
 import org.vexor.linux.uring.MultishotReceive;
 import org.vexor.packet.EngineOptions;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 
 /// An engine's receive frames, some of which are provided to the kernel through a buffer ring. Not
 /// thread-safe.
@@ -22,7 +22,7 @@ final class ProvidedBuffers {
   private static final int CACHE_LINE_BYTES = 64;
   private static final int BUFFER_GROUP_ID = 0;
 
-  private final FrameLedger ledger;
+  private final ReceiveFramePool framePool;
   private final MemorySegment frames;
   private final long baseAddress;
 
@@ -46,7 +46,7 @@ final class ProvidedBuffers {
   /// @param maxProvided the maximum number of frames in the buffer ring
   ProvidedBuffers(EngineOptions options, int maxProvided, IoUring ring) {
     int frameCount = Math.min(options.receiveFrames(), MAX_FRAMES);
-    ledger = new FrameLedger(frameCount, Math.max(1, frameCount / 8));
+    framePool = new ReceiveFramePool(frameCount, Math.max(1, frameCount / 8));
     bufferBytes = MultishotReceive.PAYLOAD + options.maxPayloadBytes();
     frameBytes = (bufferBytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
@@ -58,8 +58,8 @@ final class ProvidedBuffers {
     bufferRing = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
   }
 
-  FrameLedger ledger() {
-    return ledger;
+  ReceiveFramePool framePool() {
+    return framePool;
   }
 
   MemorySegment frames() {
@@ -82,8 +82,8 @@ final class ProvidedBuffers {
     if (providedCount < ringEntries) {
       int previousCount = providedCount;
       while (providedCount < ringEntries) {
-        int frame = ledger.take();
-        if (frame == FrameLedger.NONE) {
+        int frame = framePool.take();
+        if (frame == ReceiveFramePool.NONE) {
           break;
         }
         isProvided[frame] = true;
@@ -117,7 +117,7 @@ final class ProvidedBuffers {
     for (int frame = 0; frame < isProvided.length && providedCount > 0; frame++) {
       if (isProvided[frame]) {
         onCompletion(frame);
-        ledger.give(frame);
+        framePool.give(frame);
       }
     }
   }

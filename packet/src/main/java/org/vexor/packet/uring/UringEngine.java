@@ -8,7 +8,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.uring.UringProbe;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
-import org.vexor.packet.Companion;
+import org.vexor.packet.PolledDevice;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
@@ -76,14 +76,14 @@ public final class UringEngine implements SocketEngine {
   }
 
   @Override
-  public boolean attend(Companion companion) {
-    ports.attend(companion);
+  public boolean addDevice(PolledDevice device) {
+    ports.addDevice(device);
     return true;
   }
 
   @Override
-  public void leave(Companion companion) {
-    ports.leave(companion);
+  public void removeDevice(PolledDevice device) {
+    ports.removeDevice(device);
   }
 
   @Override

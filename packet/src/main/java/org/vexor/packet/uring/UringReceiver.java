@@ -82,7 +82,7 @@ final class UringReceiver {
       ring.close();
       throw e;
     }
-    datagram = new FrameDatagram(buffers.frames(), buffers.ledger());
+    datagram = new FrameDatagram(buffers.frames(), buffers.framePool());
   }
 
   /// Returns a description of how this backend receives and sends, for the engine's report.
@@ -94,7 +94,7 @@ final class UringReceiver {
   ///
   /// @param frame the handle that retaining the datagram returned, which is the frame number
   void release(long frame) {
-    buffers.ledger().release(Math.toIntExact(frame));
+    buffers.framePool().release(Math.toIntExact(frame));
   }
 
   /// Starts receiving for a port in the next duty cycle.
@@ -133,7 +133,7 @@ final class UringReceiver {
   /// @return the number of datagrams received for open ports, including those that were dropped
   int receive() {
     stillBound.clear();
-    buffers.ledger().reclaim();
+    buffers.framePool().reclaim();
     int datagramCount = 0;
     boolean hasMoreWork = true;
     for (int pass = 0; hasMoreWork && datagramCount < MAX_PER_CYCLE; pass++) {
@@ -159,7 +159,7 @@ final class UringReceiver {
   /// @return false if the caller must not wait, because completions are already available or the
   ///   ring belongs to another thread
   boolean prepareToWait() {
-    buffers.ledger().reclaim();
+    buffers.framePool().reclaim();
     if (ring.available() == 0) {
       prepare();
     }
@@ -259,7 +259,7 @@ final class UringReceiver {
       // The port is closed, so discard the datagram, if any. remove() has already counted the ones
       // that were in the completion queue.
       if (frame >= 0) {
-        buffers.ledger().give(frame);
+        buffers.framePool().give(frame);
       }
       return 0;
     }
@@ -320,7 +320,7 @@ final class UringReceiver {
       port.setTarget(datagram, packetInfo, hasPacketInfo);
       port.handler().onDatagram(port, datagram);
     } finally {
-      buffers.ledger().give(frame);
+      buffers.framePool().give(frame);
     }
   }
 

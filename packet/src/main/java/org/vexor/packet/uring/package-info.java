@@ -2,7 +2,7 @@
 /// unless io_uring is restricted. Start with [UringEngine].
 ///
 /// ```
-///  FrameLedger ──frames──▶ buffer ring ──▶ kernel ──completion──▶ handler
+///  ReceiveFramePool ──frames──▶ buffer ring ──▶ kernel ──completion──▶ handler
 ///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel
 /// ```
 ///

@@ -10,7 +10,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Note;
-import org.vexor.packet.Companion;
+import org.vexor.packet.PolledDevice;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -22,7 +22,7 @@ import org.vexor.packet.SendOnly;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
-import org.vexor.packet.xdp.device.SharedNumber;
+import org.vexor.packet.xdp.device.PortConflicts;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
@@ -187,7 +187,7 @@ public final class XdpEngine implements PacketEngine {
           "choose another port");
     }
     if (portOptions.reusePort()) {
-      SharedNumber.check(portOptions.bind());
+      PortConflicts.check(portOptions.bind());
     }
     var portCounters = new TrafficCounters(counters);
     var adapter = new SocketHandlerAdapter(handler, trafficMonitor);
@@ -358,13 +358,13 @@ public final class XdpEngine implements PacketEngine {
   }
 
   @Override
-  public boolean attend(Companion companion) {
-    return socketEngine.attend(companion);
+  public boolean addDevice(PolledDevice device) {
+    return socketEngine.addDevice(device);
   }
 
   @Override
-  public void leave(Companion companion) {
-    socketEngine.leave(companion);
+  public void removeDevice(PolledDevice device) {
+    socketEngine.removeDevice(device);
   }
 
   @Override

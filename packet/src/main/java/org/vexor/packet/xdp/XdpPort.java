@@ -10,7 +10,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.frame.AskedAddresses;
+import org.vexor.packet.frame.LocalAddressCache;
 import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
@@ -36,7 +36,7 @@ final class XdpPort implements PacketPort {
 
   /// The local address that each recent peer sent to, if this port is bound to the wildcard
   /// address.
-  private final AskedAddresses replyAddresses;
+  private final LocalAddressCache replyAddresses;
 
   /// The version of the [DeviceState] that was last passed to [#updateDevice], or -1 before the
   /// first call.
@@ -68,7 +68,7 @@ final class XdpPort implements PacketPort {
     frames = engine.memory().segment();
     local = socket.localEndpoint();
     hasSpecificAddress = !local.isAnyLocal();
-    replyAddresses = hasSpecificAddress ? AskedAddresses.NONE : AskedAddresses.create();
+    replyAddresses = hasSpecificAddress ? LocalAddressCache.NONE : LocalAddressCache.create();
     headerWriter = new HeaderWriter(hasSpecificAddress, local.high(), local.low(), local.port());
   }
 
@@ -203,7 +203,7 @@ final class XdpPort implements PacketPort {
     int entry = replyAddresses.find(high, low, port);
     if (hasSpecificAddress) {
       queue.commit(lengthBytes, high, low, port, local.high(), local.low());
-    } else if (entry == AskedAddresses.UNKNOWN) {
+    } else if (entry == LocalAddressCache.UNKNOWN) {
       queue.commit(lengthBytes, high, low, port, 0, 0);
     } else {
       queue.commit(

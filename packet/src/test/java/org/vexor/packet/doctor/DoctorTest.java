@@ -9,7 +9,7 @@ import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.xdp.program.XdpFilter;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.select.Selection;
 import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
@@ -23,7 +23,7 @@ final class DoctorTest {
 
   /// Runs the doctor on the interface `v0`, and returns the finding with this topic.
   private static Finding find(String topic) {
-    List<Finding> findings = new Doctor(Surroundings.here()).examine(V0_SELECTION, 1).findings();
+    List<Finding> findings = new Doctor(HostEnvironment.here()).examine(V0_SELECTION, 1).findings();
     return findings.stream()
         .filter(finding -> finding.topic().equals(topic))
         .findFirst()
@@ -33,7 +33,7 @@ final class DoctorTest {
   @Test
   void reportsMissingInterface() {
     Selection missingInterface = V0_SELECTION.withInterface("no-such-0");
-    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(missingInterface, 1);
+    Diagnosis diagnosis = new Doctor(HostEnvironment.here()).examine(missingInterface, 1);
     Finding result = diagnosis.findings().getLast();
     assertEquals("interface", result.topic());
     assertEquals(State.PROBLEM, result.state());

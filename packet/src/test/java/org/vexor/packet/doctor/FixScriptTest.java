@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 
 /// Tests [FixScript], which turns findings into a shell script. A finding has a topic, a severity,
 /// an observation, a consequence and fixes. `Remedy.command` takes a command and its undo command.
@@ -18,7 +18,7 @@ final class FixScriptTest {
   @TempDir private Path directory;
 
   private static String script(Finding... findings) {
-    return FixScript.of(new Diagnosis(Surroundings.here(), List.of(findings), List.of()));
+    return FixScript.of(new Diagnosis(HostEnvironment.here(), List.of(findings), List.of()));
   }
 
   private int run(String... command) throws IOException, InterruptedException {

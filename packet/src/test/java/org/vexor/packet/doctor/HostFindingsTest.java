@@ -23,7 +23,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 
 /// Tests the findings for simulated hosts and processes.
 final class HostFindingsTest {
@@ -49,8 +49,8 @@ final class HostFindingsTest {
 
   /// Returns the environment of a process of user 1000 outside any container, with an 8 MiB locked
   /// memory limit. Host files are read from the temporary directory.
-  private Surroundings surroundings(ProcessStatus status, JavaLauncher java) {
-    return new Surroundings(
+  private HostEnvironment hostEnvironment(ProcessStatus status, JavaLauncher java) {
+    return new HostEnvironment(
         new HostFiles(fileSystemRoot),
         new Privileges(
             status,
@@ -85,14 +85,14 @@ final class HostFindingsTest {
   /// finding with this topic.
   private Finding kernelFinding(String topic) {
     return find(
-        new KernelFindings(surroundings(status(1L << 13), java(Optional.empty(), true))).all(),
+        new KernelFindings(hostEnvironment(status(1L << 13), java(Optional.empty(), true))).all(),
         topic);
   }
 
   /// Returns the locked memory finding for a process that has this capability mask and needs to
   /// lock 40 MiB.
   private Finding memlockFinding(long effective) {
-    Surroundings environment = surroundings(status(effective), java(Optional.empty(), true));
+    HostEnvironment environment = hostEnvironment(status(effective), java(Optional.empty(), true));
     return find(
         new MemoryFindings(
                 environment,
@@ -105,7 +105,7 @@ final class HostFindingsTest {
   }
 
   private Finding privilegeFinding(ProcessStatus status, JavaLauncher java, String topic) {
-    return find(new PrivilegeFindings(surroundings(status, java)).all(), topic);
+    return find(new PrivilegeFindings(hostEnvironment(status, java)).all(), topic);
   }
 
   @Test
@@ -158,7 +158,7 @@ final class HostFindingsTest {
     kernel = version;
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
-    Surroundings environment = surroundings(status(0), java(Optional.empty(), true));
+    HostEnvironment environment = hostEnvironment(status(0), java(Optional.empty(), true));
     List<Finding> findings =
         new MemoryFindings(environment, ENGINE, List.of(), HEAP_BYTES, List.of()).all();
     // With its own limit, this process would have short rings.

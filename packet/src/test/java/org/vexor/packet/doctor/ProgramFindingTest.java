@@ -24,7 +24,7 @@ final class ProgramFindingTest {
   @Test
   void searchesPathOnlyIfNoProgramIsSpecified() throws IOException {
     Path installed = createExecutable("fdctl");
-    var check = new ProgramFinding(Validator.FIREDANCER, directory.toString());
+    var check = new ProgramFinding(ValidatorClient.FIREDANCER, directory.toString());
     assertEquals(installed.toString(), check.of(Optional.empty()).fact());
 
     Path missing = directory.resolve("missing");
@@ -37,7 +37,7 @@ final class ProgramFindingTest {
   void setcapCommandQuotesRealPath() throws IOException {
     Path link = Files.createSymbolicLink(directory.resolve("link"), createExecutable("it's $x"));
     Remedy remedy =
-        new ProgramFinding(Validator.AGAVE, "").of(Optional.of(link)).remedies().getFirst();
+        new ProgramFinding(ValidatorClient.AGAVE, "").of(Optional.of(link)).remedies().getFirst();
     String quotedPath = "'" + directory.toRealPath() + "/it'\\''s $x'";
     assertEquals(
         "setcap cap_net_raw,cap_net_admin,cap_bpf,cap_perfmon=p " + quotedPath, remedy.text());

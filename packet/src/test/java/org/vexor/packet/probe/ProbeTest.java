@@ -237,7 +237,7 @@ final class ProbeTest {
 
   @Test
   void probesOfCurrentProcessMatchItsCapabilities() {
-    Surroundings environment = Surroundings.here();
+    HostEnvironment environment = HostEnvironment.here();
     assertTrue(environment.launcher().isPresent());
     boolean mayOpenRawSockets =
         environment.privileges().missing(Privileges.Need.RAW_SOCKETS).isEmpty();

@@ -21,7 +21,7 @@ import org.vexor.packet.doctor.Doctor;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.State;
 import org.vexor.packet.SendOnly;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
@@ -116,7 +116,7 @@ final class FirewallSelectionTest {
     load("drop", rule);
     assertEquals(
         List.of(expected),
-        new Doctor(Surroundings.here())
+        new Doctor(HostEnvironment.here())
             .examine(AUTOMATIC, 1).findings().stream()
                 .filter(finding -> finding.topic().equals("firewall"))
                 .map(Finding::state)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.process.EventFd;
-import org.vexor.packet.Companion;
+import org.vexor.packet.PolledDevice;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.DropReason;
@@ -241,8 +241,8 @@ public abstract class SocketEngineContract {
     try (PacketEngine engine = engine(OPTIONS);
         var signal = new EventFd()) {
       var handledSignalCount = new int[1];
-      var companion =
-          new Companion() {
+      var device =
+          new PolledDevice() {
             @Override
             public FileDescriptor file() {
               return signal.file();
@@ -256,14 +256,14 @@ public abstract class SocketEngineContract {
             }
           };
       PacketPort port = open(engine, (_, _) -> {});
-      assertTrue(engine.attend(companion));
+      assertTrue(engine.addDevice(device));
       for (int i = 1; i <= 3; i++) {
         signal.signal();
         engine.await(TIMEOUT_NS);
         int expectedCount = i;
         drive(() -> handledSignalCount[0] == expectedCount, engine);
       }
-      engine.leave(companion);
+      engine.removeDevice(device);
       signal.signal();
       engine.await(1);
       assertTrue(send(port, 40, port.localEndpoint()));

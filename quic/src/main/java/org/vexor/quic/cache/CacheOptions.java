@@ -13,7 +13,7 @@ import java.time.Duration;
 ///   timeout
 /// @param firstPause the initial backoff before reconnecting, which doubles with each further
 ///   failure. Jitter shortens each delay by up to half
-/// @param longestPause the maximum of that backoff; a [PauseRule] can require a longer delay
+/// @param longestPause the maximum of that backoff; a [ReconnectPolicy] can require a longer delay
 public record CacheOptions(
     int capacity,
     Duration connectTimeout,

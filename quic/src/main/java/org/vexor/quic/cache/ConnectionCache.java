@@ -34,7 +34,7 @@ public final class ConnectionCache implements AutoCloseable {
   private final Function<Target, Application> applications;
   private final KeepAlive keepAlive;
   private final CacheOptions options;
-  private final PauseRule minBackoffRule;
+  private final ReconnectPolicy minBackoffRule;
   private final Timer timer;
   private final Backoff backoff;
   private final CacheObserver observer;
@@ -55,7 +55,7 @@ public final class ConnectionCache implements AutoCloseable {
       Function<Target, Application> applications,
       KeepAlive keepAlive,
       CacheOptions options,
-      PauseRule minBackoffRule,
+      ReconnectPolicy minBackoffRule,
       Timer timer,
       RandomGenerator random,
       CacheObserver observer) {

@@ -87,7 +87,7 @@ public final class DirectConnection {
   }
 
   /// Records the peer's new address after a migration, or null if the peer is back at its initial
-  /// address. See [MovedPeers].
+  /// address. See [MigratedPeers].
   void setMigratedAddress(@Nullable InetSocketAddress newAddress) {
     migratedAddress = newAddress;
     destination = Optional.empty();

@@ -57,7 +57,7 @@ final class ConnectionCacheTest {
           _ -> Application.sendOnly(),
           _ -> keepAlives.incrementAndGet(),
           OPTIONS,
-          PauseRule.USUAL,
+          ReconnectPolicy.USUAL,
           timer,
           new SplittableRandom(1),
           CacheObserver.NONE);
@@ -254,7 +254,7 @@ final class ConnectionCacheTest {
             _ -> Application.sendOnly(),
             _ -> {},
             OPTIONS.withCapacity(1),
-            PauseRule.USUAL,
+            ReconnectPolicy.USUAL,
             timer,
             new SplittableRandom(1),
             closeOnEviction)) {

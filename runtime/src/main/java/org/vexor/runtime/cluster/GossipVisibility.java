@@ -9,7 +9,7 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ReceiveHealth;
 
 /// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.
-public record GossipVisibility(Membership membership) implements ReceiveHealth.Company {
+public record GossipVisibility(Membership membership) implements ReceiveHealth.GossipState {
   @Override
   public int peers() {
     return membership.isOverdue() ? 0 : membership.node().contacts().size();
@@ -25,7 +25,7 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
   }
 
   @Override
-  public Optional<String> twin() {
+  public Optional<String> addressConflict() {
     Optional<Endpoint> advertisedTvu = advertisedTvu();
     return membership.node().contacts().stream()
         .map(KnownContact::info)

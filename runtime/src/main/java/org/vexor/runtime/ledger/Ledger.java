@@ -23,7 +23,7 @@ import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.repair.LedgerRepair;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.ShredStore;
@@ -228,9 +228,9 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// Creates the worker that checks possibly damaged blocks, and fetches them again.
   ///
-  /// @param desk empty if the node does not repair
-  public Worker repairWorker(Optional<RepairDesk> desk) {
-    var agent = new LedgerRepair(content(), recorder, recorder::keepsUp, desk, clockNs);
+  /// @param repairQueues empty if the node does not repair
+  public Worker repairWorker(Optional<RepairQueues> repairQueues) {
+    var agent = new LedgerRepair(content(), recorder, recorder::keepsUp, repairQueues, clockNs);
     repair = Optional.of(agent);
     return Worker.parking(agent, agent::await);
   }

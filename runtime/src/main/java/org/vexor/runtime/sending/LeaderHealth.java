@@ -12,7 +12,7 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.PlannedLeader;
-import org.vexor.tpu.leader.Trouble;
+import org.vexor.tpu.leader.LeaderProblem;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 import org.vexor.tpu.send.Backlog;
@@ -117,7 +117,7 @@ final class LeaderHealth {
     LeaderPlan plan = service.plan();
     String checkSources = "check the TVU, Gossip and Leaders rows";
     if (slotAgeNs() > MAX_SLOT_AGE_NS) {
-      return new Problem(new Trouble.Coasting(slotAgeNs()).toString(), checkSources);
+      return new Problem(new LeaderProblem.Coasting(slotAgeNs()).toString(), checkSources);
     }
     List<TpuTarget> targets = targets(plan.targets().stream());
     if (targets.isEmpty()) {

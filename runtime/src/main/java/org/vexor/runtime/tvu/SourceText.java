@@ -1,7 +1,7 @@
 package org.vexor.runtime.tvu;
 
 import java.util.Locale;
-import org.vexor.turbine.source.Standing;
+import org.vexor.turbine.source.SourceStatistics;
 
 /// Formats the statistics of a shred source.
 public final class SourceText {
@@ -10,16 +10,16 @@ public final class SourceText {
   private SourceText() {}
 
   /// For example `1,200 shreds, first 800 times, median lead 1.25 ms`.
-  public static String of(Standing standing) {
+  public static String of(SourceStatistics statistics) {
     String lead =
-        standing.medianLeadNs().isEmpty()
+        statistics.medianLeadNs().isEmpty()
             ? ""
             : String.format(
                 Locale.ROOT,
                 ", median lead %.2f ms",
-                standing.medianLeadNs().getAsLong() / NS_PER_MS);
-    String lost = standing.lost() == 0 ? "" : ", %,d lost".formatted(standing.lost());
-    return "%,d shreds, first %,d times".formatted(standing.shreds(), standing.first())
+                statistics.medianLeadNs().getAsLong() / NS_PER_MS);
+    String lost = statistics.lost() == 0 ? "" : ", %,d lost".formatted(statistics.lost());
+    return "%,d shreds, first %,d times".formatted(statistics.shreds(), statistics.first())
         + lead
         + lost;
   }

@@ -21,13 +21,13 @@ public final class VotorRow implements ComponentSource {
   private static final int MAX_NAMED_VALIDATORS = 3;
 
   private final VotorNode node;
-  private final VotorWatch watch;
+  private final VotorMonitor monitor;
   private final Supplier<Optional<RankMap>> ranks;
 
   /// @param ranks the current validator set; empty while it is unknown
-  public VotorRow(VotorNode node, VotorWatch watch, Supplier<Optional<RankMap>> ranks) {
+  public VotorRow(VotorNode node, VotorMonitor monitor, Supplier<Optional<RankMap>> ranks) {
     this.node = node;
-    this.watch = watch;
+    this.monitor = monitor;
     this.ranks = ranks;
   }
 
@@ -46,7 +46,7 @@ public final class VotorRow implements ComponentSource {
             + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES)
             + admission.count(AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS)
             + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS));
-    watch
+    monitor
         .refusals()
         .forEach(
             (reason, count) ->
@@ -62,7 +62,7 @@ public final class VotorRow implements ComponentSource {
               "use --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
               metrics));
     }
-    VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
+    VoterTable.Participation now = monitor.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.votedStake() / map.get().totalStake();
     metrics.gauge("heard", "Validators whose votes were received", now.voters());
     metrics.gauge(
@@ -80,9 +80,9 @@ public final class VotorRow implements ComponentSource {
             ? " and " + (now.silent().size() - MAX_NAMED_VALIDATORS) + " more"
             : "";
     String latencyText =
-        watch.voters().medianLatencyNs().isPresent()
+        monitor.voters().medianLatencyNs().isPresent()
             ? "votes %.0f ms after the last shred"
-                .formatted(watch.voters().medianLatencyNs().getAsLong() / NS_PER_MS)
+                .formatted(monitor.voters().medianLatencyNs().getAsLong() / NS_PER_MS)
             : "";
     int limit = admission.limits().connections();
     String action = peers > 0 ? "" : remedy();

@@ -80,7 +80,7 @@ final class FinalityTrackerTest extends FinalityFixture {
     receive(10, 12);
     knownRanks = Optional.empty();
     receive(13, 15);
-    FinalityFigures metrics = tracker.metrics();
+    FinalityStatistics metrics = tracker.metrics();
     assertEquals(14, metrics.last().orElseThrow().block().slot());
     assertEquals(11, metrics.lastVerified().orElseThrow().block().slot());
     assertEquals(11L, row().metrics().get("final_slot"));

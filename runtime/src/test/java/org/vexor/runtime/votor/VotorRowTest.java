@@ -35,15 +35,15 @@ final class VotorRowTest {
     var ranked = new RankedValidator(key, key, BlsSecretKey.generate(key.bytes()).publicKey(), 1);
     Optional<RankMap> current = Optional.of(RankMap.ordered(1, List.of(ranked)));
     RankSource ranks = slot -> current.filter(_ -> slot >= 1_000);
-    var watch =
-        new VotorWatch(new FinalityTracker(ranks, 9, ChainLimits.DEFAULT, -1, () -> 0, List.of()));
+    var monitor =
+        new VotorMonitor(new FinalityTracker(ranks, 9, ChainLimits.DEFAULT, -1, () -> 0, List.of()));
     var setup = VotorSetup.listener(identity.publicKey(), 9, ranks, VotorSetup.UNKNOWN_ROOT);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (PortLoops loops =
             PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-        var node = VotorNode.start(loops, address, identity, setup, watch);
+        var node = VotorNode.start(loops, address, identity, setup, monitor);
         var peer = VotorDialler.bind(loops, address, validator, _ -> {})) {
-      var row = new VotorRow(node, watch, () -> current);
+      var row = new VotorRow(node, monitor, () -> current);
       String before = row.status().getFirst().action();
       assertTrue(before.startsWith("ask a validator operator"), before);
 

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.vexor.serve.dashboard.Broadcast;
+import org.vexor.serve.dashboard.TopicPublisher;
 import org.vexor.serve.http.SocketClient;
 
 /// The aggregator's state for one node: its connection, the latest value of each topic that it has
@@ -20,7 +20,7 @@ final class NodeView {
   private static final int MAX_CHARACTERS = 4 << 20;
 
   private final String name;
-  private final Broadcast broadcast = new Broadcast();
+  private final TopicPublisher publisher = new TopicPublisher();
   private final Map<String, Integer> lengthByTopic = new HashMap<>();
   private volatile String metrics = "";
   private volatile Optional<SocketClient> currentConnection = Optional.empty();
@@ -85,7 +85,7 @@ final class NodeView {
   }
 
   private void publishConnectionState() {
-    broadcast.publish(
+    publisher.publish(
         "node",
         JsonNodeFactory.instance
             .objectNode()
@@ -123,7 +123,7 @@ final class NodeView {
       metrics = topicValue.asText();
     } else {
       row.update(topic, topicValue);
-      broadcast.publish(topic, text);
+      publisher.publish(topic, text);
     }
     return false;
   }
@@ -133,18 +133,18 @@ final class NodeView {
   private void discardTopics() {
     row = new NodeRow();
     lengthByTopic.keySet().removeIf(topic -> !topic.equals(Uplink.METRICS_TOPIC));
-    broadcast.clear();
+    publisher.clear();
     publishConnectionState();
   }
 
   /// Subscribes a dashboard client to this node's topics.
   void addViewer(SocketClient viewer) {
-    broadcast.subscribe(viewer);
+    publisher.subscribe(viewer);
     requestTopics();
   }
 
   void removeViewer(SocketClient viewer) {
-    broadcast.unsubscribe(viewer);
+    publisher.unsubscribe(viewer);
     requestTopics();
   }
 
@@ -153,7 +153,7 @@ final class NodeView {
   private void requestTopics() {
     currentConnection.ifPresent(
         connection ->
-            connection.send(broadcast.hasSubscribers() ? Uplink.SEND_ALL : Uplink.SEND_SUMMARY));
+            connection.send(publisher.hasSubscribers() ? Uplink.SEND_ALL : Uplink.SEND_SUMMARY));
   }
 
   String name() {

@@ -79,7 +79,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// What is reported. This field, `outbox`, `ticks` and `isSubscribed` are guarded by `this`.
   private MonitoringSources sources;
 
-  private Outbox outbox = new Outbox();
+  private ReportQueue outbox = new ReportQueue();
 
   /// The number of [#TICK_MS] ticks since the connection was accepted or the sources were set.
   private long ticks;
@@ -149,7 +149,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   public synchronized void setSources(MonitoringSources next) {
     setSubscribed(false);
     // The previous feed may still add events to the previous outbox.
-    outbox = new Outbox();
+    outbox = new ReportQueue();
     ticks = 0;
     sources = next;
     next.startSampling();

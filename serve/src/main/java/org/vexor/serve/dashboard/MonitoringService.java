@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
-import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.runtime.finality.FinalityStatistics;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
@@ -113,7 +113,7 @@ public final class MonitoringService implements Service {
   private MonitoringSources monitoringSources(NodeContext node, Components components)
       throws ConfigException {
     TvuReceiver receiver = node.receiver();
-    FinalityFigures finality = node.finality().metrics();
+    FinalityStatistics finality = node.finality().metrics();
     var metrics = new NodeMetrics(node::engineStatus, receiver);
     metrics.add(finality);
     var position = new ChainPosition(node);

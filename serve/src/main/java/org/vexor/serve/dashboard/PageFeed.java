@@ -30,7 +30,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   private final String version;
   private final Components components;
   private final AtomicBoolean isRecording = new AtomicBoolean();
-  private final Broadcast broadcast = new Broadcast();
+  private final TopicPublisher publisher = new TopicPublisher();
   private final List<Topic> topics = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
@@ -84,8 +84,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
   void startSampling(Supplier<Optional<String>> notReadyReason) {
     if (!isRecording.getAndSet(true)) {
       add("ready", 2, () -> readiness(notReadyReason.get()));
-      var history = new History();
-      add("history", 2 * History.PERIOD_SECONDS, history::json);
+      var history = new TimeSeries();
+      add("history", 2 * TimeSeries.PERIOD_SECONDS, history::json);
       var _ =
           executor.scheduleWithFixedDelay(
               () ->
@@ -95,8 +95,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
                       currentValue("traffic"),
                       currentValue("chain"),
                       currentValue("slots")),
-              History.PERIOD_SECONDS,
-              History.PERIOD_SECONDS,
+              TimeSeries.PERIOD_SECONDS,
+              TimeSeries.PERIOD_SECONDS,
               TimeUnit.SECONDS);
     }
   }
@@ -129,14 +129,14 @@ public final class PageFeed implements EventSource, AutoCloseable {
   /// Polls the topics that are due, and schedules the next poll. Polling stops when there are no
   /// subscribers.
   private void poll() {
-    isPolling = broadcast.hasSubscribers();
+    isPolling = publisher.hasSubscribers();
     if (!isPolling) {
-      broadcast.clear();
+      publisher.clear();
       return;
     }
     tickCount++;
     for (Topic topic : topics) {
-      if (tickCount % topic.intervalTicks() == 0 || !broadcast.hasValue(topic.name())) {
+      if (tickCount % topic.intervalTicks() == 0 || !publisher.hasValue(topic.name())) {
         publish(topic);
       }
     }
@@ -144,7 +144,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   private void publish(Topic topic) {
-    readValueAsText(topic).ifPresent(text -> broadcast.publish(topic.name(), text));
+    readValueAsText(topic).ifPresent(text -> publisher.publish(topic.name(), text));
   }
 
   private static Optional<String> readValueAsText(Topic topic) {
@@ -169,7 +169,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
                 .forEach(
                     topic ->
                         readValueAsText(topic)
-                            .ifPresent(text -> client.send(Broadcast.event(topic.name(), text)))));
+                            .ifPresent(text -> client.send(TopicPublisher.event(topic.name(), text)))));
   }
 
   @Override
@@ -179,7 +179,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   /// Adds a subscriber.
   public void subscribe(SocketClient client) {
-    broadcast.subscribe(client);
+    publisher.subscribe(client);
     executor.execute(
         () -> {
           if (!isPolling) {
@@ -190,7 +190,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   @Override
   public void onDisconnect(SocketClient client) {
-    broadcast.unsubscribe(client);
+    publisher.unsubscribe(client);
   }
 
   @Override

@@ -44,7 +44,7 @@ final class RedactingSource implements EventSource {
     @Override
     public void send(String event) {
       for (String topic : TOPICS) {
-        String prefix = Broadcast.eventPrefix(topic);
+        String prefix = TopicPublisher.eventPrefix(topic);
         if (event.startsWith(prefix)) {
           sendRedacted(topic, event.substring(prefix.length()));
           return;
@@ -61,7 +61,7 @@ final class RedactingSource implements EventSource {
             object.remove(FIELDS);
           }
         }
-        viewer.send(Broadcast.event(topic, value.toString()));
+        viewer.send(TopicPublisher.event(topic, value.toString()));
       } catch (JacksonException e) {
         viewer.closeWithError("the topic " + topic + " is not valid JSON");
       }

@@ -3,7 +3,7 @@ package org.vexor.serve.dashboard;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
-import org.vexor.runtime.route.RouteBook.Turn;
+import org.vexor.runtime.route.RouteTracker.Turn;
 
 /// Builds the JSON of the dashboard topic `routes`: the latest decisions on whether to reach a
 /// leader directly or through the MASQUE proxy. Each decision is an array of its time in

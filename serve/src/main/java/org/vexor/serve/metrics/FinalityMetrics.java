@@ -3,15 +3,15 @@ package org.vexor.serve.metrics;
 import java.util.List;
 import java.util.Map;
 import org.vexor.runtime.finality.FinalBlock.Evidence;
-import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.runtime.finality.FinalityStatistics;
 
 /// Writes the Prometheus metrics on finalized blocks: counts, gaps and the time to finality.
 final class FinalityMetrics implements MetricsSource {
   private static final double NS_PER_SECOND = 1e9;
 
-  private final FinalityFigures stats;
+  private final FinalityStatistics stats;
 
-  FinalityMetrics(FinalityFigures stats) {
+  FinalityMetrics(FinalityStatistics stats) {
     this.stats = stats;
   }
 

@@ -9,10 +9,10 @@ import java.util.function.ToLongFunction;
 import org.vexor.gossip.node.GossipNode;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.report.EngineStatus;
-import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.runtime.finality.FinalityStatistics;
 import org.vexor.serve.http.Refusals;
 import org.vexor.tpu.history.TransactionHistory;
-import org.vexor.turbine.source.Standing;
+import org.vexor.turbine.source.SourceStatistics;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
@@ -56,7 +56,7 @@ public final class NodeMetrics implements Supplier<String> {
   }
 
   /// Adds the finality metrics.
-  public void add(FinalityFigures finality) {
+  public void add(FinalityStatistics finality) {
     metricsSources.add(new FinalityMetrics(finality));
   }
 
@@ -138,15 +138,15 @@ public final class NodeMetrics implements Supplier<String> {
     writeCounter(out, "vexor_tvu_slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
   }
 
-  private static void writeSourceStats(Exposition out, List<Standing> sourceStats) {
-    writeCounterBySource(out, "shreds", "Distinct shreds by source", sourceStats, Standing::shreds);
+  private static void writeSourceStats(Exposition out, List<SourceStatistics> sourceStats) {
+    writeCounterBySource(out, "shreds", "Distinct shreds by source", sourceStats, SourceStatistics::shreds);
     writeCounterBySource(
-        out, "first", "Shreds that this source delivered first", sourceStats, Standing::first);
+        out, "first", "Shreds that this source delivered first", sourceStats, SourceStatistics::first);
     writeCounterBySource(
-        out, "lost", "Packets dropped because the queue was full", sourceStats, Standing::lost);
+        out, "lost", "Packets dropped because the queue was full", sourceStats, SourceStatistics::lost);
     String leadMetric = "vexor_source_ahead_seconds";
     out.gauge(leadMetric, "Median lead over the next source");
-    for (Standing source : sourceStats) {
+    for (SourceStatistics source : sourceStats) {
       source
           .medianLeadNs()
           .ifPresent(
@@ -158,11 +158,11 @@ public final class NodeMetrics implements Supplier<String> {
       Exposition out,
       String suffix,
       String help,
-      List<Standing> sourceStats,
-      ToLongFunction<Standing> getter) {
+      List<SourceStatistics> sourceStats,
+      ToLongFunction<SourceStatistics> getter) {
     String name = "vexor_source_" + suffix + "_total";
     out.counter(name, help);
-    for (Standing source : sourceStats) {
+    for (SourceStatistics source : sourceStats) {
       out.sample(name, getter.applyAsLong(source), Map.of("source", source.name()));
     }
   }

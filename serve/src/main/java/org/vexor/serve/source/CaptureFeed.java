@@ -13,7 +13,7 @@ import org.vexor.turbine.source.ShredSource;
 
 /// Replays the shreds of a capture file at their original pace. If the file has no timestamps, they
 /// are replayed as fast as the receiver consumes them.
-final class CaptureFeed implements Feed, DatagramSink {
+final class CaptureFeed implements ShredFeed, DatagramSink {
   private static final System.Logger LOG = System.getLogger(CaptureFeed.class.getName());
   private static final long FULL_QUEUE_PAUSE_NS = 200_000;
 

@@ -36,7 +36,7 @@ final class MulticastMembership {
   private final Optional<String> interfaceName;
   private final DatagramHandler handler;
   private Optional<PacketPort> port = Optional.empty();
-  private volatile Feed.Condition condition = Feed.Condition.ready("");
+  private volatile ShredFeed.Condition condition = ShredFeed.Condition.ready("");
   private int interfaceIndex;
   private int idleChecks;
   private long lastCheckNs;
@@ -139,8 +139,8 @@ final class MulticastMembership {
     String description = "joined " + group + interfaceName.map(name -> " on " + name).orElse("");
     condition =
         idleChecks <= MAX_IDLE_CHECKS
-            ? Feed.Condition.ready(description)
-            : new Feed.Condition(
+            ? ShredFeed.Condition.ready(description)
+            : new ShredFeed.Condition(
                 ComponentStatus.State.DEGRADED,
                 description + ", but no packets arrive",
                 reversePathAdvice()
@@ -178,7 +178,7 @@ final class MulticastMembership {
     port.ifPresent(PacketPort::close);
     port = Optional.empty();
     condition =
-        new Feed.Condition(
+        new ShredFeed.Condition(
             ComponentStatus.State.DEGRADED,
             "cannot join " + group + ": " + e.outcome(),
             "bring up the feed's interface and route; the join is retried every second");
@@ -199,7 +199,7 @@ final class MulticastMembership {
     }
   }
 
-  Feed.Condition condition() {
+  ShredFeed.Condition condition() {
     return condition;
   }
 }

@@ -18,9 +18,9 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.SourceText;
-import org.vexor.serve.source.Feed.Condition;
+import org.vexor.serve.source.ShredFeed.Condition;
 import org.vexor.turbine.source.ShredSource;
-import org.vexor.turbine.source.Standing;
+import org.vexor.turbine.source.SourceStatistics;
 
 /// The service that runs a node's additional shred sources (`--source`), which supplement turbine
 /// and repair.
@@ -29,10 +29,10 @@ public final class Sources implements Service {
 
   private final List<String> urls;
   private final List<ShredSource> sources = new ArrayList<>();
-  private Supplier<List<Standing>> statsSupplier = List::of;
+  private Supplier<List<SourceStatistics>> statsSupplier = List::of;
   private final IdleMode idleMode;
   private final Optional<String> defaultInterface;
-  private final List<Feed> feeds = new ArrayList<>();
+  private final List<ShredFeed> feeds = new ArrayList<>();
 
   /// Creates the service.
   ///
@@ -122,7 +122,7 @@ public final class Sources implements Service {
   /// The status of turbine, of repair and of each configured source.
   @Override
   public List<ComponentStatus> status() {
-    List<Standing> sourceStats = statsSupplier.get();
+    List<SourceStatistics> sourceStats = statsSupplier.get();
     // The built-in sources, turbine and repair, come first and have no feed.
     int builtInCount = sourceStats.size() - feeds.size();
     List<ComponentStatus> statuses = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class Sources implements Service {
   }
 
   private static ComponentStatus toStatus(
-      Standing stats, Condition condition, long droppedByKernel) {
+      SourceStatistics stats, Condition condition, long droppedByKernel) {
     var metrics = new Metrics();
     metrics.counter("shreds", "Distinct shreds from this source", stats.shreds());
     metrics.counter("first", "Shreds that this source delivered first", stats.first());
@@ -161,6 +161,6 @@ public final class Sources implements Service {
 
   @Override
   public void close() {
-    feeds.forEach(Feed::close);
+    feeds.forEach(ShredFeed::close);
   }
 }

@@ -15,7 +15,7 @@ import org.vexor.turbine.source.ShredSource;
 
 /// Receives shreds on a UDP port or from a multicast group, without allocating per datagram. It
 /// runs as an [Agent], so its owner must call [#doWork] repeatedly.
-final class UdpFeed implements Feed, Agent {
+final class UdpFeed implements ShredFeed, Agent {
   /// How long a loss degrades the feed.
   private static final long LOSS_NS = TimeUnit.MINUTES.toNanos(1);
 

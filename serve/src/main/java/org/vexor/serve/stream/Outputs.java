@@ -24,7 +24,7 @@ import org.vexor.serve.stream.geyser.GeyserService;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.history.GapLog;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StoredBlocks;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsFeed;
@@ -82,9 +82,9 @@ final class Outputs implements ComponentSource {
   /// The gRPC services; empty without a gRPC port.
   final List<ServerServiceDefinition> services;
 
-  private final History history;
+  private final EventHistory history;
   private final StreamingCalls streamingCalls;
-  private final Optional<ShredstreamFeed> shredstream;
+  private final Optional<ShredstreamOutput> shredstream;
   private final Optional<GeyserService> geyser;
   private final EntryStream entryStream;
   private final AtomicInteger degradedSecondsLeft = new AtomicInteger();
@@ -109,7 +109,7 @@ final class Outputs implements ComponentSource {
                     threads.replay(),
                     threads.refill()));
     history =
-        new History(
+        new EventHistory(
             stored,
             inputs.tables(),
             inputs.clusterSlot(),
@@ -127,7 +127,7 @@ final class Outputs implements ComponentSource {
             stored.isPresent() ? stored.get()::usedBytes : () -> 0);
     // Outputs receive each event in the order of their creation, so the most latency-sensitive one
     // is created first.
-    shredstream = config.grpc().map(grpc -> new ShredstreamFeed(history, grpc.entriesIgnoreGaps()));
+    shredstream = config.grpc().map(grpc -> new ShredstreamOutput(history, grpc.entriesIgnoreGaps()));
     geyser =
         config
             .grpc()
@@ -348,7 +348,7 @@ final class Outputs implements ComponentSource {
   }
 
   int subscriberCount() {
-    return shredstream.map(ShredstreamFeed::subscriberCount).orElse(0)
+    return shredstream.map(ShredstreamOutput::subscriberCount).orElse(0)
         + geyser.map(GeyserService::subscriberCount).orElse(0)
         + sse.map(SseFeed::subscriberCount).orElse(0);
   }

@@ -24,7 +24,7 @@ import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcServer;
-import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.nats.NatsSession;
 import org.vexor.serve.stream.sse.SseServer;
 import org.vexor.serve.stream.table.LookupTableResolver;
@@ -117,7 +117,7 @@ final class Streams implements ComponentSource, AutoCloseable {
     reloads.runPeriodically(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
     var _ =
         streamThread.scheduleWithFixedDelay(
-            () -> runReportingFailure(outputs::tick), 0, Feed.TICK_MS, TimeUnit.MILLISECONDS);
+            () -> runReportingFailure(outputs::tick), 0, EventDispatcher.TICK_MS, TimeUnit.MILLISECONDS);
     var _ =
         streamThread.scheduleWithFixedDelay(
             () -> runReportingFailure(outputs::everySecond), 1, 1, TimeUnit.SECONDS);

@@ -74,7 +74,7 @@ final class NodeViewTest {
     assertEquals(9, node.row().get("slot").asLong());
     report("about", "{'sinceMs':2}");
     assertEquals(-1, node.row().get("slot").asLong());
-    var viewer = new Outbox();
+    var viewer = new ReportQueue();
     node.addViewer(viewer);
     assertEquals(
         List.of("event: node", "event: about"),

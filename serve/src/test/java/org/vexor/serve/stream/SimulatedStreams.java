@@ -19,7 +19,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.CallSetup;
 import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
@@ -32,9 +32,9 @@ public final class SimulatedStreams implements Service {
   /// Buffers so small that every consumer that pauses must catch up from the ledger.
   private static final StreamBuffers BUFFERS = new StreamBuffers(2 << 10, 1, 1 << 20);
 
-  private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS);
+  private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(EventDispatcher.TICK_MS);
   private static final int PACED_TASKS_PER_STEP = 16;
-  private static final int TICKS_PER_SECOND = 1_000 / Feed.TICK_MS;
+  private static final int TICKS_PER_SECOND = 1_000 / EventDispatcher.TICK_MS;
 
   private final Broker broker;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();

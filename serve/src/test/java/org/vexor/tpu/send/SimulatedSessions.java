@@ -22,7 +22,7 @@ public final class SimulatedSessions {
   public void send(TpuTarget target, int count, Consumer<Signature> leader) {
     TargetQueue queue = queues.queueFor(target);
     for (int sent = 0; sent < count; ) {
-      Attempt attempt = queue.waiting().poll();
+      PendingAttempt attempt = queue.waiting().poll();
       if (attempt == null) {
         return;
       } else if (attempt.pending().isEndedOrPaused()) {

@@ -36,9 +36,9 @@ public final class VoteTransactions {
 
   /// Parses a transaction as a vote. This allocates; on a hot path, use
   /// [TransactionView#isSimpleVote].
-  public static VoteReading read(TransactionView transaction) {
+  public static VoteParseResult read(TransactionView transaction) {
     if (!transaction.isSimpleVote()) {
-      return new VoteReading.NotAVote();
+      return new VoteParseResult.NotAVote();
     }
     InstructionCursor instruction = new InstructionCursor().wrap(transaction);
     instruction.next();
@@ -47,17 +47,17 @@ public final class VoteTransactions {
         new WireReader(
             MemorySegment.ofArray(bytes), instruction.dataOffset(), instruction.dataLength());
     return switch (VoteInstruction.read(data)) {
-      case VoteInstruction.Refused(VoteRefusal why) -> new VoteReading.Refused(why);
+      case VoteInstruction.Refused(VoteRefusal why) -> new VoteParseResult.Refused(why);
       case VoteInstruction.Vote vote -> {
         if (instruction.accountCount() < 2) {
-          yield new VoteReading.Refused(VoteRefusal.ACCOUNTS);
+          yield new VoteParseResult.Refused(VoteRefusal.ACCOUNTS);
         }
         int voteAccount = bytes[instruction.accountsOffset()] & 0xff;
         int voter = bytes[instruction.accountsOffset() + 1] & 0xff;
         if (Math.max(voteAccount, voter) >= transaction.accountCount()) {
-          yield new VoteReading.Refused(VoteRefusal.ACCOUNTS);
+          yield new VoteParseResult.Refused(VoteRefusal.ACCOUNTS);
         }
-        yield new VoteReading.Vote(
+        yield new VoteParseResult.Vote(
             Pubkey.of(bytes, transaction.accountOffset(voteAccount)),
             Pubkey.of(bytes, transaction.accountOffset(voter)),
             vote);

@@ -83,7 +83,7 @@ final class VoteTransactionsTest {
   void readsACapturedTowerSync(String name) {
     byte[] bytes = Fixtures.solanaBytes(name);
     TransactionView view = view(bytes);
-    VoteReading.Vote vote = assertInstanceOf(VoteReading.Vote.class, VoteTransactions.read(view));
+    VoteParseResult.Vote vote = assertInstanceOf(VoteParseResult.Vote.class, VoteTransactions.read(view));
     TowerSync tower = vote.vote().tower();
     assertEquals(31, tower.lockouts().size());
     for (int i = 0; i < 31; i++) {
@@ -109,9 +109,9 @@ final class VoteTransactionsTest {
   void reportsLegacyVoteInstructionAndNonVote() {
     TransactionView view = view(Fixtures.solanaBytes("vectors/legacy-vote.bin"));
     assertEquals(
-        new VoteReading.Refused(VoteRefusal.OTHER_INSTRUCTION), VoteTransactions.read(view));
+        new VoteParseResult.Refused(VoteRefusal.OTHER_INSTRUCTION), VoteTransactions.read(view));
     assertEquals(
-        new VoteReading.NotAVote(),
+        new VoteParseResult.NotAVote(),
         VoteTransactions.read(view(Fixtures.solanaBytes("vectors/transfer.bin"))));
   }
 
@@ -129,7 +129,7 @@ final class VoteTransactionsTest {
     assertEquals(1, view.signatureCount());
     assertTrue(view.verify(TestKey::verify));
     assertEquals(
-        new VoteReading.Vote(voteAccount, identity.pubkey(), vote), VoteTransactions.read(view));
+        new VoteParseResult.Vote(voteAccount, identity.pubkey(), vote), VoteTransactions.read(view));
   }
 
   @Test

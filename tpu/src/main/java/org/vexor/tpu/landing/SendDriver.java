@@ -19,8 +19,8 @@ import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.leader.Trouble;
-import org.vexor.tpu.leader.TroubleLog;
+import org.vexor.tpu.leader.LeaderProblem;
+import org.vexor.tpu.leader.LeaderProblemLog;
 
 /// Supplies a [SendTransactionService] with slots, blocks and RPC responses. It has two duty cycles
 /// and no threads. [#doWork] never blocks, so retries continue while [#pollRpc] waits for an RPC
@@ -61,13 +61,13 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   /// @param periodicTask the owner's own requests
   /// @param log receives a message when a problem begins and when it is resolved
   public record Rpc(
-      RpcFollower follower, LeaderContacts gossip, PeriodicTask periodicTask, TroubleLog log) {
+      RpcFollower follower, LeaderContacts gossip, PeriodicTask periodicTask, LeaderProblemLog log) {
     public Rpc(
         RpcFollower follower,
         LeaderContacts gossip,
         PeriodicTask periodicTask,
         Consumer<String> log) {
-      this(follower, gossip, periodicTask, new TroubleLog(log));
+      this(follower, gossip, periodicTask, new LeaderProblemLog(log));
     }
   }
 
@@ -75,7 +75,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   @FunctionalInterface
   public interface PeriodicTask {
     /// Does the work, and adds its current problems to `troubles`.
-    void doWork(List<Trouble> troubles);
+    void doWork(List<LeaderProblem> troubles);
   }
 
   /// Creates a driver.
@@ -188,7 +188,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
       }
       int _ = source.follower().doWork(clockNs);
     }
-    List<Trouble> troubles = new ArrayList<>();
+    List<LeaderProblem> troubles = new ArrayList<>();
     source.periodicTask().doWork(troubles);
     troubles.addAll(service.currentPlan().problems());
     int _ = source.log().update(troubles, service.exclusions());
@@ -205,7 +205,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   }
 
   private static boolean lacksAddress(LeaderPlan plan, LeaderContacts gossip) {
-    return plan.problems().stream().anyMatch(Trouble.NoAddress.class::isInstance)
+    return plan.problems().stream().anyMatch(LeaderProblem.NoAddress.class::isInstance)
         || plan.targets().stream()
             .anyMatch(leader -> gossip.contact(leader.contact().identity()).isEmpty());
   }

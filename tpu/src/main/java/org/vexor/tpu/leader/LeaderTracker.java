@@ -42,9 +42,9 @@ public final class LeaderTracker {
   private final LeaderFilter filter;
   private final SharedAddresses sharedAddresses;
 
-  /// Creates a tracker that looks up leaders in a [ScheduleBook].
+  /// Creates a tracker that looks up leaders in a [LeaderScheduleCache].
   public LeaderTracker(
-      SlotClock clock, ScheduleBook schedules, LeaderContacts contacts, FanOut fanOut) {
+      SlotClock clock, LeaderScheduleCache schedules, LeaderContacts contacts, FanOut fanOut) {
     this(clock, schedules::leader, contacts, fanOut);
   }
 
@@ -80,7 +80,7 @@ public final class LeaderTracker {
   public LeaderPlan plan(long nowNs) {
     Optional<SlotEstimate> estimate = clock.estimate(nowNs);
     return estimate.isEmpty()
-        ? new LeaderPlan(estimate, List.of(), List.of(), List.of(new Trouble.NoSlot()))
+        ? new LeaderPlan(estimate, List.of(), List.of(), List.of(new LeaderProblem.NoSlot()))
         : select(estimate.get(), nowNs).build(estimate.get());
   }
 
@@ -135,7 +135,7 @@ public final class LeaderTracker {
     int windowCount = fanOut.leaders() + fanOut.warmWindows();
     var builder = new PlanBuilder(estimate.latest() + (long) windowCount * LEADER_WINDOW_SLOTS);
     if (estimate.basis() == SlotEstimate.Basis.COASTING || estimate.ageNs() > STALL_NS) {
-      builder.troubles.add(new Trouble.Coasting(estimate.ageNs()));
+      builder.troubles.add(new LeaderProblem.Coasting(estimate.ageNs()));
     }
     // Add the leaders that may be current, most likely first: forwards from the estimated slot,
     // then backwards.
@@ -178,8 +178,8 @@ public final class LeaderTracker {
     /// The upcoming leaders to connect to in advance.
     private final SequencedMap<Pubkey, PlannedLeader> warm = new LinkedHashMap<>();
 
-    private final SequencedMap<Pubkey, Trouble> unreachable = new LinkedHashMap<>();
-    private final List<Trouble> troubles = new ArrayList<>();
+    private final SequencedMap<Pubkey, LeaderProblem> unreachable = new LinkedHashMap<>();
+    private final List<LeaderProblem> troubles = new ArrayList<>();
     private final long lastNeededSlot;
     private boolean isMissingScheduleReported;
     private boolean hasExcluded;
@@ -219,7 +219,7 @@ public final class LeaderTracker {
       if (leader.isEmpty()) {
         if (!isMissingScheduleReported && slot <= lastNeededSlot) {
           isMissingScheduleReported = true;
-          troubles.add(new Trouble.NoSchedule(slot));
+          troubles.add(new LeaderProblem.NoSchedule(slot));
         }
         return;
       }
@@ -234,7 +234,7 @@ public final class LeaderTracker {
       Optional<LeaderContact> contact =
           contacts.contact(identity).filter(LeaderContact::isReachable);
       if (contact.isEmpty()) {
-        unreachable.putIfAbsent(identity, new Trouble.NoAddress(identity, slot));
+        unreachable.putIfAbsent(identity, new LeaderProblem.NoAddress(identity, slot));
       } else if (contact.get().tpu().filter(tpu -> !allows(identity, tpu)).isPresent()) {
         hasExcluded = true;
         sharingAnAddress.add(identity);

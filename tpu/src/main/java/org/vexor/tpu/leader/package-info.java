@@ -2,13 +2,13 @@
 ///
 /// ```
 /// shreds, RPC ─▶ SlotClock ──────────────────────────┐
-/// ScheduleSource ─▶ ScheduleKeeper ─▶ ScheduleBook ──┼─▶ LeaderTracker ─▶ LeaderPlan
+/// ScheduleSource ─▶ ScheduleRefresher ─▶ LeaderScheduleCache ──┼─▶ LeaderTracker ─▶ LeaderPlan
 /// gossip, RPC ─▶ LeaderContacts ─────────────────────┘
 /// ```
 ///
 /// A slot estimate has a lower and an upper bound, which move apart while no source reports a new
 /// slot. A [LeaderPlan] uses whatever is still known, and lists what is missing. Times are
-/// nanoseconds of one monotonic clock. Only [ScheduleKeeper], [ScheduleSource], [RpcFollower] and
+/// nanoseconds of one monotonic clock. Only [ScheduleRefresher], [ScheduleSource], [RpcFollower] and
 /// opening a [LeaderList] block. A [LeaderFilter] restricts the leaders. Entry type:
 /// [LeaderTracker].
 @NullMarked

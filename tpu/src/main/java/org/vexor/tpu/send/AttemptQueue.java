@@ -20,15 +20,15 @@ final class AttemptQueue {
   private int turnsSinceRetry;
 
   private static final class Lane {
-    final FairQueue<Attempt> firsts = new FairQueue<>(Attempt::feePayer);
-    final FairQueue<Attempt> retries = new FairQueue<>(Attempt::feePayer);
+    final FairQueue<PendingAttempt> firsts = new FairQueue<>(PendingAttempt::feePayer);
+    final FairQueue<PendingAttempt> retries = new FairQueue<>(PendingAttempt::feePayer);
 
     boolean isEmpty() {
       return firsts.size() + retries.size() == 0;
     }
 
     /// Returns the retries if they are preferred or alone, and otherwise the first attempts.
-    FairQueue<Attempt> select(boolean prefersRetries) {
+    FairQueue<PendingAttempt> select(boolean prefersRetries) {
       return retries.size() > 0 && (prefersRetries || firsts.size() == 0) ? retries : firsts;
     }
   }
@@ -41,12 +41,12 @@ final class AttemptQueue {
     return size == 0;
   }
 
-  private FairQueue<Attempt> queueOf(Attempt attempt) {
+  private FairQueue<PendingAttempt> queueOf(PendingAttempt attempt) {
     Lane lane = lanes.get(attempt.pending().request().priority().ordinal());
     return attempt.isRetry() ? lane.retries : lane.firsts;
   }
 
-  private Attempt remove(Attempt attempt) {
+  private PendingAttempt remove(PendingAttempt attempt) {
     queueOf(attempt).remove(attempt);
     size--;
     return attempt;
@@ -54,7 +54,7 @@ final class AttemptQueue {
 
   /// Adds an attempt. If the queue overflows, returns the attempt that it drops: the newest one of
   /// the fee payer that has most, among the retries if they exceed their share.
-  synchronized @Nullable Attempt add(Attempt attempt) {
+  synchronized @Nullable PendingAttempt add(PendingAttempt attempt) {
     queueOf(attempt).add(attempt);
     if (++size <= capacity) {
       return null;
@@ -65,10 +65,10 @@ final class AttemptQueue {
   }
 
   /// Removes and returns the next attempt, or null if the queue is empty.
-  synchronized @Nullable Attempt poll() {
+  synchronized @Nullable PendingAttempt poll() {
     for (Lane lane : lanes) {
       if (!lane.isEmpty()) {
-        Attempt next = remove(lane.select(turnsSinceRetry >= RETRY_SHARE_DIVISOR - 1).next());
+        PendingAttempt next = remove(lane.select(turnsSinceRetry >= RETRY_SHARE_DIVISOR - 1).next());
         turnsSinceRetry = next.isRetry() || lane.retries.size() == 0 ? 0 : turnsSinceRetry + 1;
         return next;
       }
@@ -77,8 +77,8 @@ final class AttemptQueue {
   }
 
   /// Removes and returns the attempts that were queued before `cutoffNs`.
-  synchronized List<Attempt> pollOlder(long cutoffNs) {
-    List<Attempt> older =
+  synchronized List<PendingAttempt> pollOlder(long cutoffNs) {
+    List<PendingAttempt> older =
         lanes.stream()
             .flatMap(lane -> Stream.of(lane.firsts, lane.retries))
             .flatMap(queue -> olderThan(cutoffNs, queue).stream())
@@ -99,7 +99,7 @@ final class AttemptQueue {
                     queue.size(), queue.longest().getFirst().feePayer(), queue.longest().size()));
   }
 
-  private static List<Attempt> olderThan(long cutoffNs, FairQueue<Attempt> queue) {
+  private static List<PendingAttempt> olderThan(long cutoffNs, FairQueue<PendingAttempt> queue) {
     return queue.oldest(attempt -> attempt.queuedNs() - cutoffNs < 0);
   }
 }

@@ -54,7 +54,7 @@ final class PendingTable {
       if (displaced.isEmpty()) {
         return Submission.FULL;
       }
-      boolean _ = end(displaced.get(), Ending.CANCELLED);
+      boolean _ = end(displaced.get(), StopReason.CANCELLED);
     }
     // A signature becomes recent before it leaves the map, so this atomic check cannot miss both.
     PendingTransaction current =
@@ -96,67 +96,67 @@ final class PendingTable {
     slot = currentSlot;
     for (PendingTransaction transaction : pending.values()) {
       if (transaction.request().lastValidSlot() < currentSlot) {
-        end(transaction, Ending.EXPIRED);
+        end(transaction, StopReason.EXPIRED);
       }
     }
   }
 
   /// Ends a transaction. Returns false if it had already ended.
-  boolean end(PendingTransaction transaction, Ending ending) {
+  boolean end(PendingTransaction transaction, StopReason stopReason) {
     if (!transaction.end()) {
       return false;
     }
-    if (ending == Ending.LANDED || (ending == Ending.DELIVERED && !transaction.isOneShot())) {
+    if (stopReason == StopReason.LANDED || (stopReason == StopReason.DELIVERED && !transaction.isOneShot())) {
       recentSignatures.add(transaction.signature());
     }
     boolean _ = pending.remove(transaction.signature(), transaction);
     updateOneShots(transaction);
-    counters.add(ending);
-    listener.ended(transaction.signature(), ending);
+    counters.add(stopReason);
+    listener.ended(transaction.signature(), stopReason);
     return true;
   }
 
-  void endAll(Ending ending) {
+  void endAll(StopReason stopReason) {
     Iterator<PendingTransaction> iterator = pending.values().iterator();
     while (iterator.hasNext()) {
-      end(iterator.next(), ending);
+      end(iterator.next(), stopReason);
     }
   }
 
-  void onQueued(Attempt attempt) {
+  void onQueued(PendingAttempt attempt) {
     counters.addQueued();
     if (!attempt.pending().hasEnded()) {
       listener.queued(attempt.pending().signature(), attempt.target());
     }
   }
 
-  void onSent(Attempt attempt, long nowNs) {
+  void onSent(PendingAttempt attempt, long nowNs) {
     counters.addSent();
     if (!attempt.pending().hasEnded()) {
       listener.sent(attempt.pending().signature(), attempt.target(), nowNs - attempt.queuedNs());
     }
   }
 
-  void onAcknowledged(Attempt attempt, long elapsedNs) {
+  void onAcknowledged(PendingAttempt attempt, long elapsedNs) {
     counters.addAcknowledged();
     PendingTransaction transaction = attempt.pending();
     if (!transaction.hasEnded()) {
       listener.acknowledged(transaction.signature(), attempt.target(), elapsedNs);
     }
-    transaction.completeAttempt(attempt, true).ifPresent(ending -> end(transaction, ending));
+    transaction.completeAttempt(attempt, true).ifPresent(stopReason -> end(transaction, stopReason));
   }
 
-  void onLost(Attempt attempt, LossReason reason, String detail) {
+  void onLost(PendingAttempt attempt, LossReason reason, String detail) {
     counters.add(reason);
     PendingTransaction transaction = attempt.pending();
     if (!transaction.isEndedOrPaused()) {
       listener.lost(transaction.signature(), attempt.target(), reason, detail);
     }
-    transaction.completeAttempt(attempt, false).ifPresent(ending -> end(transaction, ending));
+    transaction.completeAttempt(attempt, false).ifPresent(stopReason -> end(transaction, stopReason));
   }
 
   /// Records that an attempt was queued again after its connection closed.
-  void onRequeued(Attempt attempt, String detail) {
+  void onRequeued(PendingAttempt attempt, String detail) {
     counters.add(LossReason.CONNECTION_LOST);
     counters.addQueued();
     if (!attempt.pending().hasEnded()) {

@@ -17,7 +17,7 @@ final class PendingTransaction {
   private final boolean isOneShot;
 
   /// The attempts that have no outcome yet.
-  private final List<Attempt> outstanding = new ArrayList<>(2);
+  private final List<PendingAttempt> outstanding = new ArrayList<>(2);
 
   private byte[] bytes;
   private boolean acknowledged;
@@ -91,18 +91,18 @@ final class PendingTransaction {
 
   /// Registers an attempt to `target`. Returns null if the transaction has ended, or an attempt to
   /// send the same bytes to this target is already outstanding.
-  synchronized @Nullable Attempt beginAttempt(TpuTarget target, long nowNs) {
+  synchronized @Nullable PendingAttempt beginAttempt(TpuTarget target, long nowNs) {
     if (ended || indexOfOutstanding(target, bytes) >= 0) {
       return null;
     }
-    var attempt = new Attempt(this, target, bytes, hasStartedRound, nowNs, 0);
+    var attempt = new PendingAttempt(this, target, bytes, hasStartedRound, nowNs, 0);
     outstanding.add(attempt);
     return attempt;
   }
 
   private int indexOfOutstanding(TpuTarget target, byte[] sentBytes) {
     for (int i = 0; i < outstanding.size(); i++) {
-      Attempt attempt = outstanding.get(i);
+      PendingAttempt attempt = outstanding.get(i);
       if (attempt.target().equals(target) && Arrays.equals(attempt.bytes(), sentBytes)) {
         return i;
       }
@@ -114,7 +114,7 @@ final class PendingTransaction {
   /// as soon as no attempt is outstanding.
   ///
   /// @return how the transaction ends, if it ends now
-  synchronized Optional<Ending> onRoundStarted(boolean lastRound) {
+  synchronized Optional<StopReason> onRoundStarted(boolean lastRound) {
     hasStartedRound = true;
     isLastRound = lastRound;
     return endingIfComplete();
@@ -123,7 +123,7 @@ final class PendingTransaction {
   /// Records the outcome of an attempt.
   ///
   /// @return how the transaction ends, if it ends now
-  synchronized Optional<Ending> completeAttempt(Attempt attempt, boolean delivered) {
+  synchronized Optional<StopReason> completeAttempt(PendingAttempt attempt, boolean delivered) {
     int index = indexOfOutstanding(attempt.target(), attempt.bytes());
     if (index >= 0) {
       outstanding.remove(index);
@@ -133,11 +133,11 @@ final class PendingTransaction {
   }
 
   /// Returns how the transaction ends if its last round has just completed; otherwise empty.
-  private Optional<Ending> endingIfComplete() {
+  private Optional<StopReason> endingIfComplete() {
     if (!isLastRound || ended || !outstanding.isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(acknowledged ? Ending.DELIVERED : Ending.UNDELIVERED);
+    return Optional.of(acknowledged ? StopReason.DELIVERED : StopReason.UNDELIVERED);
   }
 
   /// Marks the transaction as ended.

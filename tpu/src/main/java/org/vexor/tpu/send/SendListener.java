@@ -29,5 +29,5 @@ public interface SendListener {
 
   /// The sender has stopped sending the transaction. This is the last call for the signature;
   /// attempts still in flight are not reported.
-  default void ended(Signature signature, Ending ending) {}
+  default void ended(Signature signature, StopReason stopReason) {}
 }

@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// The counters of a transaction sender. Thread-safe.
 ///
-/// Each accepted transaction is either pending or counted under one [Ending]. Each queued attempt
+/// Each accepted transaction is either pending or counted under one [StopReason]. Each queued attempt
 /// (one transaction to one leader) is in progress, acknowledged, or counted under one [LossReason].
 public final class SenderCounters {
   private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
-  private final Map<Ending, LongAdder> endings = new EnumMap<>(Ending.class);
+  private final Map<StopReason, LongAdder> endings = new EnumMap<>(StopReason.class);
   private final Map<LossReason, LongAdder> losses = new EnumMap<>(LossReason.class);
   private final LongAdder queued = new LongAdder();
   private final LongAdder sent = new LongAdder();
@@ -20,7 +20,7 @@ public final class SenderCounters {
     for (Submission key : Submission.values()) {
       submissions.put(key, new LongAdder());
     }
-    for (Ending key : Ending.values()) {
+    for (StopReason key : StopReason.values()) {
       endings.put(key, new LongAdder());
     }
     for (LossReason key : LossReason.values()) {
@@ -39,8 +39,8 @@ public final class SenderCounters {
     return submission;
   }
 
-  void add(Ending ending) {
-    counterFor(endings, ending).increment();
+  void add(StopReason stopReason) {
+    counterFor(endings, stopReason).increment();
   }
 
   void add(LossReason reason) {
@@ -65,8 +65,8 @@ public final class SenderCounters {
   }
 
   /// The number of accepted transactions with this ending.
-  public long endings(Ending ending) {
-    return counterFor(endings, ending).sum();
+  public long endings(StopReason stopReason) {
+    return counterFor(endings, stopReason).sum();
   }
 
   /// The number of attempts that failed for this reason.

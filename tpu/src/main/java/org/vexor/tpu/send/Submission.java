@@ -3,7 +3,7 @@ package org.vexor.tpu.send;
 
 /// The immediate result of a submission.
 public enum Submission {
-  /// The transaction was accepted. The listener will receive its [Ending].
+  /// The transaction was accepted. The listener will receive its [StopReason].
   ACCEPTED,
 
   /// A transaction with the same signature is pending, or was recently delivered or has recently

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Target;
 
-/// The queue of send attempts for one target leader, and the leader's connection (a [Session]) if
+/// The queue of send attempts for one target leader, and the leader's connection (a [LeaderConnection]) if
 /// one is open. An attempt is one delivery of one transaction to this leader.
 ///
 /// Any thread may enqueue. The connection's event loop dequeues. While there is no connection, the
@@ -26,9 +26,9 @@ final class TargetQueue {
 
   /// The open connections; the last one is the active one, which sends the queued attempts. There
   /// are two while the connection is moving to a better route.
-  private final List<Session> sessions = new ArrayList<>();
+  private final List<LeaderConnection> sessions = new ArrayList<>();
 
-  private volatile @Nullable Session active;
+  private volatile @Nullable LeaderConnection active;
   private volatile long touchedNs;
   private volatile String lastFailure = HANDSHAKE_PENDING;
 
@@ -54,15 +54,15 @@ final class TargetQueue {
   }
 
   /// Queues a new attempt, and connects if necessary.
-  void put(Attempt attempt, ConnectionCache cache, long nowNs) {
+  void put(PendingAttempt attempt, ConnectionCache cache, long nowNs) {
     table.onQueued(attempt);
     add(attempt);
     touch(cache, nowNs);
   }
 
   /// Queues an attempt. If the queue is full, this or another attempt is reported as lost.
-  void add(Attempt attempt) {
-    Attempt dropped = waiting.add(attempt);
+  void add(PendingAttempt attempt) {
+    PendingAttempt dropped = waiting.add(attempt);
     if (dropped != null) {
       table.onLost(dropped, LossReason.QUEUE_FULL, "");
     }
@@ -90,14 +90,14 @@ final class TargetQueue {
 
   /// Makes the active session drain the queue.
   private void wake() {
-    Session session = active;
+    LeaderConnection session = active;
     if (session != null) {
       session.wake();
     }
   }
 
   /// Makes a new connection the active one.
-  void opened(Session session) {
+  void opened(LeaderConnection session) {
     synchronized (sessions) {
       clearFailure();
       sessions.add(session);
@@ -110,20 +110,20 @@ final class TargetQueue {
   }
 
   LeaderLink link() {
-    Session session = active;
+    LeaderConnection session = active;
     return session == null
         ? new LeaderLink(OptionalLong.empty(), OptionalLong.empty(), lastFailure)
         : session.link();
   }
 
   /// Returns whether a session is the active one. A session on a better route may have replaced it.
-  boolean isActive(Session session) {
+  boolean isActive(LeaderConnection session) {
     return active == session;
   }
 
   /// Removes a closed connection. If it had replaced a connection that is still open, the older
   /// connection becomes active again.
-  void closed(Session session, String reason) {
+  void closed(LeaderConnection session, String reason) {
     synchronized (sessions) {
       sessions.remove(session);
       if (sessions.isEmpty()) {
@@ -139,7 +139,7 @@ final class TargetQueue {
   /// Closes the connection if its acknowledgement timeout has passed. Without a connection, drops
   /// the attempts that have timed out.
   void expire(ConnectionCache cache, long nowNs) {
-    Session session = active;
+    LeaderConnection session = active;
     if (session != null) {
       session.closeOnAckTimeout(nowNs, options.silence());
     }
@@ -148,7 +148,7 @@ final class TargetQueue {
     }
     touch(cache, nowNs);
     long cutoffNs = nowNs - options.unreachableTimeout().toNanos();
-    for (Attempt timedOut : waiting.pollOlder(cutoffNs)) {
+    for (PendingAttempt timedOut : waiting.pollOlder(cutoffNs)) {
       table.onLost(timedOut, LossReason.NO_CONNECTION, lastFailure);
     }
   }
@@ -161,7 +161,7 @@ final class TargetQueue {
 
   /// Reports all queued attempts as lost.
   void close() {
-    Attempt next = waiting.poll();
+    PendingAttempt next = waiting.poll();
     while (next != null) {
       table.onLost(next, LossReason.CLOSED, "");
       next = waiting.poll();

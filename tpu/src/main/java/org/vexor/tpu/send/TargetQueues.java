@@ -58,9 +58,9 @@ final class TargetQueues {
             : Optional.of(Ed25519Key.of(target.identity().bytes())));
   }
 
-  /// Returns the QUIC application that creates a [Session] for each new connection to `target`.
+  /// Returns the QUIC application that creates a [LeaderConnection] for each new connection to `target`.
   Application application(Target target) {
-    return new Application.Callbacks(_ -> new Session(queueFor(target), isAllowed));
+    return new Application.Callbacks(_ -> new LeaderConnection(queueFor(target), isAllowed));
   }
 
   void onCacheEvent(CacheEvent event, Target target, String detail) {

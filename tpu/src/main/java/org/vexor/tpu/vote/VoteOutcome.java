@@ -3,7 +3,7 @@ package org.vexor.tpu.vote;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Signature;
-import org.vexor.tpu.leader.Trouble;
+import org.vexor.tpu.leader.LeaderProblem;
 
 /// The result of [VoteSender#send].
 public sealed interface VoteOutcome {
@@ -29,7 +29,7 @@ public sealed interface VoteOutcome {
   ///
   /// @param troubles the problems, such as a missing leader schedule, that may explain why no
   ///   leader is known
-  record NobodyKnown(List<Trouble> troubles) implements VoteOutcome {
+  record NobodyKnown(List<LeaderProblem> troubles) implements VoteOutcome {
     public NobodyKnown {
       troubles = List.copyOf(troubles);
     }

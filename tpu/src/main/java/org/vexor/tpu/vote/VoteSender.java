@@ -22,7 +22,7 @@ public final class VoteSender {
   private final Voter voter;
   private final VoteGate guard;
   private final LongFunction<LeaderPlan> leaders;
-  private final VoteWays transports;
+  private final VoteTransports transports;
 
   /// The keys and the account of a voter.
   ///
@@ -38,7 +38,7 @@ public final class VoteSender {
   /// @param transports the transports; a leader receives the vote over each transport for which it
   ///   has an address
   public VoteSender(
-      Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteWays transports) {
+      Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteTransports transports) {
     this.voter = voter;
     this.guard = guard;
     this.leaders = leaders;

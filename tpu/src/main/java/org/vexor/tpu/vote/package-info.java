@@ -2,7 +2,7 @@
 /// them; see `org.vexor.votor`.
 ///
 /// ```
-/// TowerSync ─▶ VoteSender ─▶ VoteGate (VoteGuard: on disk) ─▶ VoteWays ┬▶ UDP to tpu_vote
+/// TowerSync ─▶ VoteSender ─▶ VoteGate (VoteGuard: on disk) ─▶ VoteTransports ┬▶ UDP to tpu_vote
 ///                                                                      ├▶ QUIC to tpu_vote_quic
 ///                                                                      └▶ gossip
 /// ```

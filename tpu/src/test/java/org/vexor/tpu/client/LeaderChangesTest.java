@@ -28,7 +28,7 @@ import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.LeaderTracker;
-import org.vexor.tpu.leader.ScheduleBook;
+import org.vexor.tpu.leader.LeaderScheduleCache;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.send.LeaderPaths;
@@ -57,16 +57,16 @@ final class LeaderChangesTest {
   private final Map<Pubkey, LeaderContact> contacts = new ConcurrentHashMap<>();
   private final AtomicLong nowNs = new AtomicLong();
   private final SlotClock clock = new SlotClock(SLOT_NS);
-  private final ScheduleBook scheduleBook = new ScheduleBook(EPOCHS);
+  private final LeaderScheduleCache scheduleCache = new LeaderScheduleCache(EPOCHS);
   private final LeaderTracker tracker =
       new LeaderTracker(
-          clock, scheduleBook, key -> Optional.ofNullable(contacts.get(key)), CURRENT_LEADER_ONLY);
+          clock, scheduleCache, key -> Optional.ofNullable(contacts.get(key)), CURRENT_LEADER_ONLY);
   private final TransactionHistory history =
       new TransactionHistory(
           64,
           nowNs::get,
           () -> clock.estimate(nowNs.get()).orElseThrow().slot(),
-          scheduleBook::leader,
+          scheduleCache::leader,
           HistoryListener.NONE);
   private final LeaderPaths paths =
       LeaderPaths.direct(lab.loops(), TpuLab.anyPort(), 1, lab.clientKey);
@@ -115,7 +115,7 @@ final class LeaderChangesTest {
       boolean isEvenWindow = slot / Epochs.LEADER_WINDOW_SLOTS % 2 == 0;
       leaders.add((isEvenWindow ? evenWindowLeader : oddWindowLeader).publicKey());
     }
-    scheduleBook.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
+    scheduleCache.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
   }
 
   private void setSlot(long slot) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.HistoryListener.Step;
-import org.vexor.tpu.send.Ending;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.TpuTarget;
 
@@ -77,7 +77,7 @@ final class TransactionHistoryTest {
     nowNs = 5 * NS_PER_MS;
     history.acknowledged(signature, FIRST_LEADER, 3 * NS_PER_MS);
     assertTrue(history.seen(signature, sighting(101, 400 * NS_PER_MS)));
-    history.ended(signature, Ending.LANDED);
+    history.ended(signature, StopReason.LANDED);
     assertEquals(
         List.of(Step.ACCEPTED, Step.QUEUED, Step.SENT, Step.ACKNOWLEDGED, Step.SEEN), steps);
     TransactionStory story = story(1);
@@ -114,7 +114,7 @@ final class TransactionHistoryTest {
     history.queued(signature(2), FIRST_LEADER);
     history.lost(signature(2), FIRST_LEADER, LossReason.CONNECTION_LOST, "close code 2");
     history.queued(signature(2), SECOND_LEADER);
-    history.ended(signature(2), Ending.EXPIRED);
+    history.ended(signature(2), StopReason.EXPIRED);
     history.accepted(signature(3));
     history.rejected(signature(3), "FULL");
     assertEquals(Stage.REFUSED, story(1).stage());
@@ -128,7 +128,7 @@ final class TransactionHistoryTest {
   @Test
   void aSightingOverridesAnExpiry() {
     history.accepted(signature(1));
-    history.ended(signature(1), Ending.EXPIRED);
+    history.ended(signature(1), StopReason.EXPIRED);
     assertTrue(history.seen(signature(1), sighting(150, NS_PER_MS)));
     assertEquals(Stage.SEEN, story(1).stage());
     assertFalse(
@@ -157,7 +157,7 @@ final class TransactionHistoryTest {
     for (int i = 0; i < 10; i++) {
       history.accepted(signature(i));
     }
-    history.ended(signature(8), Ending.EXPIRED);
+    history.ended(signature(8), StopReason.EXPIRED);
     history.accepted(signature(10));
     HistoryCounts counts = history.counts();
     assertEquals(4, counts.kept());

@@ -68,32 +68,32 @@ final class FaultyProviderTest {
             new FaultyProvider(
                 new TpuTarget(Keypair.generate().publicKey(), server.localAddress()));
         RpcClient client = new RpcClient(provider.url(), Duration.ofSeconds(5));
-        Landing landing =
-            new Landing(
+        TransactionSubmitter submitter =
+            new TransactionSubmitter(
                 new ClusterRpc(client),
                 Optional.empty(),
                 clientLoops -> LeaderPaths.direct(clientLoops, ANY_PORT, 1, Keypair.generate()),
                 SendOptions.DEFAULT,
                 HistoryListener.NONE,
                 _ -> {})) {
-      landing.start();
-      Await.until("a leader is known", () -> !landing.plan().targets().isEmpty());
+      submitter.start();
+      Await.until("a leader is known", () -> !submitter.plan().targets().isEmpty());
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       while (!provider.hasInjectedEveryFault() || received.size() < 50) {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
-        assertEquals(Submission.ACCEPTED, landing.submit(signature, transfer.toByteArray(), 9_999));
+        assertEquals(Submission.ACCEPTED, submitter.submit(signature, transfer.toByteArray(), 9_999));
         Await.until("the transaction reaches the leader", () -> received.contains(signature));
         provider.markLanded(signature);
         LockSupport.parkNanos(20_000_000);
       }
       Await.until(
           "the provider reports that the transactions landed",
-          () -> landing.unconfirmedCount() == 0);
+          () -> submitter.unconfirmedCount() == 0);
       received.forEach(
           receivedSignature ->
               assertEquals(
-                  Stage.SEEN, landing.history().find(receivedSignature).orElseThrow().stage()));
+                  Stage.SEEN, submitter.history().find(receivedSignature).orElseThrow().stage()));
     }
   }
 
@@ -115,7 +115,7 @@ final class FaultyProviderTest {
         var failure = assertThrows(CompletionException.class, () -> future.getNow(null));
         assertEquals(cause, Objects.requireNonNull(failure.getCause()).getCause());
       }
-      assertEquals(0, sender.landing().unconfirmedCount());
+      assertEquals(0, sender.submitter().unconfirmedCount());
     }
   }
 

@@ -12,11 +12,11 @@ import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.RpcFollower;
-import org.vexor.tpu.leader.Trouble;
+import org.vexor.tpu.leader.LeaderProblem;
 
 final class SendDriverTest extends SendTransactionFixture {
   private final List<String> log = new ArrayList<>();
-  private final List<Trouble> ownTroubles = new ArrayList<>();
+  private final List<LeaderProblem> ownTroubles = new ArrayList<>();
   private boolean isLeaderInGossip = true;
   private long newestShredSlot = slot;
   private final SendDriver driver =
@@ -95,7 +95,7 @@ final class SendDriverTest extends SendTransactionFixture {
     int _ = requests("", 8, true);
     assertEquals(Optional.empty(), driver.rpcFailure());
     submit(newRequest());
-    ownTroubles.add(new Trouble.NoFeed("closed"));
+    ownTroubles.add(new LeaderProblem.NoFeed("closed"));
     int _ = requests("", 1, true);
     assertTrue(driver.rpcFailure().isPresent());
     assertTrue(log.getLast().endsWith("closed"), log.toString());

@@ -28,10 +28,10 @@ final class LeaderTrackerTest {
   private static final int LEADER_COUNT = 16;
 
   private final SlotClock clock = new SlotClock(SLOT_NS);
-  private final ScheduleBook scheduleBook = new ScheduleBook(EPOCHS);
+  private final LeaderScheduleCache scheduleCache = new LeaderScheduleCache(EPOCHS);
   private final Map<Pubkey, LeaderContact> contacts = new HashMap<>();
   private final List<String> loggedMessages = new ArrayList<>();
-  private final TroubleLog troubleLog = new TroubleLog(loggedMessages::add);
+  private final LeaderProblemLog troubleLog = new LeaderProblemLog(loggedMessages::add);
   private final LeaderTracker tracker = tracker(FanOut.DEFAULT);
 
   @BeforeEach
@@ -43,7 +43,7 @@ final class LeaderTrackerTest {
 
   private LeaderTracker tracker(FanOut fanOut) {
     return new LeaderTracker(
-        clock, scheduleBook, identity -> Optional.ofNullable(contacts.get(identity)), fanOut);
+        clock, scheduleCache, identity -> Optional.ofNullable(contacts.get(identity)), fanOut);
   }
 
   private static Pubkey leaderKey(int leader) {
@@ -82,7 +82,7 @@ final class LeaderTrackerTest {
 
   @Test
   void targetsTwoLeadersAndPreconnectsToTheNextThree() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     LeaderPlan plan = planAtSlot(8);
     assertEquals(List.of(leaderKey(2), leaderKey(3)), identities(plan.targets()));
     assertEquals(List.of(leaderKey(4), leaderKey(5), leaderKey(6)), identities(plan.warm()));
@@ -91,7 +91,7 @@ final class LeaderTrackerTest {
 
   @Test
   void atTheEndOfAWindowTheNextLeaderIsCurrentToo() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     LeaderTracker singleLeaderTracker = tracker(FanOut.DEFAULT.withLeaders(1));
     clock.observe(SlotSource.SHREDS, 9, 9 * SLOT_NS);
     assertEquals(
@@ -104,11 +104,11 @@ final class LeaderTrackerTest {
 
   @Test
   void reportsAndSkipsALeaderWithoutAnAddress() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     contacts.remove(leaderKey(3));
     LeaderPlan plan = planAtSlot(8);
     assertEquals(List.of(leaderKey(2), leaderKey(4)), identities(plan.targets()));
-    assertEquals(List.of(new Trouble.NoAddress(leaderKey(3), 12)), plan.problems());
+    assertEquals(List.of(new LeaderProblem.NoAddress(leaderKey(3), 12)), plan.problems());
     setTpuPort(3, 9_000);
     planAtSlot(9);
     assertEquals(2, loggedMessages.size(), loggedMessages.toString());
@@ -119,7 +119,7 @@ final class LeaderTrackerTest {
 
   @Test
   void usesAChangedAddressAtOnce() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     planAtSlot(8);
     setTpuPort(2, 9_999);
     assertEquals(9_999, planAtSlot(9).targets().getFirst().contact().tpu().orElseThrow().getPort());
@@ -127,9 +127,9 @@ final class LeaderTrackerTest {
 
   @Test
   void selectsLeadersAcrossAnEpochBoundary() {
-    ScheduleKeeper keeper = new ScheduleKeeper(scheduleBook, epoch -> Optional.of(schedule(epoch)));
-    assertEquals(1, keeper.doWork(10, 0));
-    assertEquals(1, keeper.doWork(40, 0));
+    ScheduleRefresher refresher = new ScheduleRefresher(scheduleCache, epoch -> Optional.of(schedule(epoch)));
+    assertEquals(1, refresher.doWork(10, 0));
+    assertEquals(1, refresher.doWork(40, 0));
     LeaderPlan plan = planAtSlot(62);
     assertEquals(
         List.of(leaderKey(15), leaderKey(14)),
@@ -140,38 +140,38 @@ final class LeaderTrackerTest {
 
   @Test
   void reportsAMissingScheduleForTheNextEpoch() {
-    ScheduleKeeper keeper =
-        new ScheduleKeeper(
-            scheduleBook, epoch -> epoch == 0 ? Optional.of(schedule(0)) : Optional.empty());
-    keeper.doWork(40, 0);
-    assertTrue(keeper.failure().orElseThrow().contains("epoch 1"));
+    ScheduleRefresher refresher =
+        new ScheduleRefresher(
+            scheduleCache, epoch -> epoch == 0 ? Optional.of(schedule(0)) : Optional.empty());
+    refresher.doWork(40, 0);
+    assertTrue(refresher.failure().orElseThrow().contains("epoch 1"));
     LeaderPlan plan = planAtSlot(61);
     assertEquals(List.of(leaderKey(15)), identities(plan.targets()));
-    assertEquals(List.of(new Trouble.NoSchedule(64)), plan.problems());
+    assertEquals(List.of(new LeaderProblem.NoSchedule(64)), plan.problems());
   }
 
   @Test
   void retriesAFailedScheduleSourceWithBackoff() {
     int[] requestCount = new int[1];
-    ScheduleKeeper keeper =
-        new ScheduleKeeper(
-            scheduleBook,
+    ScheduleRefresher refresher =
+        new ScheduleRefresher(
+            scheduleCache,
             epoch -> {
               if (requestCount[0]++ == 0) {
                 throw new IOException("connection refused");
               }
               return Optional.of(schedule(epoch));
             });
-    assertEquals(0, keeper.doWork(10, 0));
-    assertTrue(keeper.failure().orElseThrow().contains("connection refused"));
-    assertEquals(0, keeper.doWork(10, 500_000_000L));
-    assertEquals(1, keeper.doWork(10, 1_000_000_000L));
-    assertTrue(keeper.failure().isEmpty());
+    assertEquals(0, refresher.doWork(10, 0));
+    assertTrue(refresher.failure().orElseThrow().contains("connection refused"));
+    assertEquals(0, refresher.doWork(10, 500_000_000L));
+    assertEquals(1, refresher.doWork(10, 1_000_000_000L));
+    assertTrue(refresher.failure().isEmpty());
   }
 
   @Test
   void extrapolatesTheSlotAndLogsItWhenReportsStop() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     clock.observe(SlotSource.RPC, 8, 8 * SLOT_NS);
     LeaderPlan laterPlan = tracker.plan(28 * SLOT_NS);
     troubleLog.update(laterPlan.problems(), List.of());
@@ -185,7 +185,7 @@ final class LeaderTrackerTest {
 
   @Test
   void targetsEveryLeaderInTheEstimatedRange() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     for (long slot = 8; slot <= 20; slot++) {
       clock.observe(SlotSource.RPC, slot - 8, slot * SLOT_NS);
     }
@@ -197,20 +197,20 @@ final class LeaderTrackerTest {
 
   @Test
   void reportsAStallAndKeepsItsLeader() {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     clock.observe(SlotSource.RPC, 8, 0);
     clock.observe(SlotSource.RPC, 8, 400 * SLOT_NS);
     LeaderPlan plan = tracker.plan(400 * SLOT_NS);
     assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
-    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.problems());
+    assertEquals(List.of(new LeaderProblem.Coasting(400 * SLOT_NS)), plan.problems());
   }
 
   private LeaderTracker filteredTracker(LeaderFilter filter) {
-    scheduleBook.add(schedule(0));
+    scheduleCache.add(schedule(0));
     clock.observe(SlotSource.SHREDS, 8, 0);
     return new LeaderTracker(
         clock,
-        scheduleBook::leader,
+        scheduleCache::leader,
         identity -> Optional.ofNullable(contacts.get(identity)),
         FanOut.DEFAULT,
         filter);
@@ -221,7 +221,7 @@ final class LeaderTrackerTest {
     LeaderPlan plan = filteredTracker(LeaderFilter.ALL).plan(400 * SLOT_NS);
     assertEquals(408, plan.estimate().orElseThrow().slot());
     assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
-    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.problems());
+    assertEquals(List.of(new LeaderProblem.Coasting(400 * SLOT_NS)), plan.problems());
   }
 
   @Test
@@ -282,7 +282,7 @@ final class LeaderTrackerTest {
 
   @Test
   void hasNoTargetsWithoutASlot() {
-    assertEquals(List.of(new Trouble.NoSlot()), tracker.plan(0).problems());
+    assertEquals(List.of(new LeaderProblem.NoSlot()), tracker.plan(0).problems());
   }
 
   @Test
@@ -291,15 +291,15 @@ final class LeaderTrackerTest {
         LeaderScheduleJson.parse(
             ("{\"" + leaderKey(1) + "\":[0,1,2,3]}").getBytes(StandardCharsets.US_ASCII), 0, 64);
     List<LeaderSchedule> responses = new ArrayList<>(List.of(partialSchedule, schedule(0)));
-    ScheduleKeeper keeper =
-        new ScheduleKeeper(scheduleBook, epoch -> Optional.of(responses.removeFirst()));
-    assertEquals(1, keeper.doWork(1, 0));
-    assertEquals(Optional.of(leaderKey(1)), scheduleBook.leader(1));
-    assertTrue(keeper.failure().orElseThrow().contains("incomplete"));
-    assertEquals(0, keeper.doWork(1, 500_000_000L));
-    assertEquals(1, keeper.doWork(1, 2_000_000_000L));
-    assertEquals(Optional.of(leaderKey(3)), scheduleBook.leader(12));
-    assertEquals(0, keeper.doWork(1, 9_000_000_000L));
+    ScheduleRefresher refresher =
+        new ScheduleRefresher(scheduleCache, epoch -> Optional.of(responses.removeFirst()));
+    assertEquals(1, refresher.doWork(1, 0));
+    assertEquals(Optional.of(leaderKey(1)), scheduleCache.leader(1));
+    assertTrue(refresher.failure().orElseThrow().contains("incomplete"));
+    assertEquals(0, refresher.doWork(1, 500_000_000L));
+    assertEquals(1, refresher.doWork(1, 2_000_000_000L));
+    assertEquals(Optional.of(leaderKey(3)), scheduleCache.leader(12));
+    assertEquals(0, refresher.doWork(1, 9_000_000_000L));
   }
 
   @Test
@@ -308,14 +308,14 @@ final class LeaderTrackerTest {
         LeaderScheduleJson.parse(
             ("{\"" + leaderKey(1) + "\":[0,1,2,3]}").getBytes(StandardCharsets.US_ASCII), 0, 64);
     List<LeaderSchedule> responses = new ArrayList<>(List.of(partialSchedule, schedule(0)));
-    ScheduleKeeper keeper =
-        new ScheduleKeeper(
-            scheduleBook, epoch -> Optional.of(epoch == 0 ? responses.removeFirst() : schedule(1)));
-    assertEquals(2, keeper.doWork(40, 0));
-    assertTrue(keeper.failure().orElseThrow().contains("epoch 0 is incomplete"));
-    assertEquals(0, keeper.doWork(40, 500_000_000L));
-    assertEquals(1, keeper.doWork(40, 1_000_000_000L));
-    assertEquals(Optional.of(leaderKey(10)), scheduleBook.leader(40));
-    assertEquals(Optional.empty(), keeper.failure());
+    ScheduleRefresher refresher =
+        new ScheduleRefresher(
+            scheduleCache, epoch -> Optional.of(epoch == 0 ? responses.removeFirst() : schedule(1)));
+    assertEquals(2, refresher.doWork(40, 0));
+    assertTrue(refresher.failure().orElseThrow().contains("epoch 0 is incomplete"));
+    assertEquals(0, refresher.doWork(40, 500_000_000L));
+    assertEquals(1, refresher.doWork(40, 1_000_000_000L));
+    assertEquals(Optional.of(leaderKey(10)), scheduleCache.leader(40));
+    assertEquals(Optional.empty(), refresher.failure());
   }
 }

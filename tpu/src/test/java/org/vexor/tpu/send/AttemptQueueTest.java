@@ -33,7 +33,7 @@ final class AttemptQueueTest {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putInt(number).array());
   }
 
-  private Attempt attempt(Pubkey feePayer, Priority priority, boolean isRetry) {
+  private PendingAttempt attempt(Pubkey feePayer, Priority priority, boolean isRetry) {
     var signature = Signature.of(new byte[Signature.LENGTH]);
     var message =
         new MessageBuilder(feePayer)
@@ -42,46 +42,46 @@ final class AttemptQueueTest {
     byte[] bytes = new Transaction(List.of(signature), message).toByteArray();
     var request = SendRequest.of(signature, bytes, 1).withPriority(priority);
     nowNs++;
-    return new Attempt(new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);
+    return new PendingAttempt(new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);
   }
 
-  private Attempt first(Pubkey feePayer) {
+  private PendingAttempt first(Pubkey feePayer) {
     return attempt(feePayer, Priority.NORMAL, false);
   }
 
-  private Attempt retry(Pubkey feePayer) {
+  private PendingAttempt retry(Pubkey feePayer) {
     return attempt(feePayer, Priority.NORMAL, true);
   }
 
-  private Attempt add(Attempt attempt) {
+  private PendingAttempt add(PendingAttempt attempt) {
     assertNull(queue.add(attempt));
     return attempt;
   }
 
-  private List<Attempt> add(int count, Pubkey feePayer, boolean isRetry) {
+  private List<PendingAttempt> add(int count, Pubkey feePayer, boolean isRetry) {
     return Stream.generate(() -> add(attempt(feePayer, Priority.NORMAL, isRetry)))
         .limit(count)
         .toList();
   }
 
-  private List<Attempt> drain() {
+  private List<PendingAttempt> drain() {
     return Stream.generate(queue::poll).takeWhile(Objects::nonNull).toList();
   }
 
   @Test
   void pollsByPriorityAndFirstAttemptsBeforeRetries() {
-    Attempt low = add(attempt(BOT, Priority.LOW, false));
-    Attempt retry = add(retry(BOT));
-    Attempt first = add(first(BOT));
-    Attempt high = add(attempt(BOT, Priority.HIGH, true));
+    PendingAttempt low = add(attempt(BOT, Priority.LOW, false));
+    PendingAttempt retry = add(retry(BOT));
+    PendingAttempt first = add(first(BOT));
+    PendingAttempt high = add(attempt(BOT, Priority.HIGH, true));
     assertEquals(List.of(high, first, retry, low), drain());
     assertTrue(queue.isEmpty());
   }
 
   @Test
   void feePayersTakeTurnsAndKeepTheirOwnOrder() {
-    List<Attempt> flood = add(3, BOT, false);
-    List<Attempt> payments = add(2, WALLET, false);
+    List<PendingAttempt> flood = add(3, BOT, false);
+    List<PendingAttempt> payments = add(2, WALLET, false);
     assertEquals(
         List.of(flood.get(0), payments.get(0), flood.get(1), payments.get(1), flood.get(2)),
         drain());
@@ -89,32 +89,32 @@ final class AttemptQueueTest {
 
   @Test
   void aFloodOfFirstAttemptsLeavesRetriesAPlaceAndATurn() {
-    List<Attempt> flood = add(CAPACITY, BOT, false);
-    Attempt retry = retry(WALLET);
+    List<PendingAttempt> flood = add(CAPACITY, BOT, false);
+    PendingAttempt retry = retry(WALLET);
     assertEquals(flood.getLast(), queue.add(retry));
-    Attempt excess = first(BOT);
+    PendingAttempt excess = first(BOT);
     assertEquals(excess, queue.add(excess));
     assertEquals(7, drain().indexOf(retry));
   }
 
   @Test
   void aFirstAttemptDisplacesARetryOfTheFeePayerThatHasMost() {
-    List<Attempt> retries = add(CAPACITY - 1, BOT, true);
+    List<PendingAttempt> retries = add(CAPACITY - 1, BOT, true);
     add(retry(WALLET));
     assertEquals(retries.getLast(), queue.add(first(BOT)));
   }
 
   @Test
   void aFullQueueDropsTheLowestPriority() {
-    Attempt low = add(attempt(WALLET, Priority.LOW, false));
+    PendingAttempt low = add(attempt(WALLET, Priority.LOW, false));
     add(CAPACITY - 1, BOT, true);
     assertEquals(low, queue.add(retry(BOT)));
   }
 
   @Test
   void pollOlderIgnoresPriority() {
-    Attempt old = add(attempt(BOT, Priority.LOW, true));
-    Attempt recent = add(attempt(BOT, Priority.HIGH, false));
+    PendingAttempt old = add(attempt(BOT, Priority.LOW, true));
+    PendingAttempt recent = add(attempt(BOT, Priority.HIGH, false));
     assertEquals(List.of(old), queue.pollOlder(recent.queuedNs()));
     assertEquals(List.of(recent), drain());
   }

@@ -42,7 +42,7 @@ final class LeaderFilteringTest {
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(target)));
     isAllowed.set(false);
     lab.server(target.address(), ServerLimits.DEFAULT, true);
-    TpuLab.await("the transaction to end", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+    TpuLab.await("the transaction to end", () -> lab.events.endings(StopReason.UNDELIVERED) == 1);
     assertEquals(1, sender.counters().losses(LossReason.NO_LONGER_WANTED));
     assertEquals(0, sender.counters().sent());
   }
@@ -98,7 +98,7 @@ final class LeaderFilteringTest {
     assertEquals(0, sender.counters().queued());
     assertTrue(sender.cancel(cancelled.signature()));
     isWaiting.set(false);
-    TpuLab.await("the delivery", () -> lab.events.endings(Ending.DELIVERED) == 1);
+    TpuLab.await("the delivery", () -> lab.events.endings(StopReason.DELIVERED) == 1);
     assertEquals(1, sender.counters().sent());
   }
 }

@@ -13,16 +13,16 @@ final class PendingTableTest {
     var request = SendRequest.of(Signature.of(new byte[Signature.LENGTH]), new byte[200], 1);
     var original = new PendingTransaction(request, 0);
     assertEquals(Submission.ACCEPTED, table.add(original));
-    var ending = new Thread(() -> table.end(original, Ending.LANDED));
+    var stopReason = new Thread(() -> table.end(original, StopReason.LANDED));
     var recentSignatures = PendingTable.class.getDeclaredField("recentSignatures");
     recentSignatures.setAccessible(true);
     // Holding this monitor stops the other thread just before it records the signature.
     synchronized (recentSignatures.get(table)) {
-      ending.start();
-      Await.until(() -> ending.getState() == Thread.State.BLOCKED);
+      stopReason.start();
+      Await.until(() -> stopReason.getState() == Thread.State.BLOCKED);
       assertEquals(Submission.DUPLICATE, table.add(new PendingTransaction(request, 0)));
     }
-    ending.join();
+    stopReason.join();
     assertEquals(Submission.DUPLICATE, table.add(new PendingTransaction(request, 0)));
     assertEquals(0, table.size());
   }

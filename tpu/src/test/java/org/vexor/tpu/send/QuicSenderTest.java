@@ -47,11 +47,11 @@ final class QuicSenderTest {
     TpuLab.await(
         "every ending to be counted",
         () ->
-            sum(Stream.of(Ending.values()).map(counters::endings))
+            sum(Stream.of(StopReason.values()).map(counters::endings))
                 >= counters.submissions(Submission.ACCEPTED));
     assertEquals(
         counters.submissions(Submission.ACCEPTED),
-        sum(Stream.of(Ending.values()).map(counters::endings)));
+        sum(Stream.of(StopReason.values()).map(counters::endings)));
     TpuLab.await(
         "every attempt to be acknowledged or lost",
         () ->
@@ -71,7 +71,7 @@ final class QuicSenderTest {
     requests.forEach(request -> assertEquals(Submission.ACCEPTED, sender.submit(request)));
     TpuLab.await(
         "the delivery of all transactions",
-        () -> lab.events.endings(Ending.DELIVERED) == requests.size());
+        () -> lab.events.endings(StopReason.DELIVERED) == requests.size());
     assertEquals(requests.size(), lab.received.count.get());
     for (SendRequest request : requests) {
       assertArrayEquals(request.transaction(), lab.received.transactions.get(request.signature()));
@@ -113,7 +113,7 @@ final class QuicSenderTest {
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     assertEquals(Submission.DUPLICATE, sender.submit(request));
     TpuLab.await(
-        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+        "the delivery of the transaction", () -> lab.events.endings(StopReason.DELIVERED) == 1);
     assertEquals(
         Submission.DUPLICATE,
         sender.submit(request),
@@ -147,7 +147,7 @@ final class QuicSenderTest {
     TpuLab.await(
         "the server to receive the transaction three times", () -> lab.received.count.get() >= 3);
     assertTrue(sender.landed(request.signature()));
-    assertEquals(Ending.LANDED, lab.events.ended.get(request.signature()));
+    assertEquals(StopReason.LANDED, lab.events.ended.get(request.signature()));
     assertCountersBalance(sender);
   }
 
@@ -196,7 +196,7 @@ final class QuicSenderTest {
     sender.slot(5);
     assertEquals(1, sender.pending());
     sender.slot(6);
-    assertEquals(Ending.EXPIRED, lab.events.ended.get(request.signature()));
+    assertEquals(StopReason.EXPIRED, lab.events.ended.get(request.signature()));
     sender.close();
     assertCountersBalance(sender);
   }
@@ -213,7 +213,7 @@ final class QuicSenderTest {
     SendRequest request = lab.transfer(unreachableTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     TpuLab.await(
-        "the transaction to end as undelivered", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+        "the transaction to end as undelivered", () -> lab.events.endings(StopReason.UNDELIVERED) == 1);
     assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
     assertFalse(String.join("", lab.events.lossDetails).isEmpty());
     assertCountersBalance(sender);
@@ -252,7 +252,7 @@ final class QuicSenderTest {
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(randomKeyTarget)));
     TpuLab.await(
-        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+        "the delivery of the transaction", () -> lab.events.endings(StopReason.DELIVERED) == 1);
   }
 
   /// Firedancer generates a TLS key at each start; Agave uses its identity key.
@@ -274,7 +274,7 @@ final class QuicSenderTest {
           Submission.ACCEPTED, sender.submit(lab.transfer(identityKeyTarget, randomKeyTarget)));
     }
     TpuLab.await(
-        "the delivery of 500 transactions", () -> lab.events.endings(Ending.DELIVERED) == 500);
+        "the delivery of 500 transactions", () -> lab.events.endings(StopReason.DELIVERED) == 500);
     assertEquals(500, identityKeyReceived.transactions.size());
     assertEquals(
         identityKeyReceived.transactions.keySet(), randomKeyReceived.transactions.keySet());
@@ -290,12 +290,12 @@ final class QuicSenderTest {
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(originalServer))));
     TpuLab.await(
-        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+        "the delivery of the transaction", () -> lab.events.endings(StopReason.DELIVERED) == 1);
     originalServer.close();
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(originalServer))));
     TpuServer restartedServer = lab.server(address, ServerLimits.DEFAULT, true);
     TpuLab.await(
-        "the delivery to the restarted server", () -> lab.events.endings(Ending.DELIVERED) == 2);
+        "the delivery to the restarted server", () -> lab.events.endings(StopReason.DELIVERED) == 2);
     assertEquals(1, restartedServer.connections());
     assertEquals(2, lab.received.count.get());
     assertCountersBalance(sender);

@@ -77,12 +77,12 @@ final class RouteChangeTest {
         int submittedSoFar = submitted;
         TpuLab.await(
             "fewer than 100 transactions to be undelivered",
-            () -> lab.events.endings(Ending.DELIVERED) > submittedSoFar - 100);
+            () -> lab.events.endings(StopReason.DELIVERED) > submittedSoFar - 100);
       }
       int submittedTotal = submitted;
       TpuLab.await(
           "the delivery of all transactions",
-          () -> lab.events.endings(Ending.DELIVERED) == submittedTotal);
+          () -> lab.events.endings(StopReason.DELIVERED) == submittedTotal);
       assertEquals(submittedTotal, lab.received.count.get());
       assertTrue(
           lab.events.lost.isEmpty(),

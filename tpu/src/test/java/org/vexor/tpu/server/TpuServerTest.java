@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
-import org.vexor.tpu.send.Ending;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.QuicSender;
@@ -71,7 +71,7 @@ final class TpuServerTest {
     TpuLab.await(
         "the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
     TpuLab.await("the transaction to end as undelivered", () -> lab.events.ended.size() == 1);
-    assertEquals(1, lab.events.endings(Ending.UNDELIVERED));
+    assertEquals(1, lab.events.endings(StopReason.UNDELIVERED));
     assertTrue(
         lab.events.lossDetails.stream().anyMatch(detail -> detail.contains("too_many")),
         lab.events.lossDetails::toString);
@@ -116,7 +116,7 @@ final class TpuServerTest {
         1,
         lab.events.losses(LossReason.INVALID)
             + lab.events.losses(LossReason.STOPPED)
-            + lab.events.endings(Ending.DELIVERED));
+            + lab.events.endings(StopReason.DELIVERED));
     TpuLab.await(
         "the server to close the connection",
         () -> server.counters().count(ServerEvent.ENDED) == 1);
@@ -139,7 +139,7 @@ final class TpuServerTest {
                 transfer.priority(),
                 transfer.targets())));
     TpuLab.await(
-        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+        "the delivery of the transaction", () -> lab.events.endings(StopReason.DELIVERED) == 1);
     assertEquals(4_096, server.counters().bytes());
   }
 }

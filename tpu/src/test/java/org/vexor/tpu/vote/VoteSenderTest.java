@@ -25,7 +25,7 @@ import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.vote.VoteInstruction;
-import org.vexor.solana.vote.VoteReading;
+import org.vexor.solana.vote.VoteParseResult;
 import org.vexor.solana.vote.VoteTransactions;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.LeaderPlan;
@@ -59,12 +59,12 @@ final class VoteSenderTest {
     guard.close();
   }
 
-  private VoteWays udpAndGossip() {
-    return VoteWays.udp((transaction, destination) -> sentOverUdp.add(transaction))
+  private VoteTransports udpAndGossip() {
+    return VoteTransports.udp((transaction, destination) -> sentOverUdp.add(transaction))
         .withGossip((transaction, slot) -> sentOverGossip.add(transaction));
   }
 
-  private VoteSender sender(VoteWays transports) {
+  private VoteSender sender(VoteTransports transports) {
     return new VoteSender(
         new VoteSender.Voter(
             TransactionSigner.of(identity), TransactionSigner.of(authorizedVoter), VOTE_ACCOUNT),
@@ -107,7 +107,7 @@ final class VoteSenderTest {
             (buffer, key, signature, message, length) ->
                 verifier.verify(buffer, message, length, buffer, signature, buffer, key)));
     assertTrue(view.isSimpleVote());
-    var parsedVote = assertInstanceOf(VoteReading.Vote.class, VoteTransactions.read(view));
+    var parsedVote = assertInstanceOf(VoteParseResult.Vote.class, VoteTransactions.read(view));
     assertEquals(vote, parsedVote.vote());
     assertEquals(VOTE_ACCOUNT, parsedVote.voteAccount());
     assertEquals(authorizedVoter.publicKey(), parsedVote.authorizedVoter());
@@ -138,7 +138,7 @@ final class VoteSenderTest {
     targets = List.of();
     sender =
         sender(
-            new VoteWays(
+            new VoteTransports(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of((transaction, slot) -> sentOverGossip.add(transaction))));
@@ -152,7 +152,7 @@ final class VoteSenderTest {
   void requiresATransport() {
     assertThrows(
         IllegalArgumentException.class,
-        () -> new VoteWays(Optional.empty(), Optional.empty(), Optional.empty()));
+        () -> new VoteTransports(Optional.empty(), Optional.empty(), Optional.empty()));
   }
 
   @Test
@@ -173,7 +173,7 @@ final class VoteSenderTest {
   void recordsNothingWithoutALeader() throws IOException {
     List<PlannedLeader> savedTargets = targets;
     targets = List.of();
-    sender = sender(VoteWays.udp((transaction, destination) -> sentOverUdp.add(transaction)));
+    sender = sender(VoteTransports.udp((transaction, destination) -> sentOverUdp.add(transaction)));
     assertInstanceOf(VoteOutcome.NobodyKnown.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertEquals(Optional.empty(), guard.last());
     targets = savedTargets;

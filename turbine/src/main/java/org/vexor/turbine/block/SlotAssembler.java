@@ -155,7 +155,7 @@ final class SlotAssembler {
 
   /// Reports the missing data shreds of the FEC sets that have been expected since before the given
   /// time. Assumes that each set has 32 data and 32 coding shreds.
-  void missing(long expectedBeforeNs, MissingSink sink) {
+  void missing(long expectedBeforeNs, MissingShredListener sink) {
     int overdueSets = 0;
     while (overdueSets < expectedSets && expectedSinceNs[overdueSets] - expectedBeforeNs <= 0) {
       missing(overdueSets * SET_SHREDS, sink);
@@ -166,7 +166,7 @@ final class SlotAssembler {
     }
   }
 
-  private void missing(int fecSetIndex, MissingSink sink) {
+  private void missing(int fecSetIndex, MissingShredListener sink) {
     FecSet set = setsByIndex.get(fecSetIndex);
     if (set != null && set.state() != FecSet.State.COLLECTING) {
       return;

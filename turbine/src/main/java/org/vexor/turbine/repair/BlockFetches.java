@@ -10,18 +10,18 @@ import java.util.Set;
 import org.vexor.solana.certificate.BlockRef;
 
 /// Manages the blocks that are being fetched from repair peers by block ID, and delivers each
-/// completed block to the [RepairDesk]. Not thread-safe.
+/// completed block to the [RepairQueues]. Not thread-safe.
 final class BlockFetches {
   private static final int MAX_FETCHES = 12;
 
-  private final RepairDesk desk;
+  private final RepairQueues repairQueues;
   private final SlotBackoff backoff = new SlotBackoff();
   private final Map<BlockRef, BlockFetch> fetches = new LinkedHashMap<>();
   private final Set<BlockRef> deliveredBlocks = new HashSet<>();
   private List<BlockRef> damagedBlocks = List.of();
 
-  BlockFetches(RepairDesk desk) {
-    this.desk = desk;
+  BlockFetches(RepairQueues repairQueues) {
+    this.repairQueues = repairQueues;
   }
 
   /// Sets the blocks to fetch, and cancels the fetches of all others. Fetches start in the given
@@ -71,7 +71,7 @@ final class BlockFetches {
     Optional<List<byte[]>> completeShreds = fetch.completeShreds();
     if (completeShreds.isPresent()) {
       fetches.remove(part.block());
-      if (desk.deliver(
+      if (repairQueues.deliver(
           new RepairedBlock(part.block(), completeShreds.get()),
           damagedBlocks.contains(part.block()))) {
         deliveredBlocks.add(part.block());

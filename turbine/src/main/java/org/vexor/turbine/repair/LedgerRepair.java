@@ -56,7 +56,7 @@ public final class LedgerRepair implements Agent {
 
   private final StoreContent content;
   private final ShredSink store;
-  private final Optional<RepairDesk> desk;
+  private final Optional<RepairQueues> repairQueues;
   private final BooleanSupplier diskKeepsUp;
   private final LongSupplier clockNs;
   private final Map<BlockRef, Long> fetchDeadlinesNs = new LinkedHashMap<>();
@@ -100,19 +100,19 @@ public final class LedgerRepair implements Agent {
   ///
   /// @param content the ledger to check
   /// @param store receives the shreds of repaired blocks
-  /// @param desk the connection to the repair client; if empty, damage is only logged and counted
+  /// @param repairQueues the connection to the repair client; if empty, damage is only logged and counted
   /// @param clockNs a monotonic clock in nanoseconds
   public LedgerRepair(
       StoreContent content,
       ShredSink store,
       BooleanSupplier diskKeepsUp,
-      Optional<RepairDesk> desk,
+      Optional<RepairQueues> repairQueues,
       LongSupplier clockNs) {
     this.diskKeepsUp = diskKeepsUp;
     this.content = content;
     chainEnd = content.finality().last();
     this.store = store;
-    this.desk = desk;
+    this.repairQueues = repairQueues;
     this.clockNs = clockNs;
     nextCheckNs = clockNs.getAsLong();
     nextPollNs = nextCheckNs;
@@ -141,7 +141,7 @@ public final class LedgerRepair implements Agent {
     }
     long elapsedNs = nowNs - nextCheckNs + CHECK_INTERVAL_NS;
     nextCheckNs = nowNs + CHECK_INTERVAL_NS;
-    desk.ifPresent(this::supplyStoredBlocks);
+    repairQueues.ifPresent(this::supplyStoredBlocks);
     boolean isSuspended = !diskKeepsUp.getAsBoolean();
     if (isOffline(nowNs) || isSuspended) {
       fetchDeadlinesNs.replaceAll((_, deadlineNs) -> deadlineNs + elapsedNs);
@@ -163,7 +163,7 @@ public final class LedgerRepair implements Agent {
         content.reportDamaged(commit.getKey()); // to check that the write has succeeded
       }
     }
-    desk.ifPresent(repairDesk -> storeFetched(repairDesk, nowNs));
+    repairQueues.ifPresent(repairQueues -> storeFetched(repairQueues, nowNs));
     for (BlockRef block : List.copyOf(fetchDeadlinesNs.keySet())) {
       if (nowNs - fetchDeadlinesNs.getOrDefault(block, nowNs) >= 0) {
         onTimeout(block, nowNs);
@@ -206,17 +206,17 @@ public final class LedgerRepair implements Agent {
     missingBlocks = List.copyOf(missing);
   }
 
-  private void supplyStoredBlocks(RepairDesk repairDesk) {
+  private void supplyStoredBlocks(RepairQueues repairQueues) {
     List<BlockRef> missing = missingBlocks;
     lookedUp.retainAll(missing);
     try {
       for (BlockRef block : missing) {
-        if (!lookedUp.contains(block) && repairDesk.acceptsBacklog()) {
+        if (!lookedUp.contains(block) && repairQueues.acceptsBacklog()) {
           Optional<List<byte[]>> shreds = content.readBlock(block);
           if (shreds.isEmpty()
-              || repairDesk.deliver(new RepairedBlock(block, shreds.get()), false)) {
+              || repairQueues.deliver(new RepairedBlock(block, shreds.get()), false)) {
             lookedUp.add(block);
-            repairDesk.wakeReceiver();
+            repairQueues.wakeReceiver();
           }
         }
       }
@@ -246,8 +246,8 @@ public final class LedgerRepair implements Agent {
 
   /// Passes the blocks being fetched to the repair client, and marks their slots as under repair.
   private void publishFetches() {
-    if (desk.isPresent()) {
-      desk.get().setDamagedBlocks(List.copyOf(fetchDeadlinesNs.keySet()));
+    if (repairQueues.isPresent()) {
+      repairQueues.get().setDamagedBlocks(List.copyOf(fetchDeadlinesNs.keySet()));
       Set<Long> slots = new HashSet<>(committedByNs.keySet());
       fetchDeadlinesNs.keySet().forEach(block -> slots.add(block.slot()));
       content.suspects().fetching(slots);
@@ -255,8 +255,8 @@ public final class LedgerRepair implements Agent {
   }
 
   /// Stores at most one block, so that the writer's queue keeps room for new shreds.
-  private void storeFetched(RepairDesk repairDesk, long nowNs) {
-    RepairedBlock block = repairDesk.nextForLedger();
+  private void storeFetched(RepairQueues repairQueues, long nowNs) {
+    RepairedBlock block = repairQueues.nextForLedger();
     if (block != null && fetchDeadlinesNs.remove(block.block()) != null) {
       block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
       committedByNs.put(block.block().slot(), nowNs + COMMIT_DELAY_NS);
@@ -278,7 +278,7 @@ public final class LedgerRepair implements Agent {
         repaired.incrementAndGet();
         LOG.log(Level.INFO, "ledger: repaired the damaged block of slot " + slot);
       }
-    } else if (desk.isEmpty()) {
+    } else if (repairQueues.isEmpty()) {
       reportFailure(slot, "repair is off");
     } else if (isGivingUp) {
       reportFailure(slot, "no peer served older or newer ones");

@@ -2,8 +2,8 @@
 /// serves stored shreds to them. Source: Agave, core/src/repair.
 ///
 /// ```
-/// receiver ─ RepairPlan, every 20 ms ─▶ RepairDesk ─▶ RepairClient ─┬ ShredRequests: by index ─┬▶ WarmPeers
-///          ◀─ shreds, whole blocks ──── RepairDesk ◀─ responses     └ BlockFetches: by id ─────┘
+/// receiver ─ RepairPlan, every 20 ms ─▶ RepairQueues ─▶ RepairClient ─┬ ShredRequests: by index ─┬▶ WarmPeers
+///          ◀─ shreds, whole blocks ──── RepairQueues ◀─ responses     └ BlockFetches: by id ─────┘
 ///
 /// request ─▶ RepairServer: signature, ping handshake, rate limits ─▶ StoredBlocks ─▶ shreds, roots with proofs
 /// ```

@@ -17,10 +17,10 @@ final class FirstArrivals {
   /// A bit mask of the sources that have delivered each shred.
   private final long[] sourceMasks = new long[1 << INDEX_BITS];
 
-  private final Standing[] firstSources = new Standing[1 << INDEX_BITS];
+  private final SourceStatistics[] firstSources = new SourceStatistics[1 << INDEX_BITS];
 
   /// Records that `source` delivered this shred. Repeated deliveries by one source are ignored.
-  void record(ShredView shred, Standing source, long receivedNs) {
+  void record(ShredView shred, SourceStatistics source, long receivedNs) {
     // The key is never 0, which marks an unused entry: its low bits are 2 for data shreds and 3 for
     // coding shreds.
     long key = (shred.slot() << Short.SIZE | shred.index()) << 2 | (shred.isData() ? 2 : 3);

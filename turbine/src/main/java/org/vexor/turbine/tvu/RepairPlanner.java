@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockAssembler;
-import org.vexor.turbine.block.MissingSink;
+import org.vexor.turbine.block.MissingShredListener;
 import org.vexor.turbine.repair.RepairPlan;
 
 /// Determines from the block assembler's state which shreds and blocks to request from peers, and
@@ -64,7 +64,7 @@ final class RepairPlanner {
     this.window = window;
   }
 
-  private static final class NeedCollector implements MissingSink {
+  private static final class NeedCollector implements MissingShredListener {
     private final List<RepairPlan.Need> list = new ArrayList<>();
 
     @Override

@@ -7,12 +7,12 @@ import java.util.function.LongSupplier;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.repair.RepairedBlock;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.source.ShredSources;
-import org.vexor.turbine.source.Standing;
+import org.vexor.turbine.source.SourceStatistics;
 import org.vexor.turbine.verify.ShredVerifier;
 
 /// Verifies the shreds that passed the filter, and adds them to their blocks. Not thread-safe.
@@ -29,7 +29,7 @@ final class VerifyStage {
   private final IntakeCounters counters;
   private final ShredSink kept;
   private final ShredSink turbine;
-  private final Optional<RepairDesk> repair;
+  private final Optional<RepairQueues> repair;
   private final RepairPlanner planner;
   private final LongSupplier clockNs;
   private final ShredSources sources;
@@ -85,7 +85,7 @@ final class VerifyStage {
     }
     sources.beforeOffer(forbidsForwarding);
     boolean isNew = assembler.add(shred, root, leaf, kept);
-    Standing sourceStats =
+    SourceStatistics sourceStats =
         switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();
           case BudgetedVerifier.REPAIR -> sources.repair();
@@ -151,9 +151,9 @@ final class VerifyStage {
     }
   }
 
-  private int repair(RepairDesk desk) {
+  private int repair(RepairQueues repairQueues) {
     int work = 0;
-    for (RepairedBlock block = desk.nextBlock(); block != null; block = desk.nextBlock()) {
+    for (RepairedBlock block = repairQueues.nextBlock(); block != null; block = repairQueues.nextBlock()) {
       if (!assembler.hasFinished(block.block())) {
         assembler.reopen(block.block());
         block.shreds().forEach(this::onRepairedShred);
@@ -161,7 +161,7 @@ final class VerifyStage {
       }
       work++;
     }
-    for (byte[] bytes = desk.nextRepaired(); bytes != null; bytes = desk.nextRepaired()) {
+    for (byte[] bytes = repairQueues.nextRepaired(); bytes != null; bytes = repairQueues.nextRepaired()) {
       onRepairedShred(bytes);
       if (++work >= MAX_REPAIRED_PER_POLL) {
         break;

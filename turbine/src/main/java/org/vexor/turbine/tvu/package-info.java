@@ -9,7 +9,7 @@
 /// ```
 ///
 /// If repair is enabled, the receiver publishes what is missing to a
-/// [org.vexor.turbine.repair.RepairDesk]. Repaired shreds are treated like received ones, but are
+/// [org.vexor.turbine.repair.RepairQueues]. Repaired shreds are treated like received ones, but are
 /// not retransmitted.
 ///
 /// Every datagram is counted exactly once in [IntakeCounters]: as rejected by the parser or filter,

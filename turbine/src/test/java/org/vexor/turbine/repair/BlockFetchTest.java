@@ -43,7 +43,7 @@ final class BlockFetchTest {
   private final MemoryNetwork network = new MemoryNetwork(3, () -> nowNs[0]);
   private final List<BlockRef> finished = new ArrayList<>();
   private final List<BlockRef> replacedBy = new ArrayList<>();
-  private final RepairDesk desk = new RepairDesk();
+  private final RepairQueues repairQueues = new RepairQueues();
 
   private static BlockRef blockRef(long slot, List<byte[]> shreds) {
     StoredBlock block = new StoredBlock(slot);
@@ -77,7 +77,7 @@ final class BlockFetchTest {
             },
             ShredSink.NONE,
             ShredSink.NONE,
-            Optional.of(desk),
+            Optional.of(repairQueues),
             ShredSink.NONE,
             ShredSources.none()));
   }
@@ -101,7 +101,7 @@ final class BlockFetchTest {
                 PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
                 new Ed25519Signer(RepairNode.key(9)),
                 new Ed25519Verifier(),
-                desk,
+                repairQueues,
                 () -> List.of(server.asPeer(1)),
                 () -> nowNs[0],
                 () -> RepairNode.START_MS + nowNs[0] / 1_000_000,

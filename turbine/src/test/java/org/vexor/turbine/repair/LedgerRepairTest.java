@@ -54,7 +54,7 @@ final class LedgerRepairTest {
   private int stallSeconds;
   private boolean dropsWrites;
   private final MemoryNetwork network = new MemoryNetwork(3, () -> nowNs);
-  private final RepairDesk desk = new RepairDesk();
+  private final RepairQueues repairQueues = new RepairQueues();
   private RepairNode peer;
   private RepairClient client;
 
@@ -82,7 +82,7 @@ final class LedgerRepairTest {
                 PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
                 new Ed25519Signer(RepairNode.key(9)),
                 new Ed25519Verifier(),
-                desk,
+                repairQueues,
                 () -> List.of(peer.asPeer(1)),
                 () -> nowNs,
                 () -> RepairNode.START_MS + nowNs / 1_000_000,
@@ -125,7 +125,7 @@ final class LedgerRepairTest {
             store.content(),
             dropsWrites ? ShredSink.NONE : recorder,
             recorder::keepsUp,
-            Optional.of(desk),
+            Optional.of(repairQueues),
             () -> nowNs);
     for (int step = 0; step < seconds * 200; step++) {
       nowNs += 5_000_000;
@@ -177,7 +177,7 @@ final class LedgerRepairTest {
     LedgerRepair repair = runNode(50, true);
     assertEquals(0, repair.repaired());
     assertEquals(1, repair.lost());
-    assertEquals(List.of(), desk.damagedBlocks());
+    assertEquals(List.of(), repairQueues.damagedBlocks());
   }
 
   @Test
@@ -194,7 +194,7 @@ final class LedgerRepairTest {
     var _ = content.currentShreds(103);
     assertFalse(content.isBeingRepaired(103), "nothing repairs this store");
     var repair =
-        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(desk), () -> nowNs);
+        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(repairQueues), () -> nowNs);
     for (int second = 0; second <= 60; second++, nowNs += 1_000_000_000) {
       assertTrue(content.isBeingRepaired(103));
       repair.doWork();
@@ -262,7 +262,7 @@ final class LedgerRepairTest {
     var disk = new FaultyFileSystem();
     StoreContent content = StoreContent.open(disk.wrap(directory));
     var repair =
-        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(desk), () -> nowNs);
+        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(repairQueues), () -> nowNs);
     disk.inject(
         (_, file) -> {
           if (file.toString().endsWith(".shreds")) {
@@ -285,15 +285,15 @@ final class LedgerRepairTest {
             StoreContent.open(directory),
             ShredSink.NONE,
             () -> true,
-            Optional.of(desk),
+            Optional.of(repairQueues),
             () -> nowNs);
     repair.supplyIfStored(List.of(new BlockRef(109, Hash.ZERO), finalizedBlock(110)));
     repair.doWork();
     nowNs += 1_000_000_000;
     repair.doWork();
 
-    assertEquals(finalizedBlock(110), Objects.requireNonNull(desk.nextBlock()).block());
-    assertNull(desk.nextBlock());
+    assertEquals(finalizedBlock(110), Objects.requireNonNull(repairQueues.nextBlock()).block());
+    assertNull(repairQueues.nextBlock());
   }
 
   @Test

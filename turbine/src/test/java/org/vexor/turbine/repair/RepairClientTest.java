@@ -53,7 +53,7 @@ final class RepairClientTest {
   private final long[] nowNs = {0};
   private final MemoryNetwork network = new MemoryNetwork(3, () -> nowNs[0]);
   private final List<Long> finished = new ArrayList<>();
-  private final RepairDesk desk = new RepairDesk();
+  private final RepairQueues repairQueues = new RepairQueues();
 
   private TvuReceiver receiver() {
     return new TvuReceiver(
@@ -76,7 +76,7 @@ final class RepairClientTest {
             },
             ShredSink.NONE,
             ShredSink.NONE,
-            Optional.of(desk),
+            Optional.of(repairQueues),
             ShredSink.NONE,
             ShredSources.none()));
   }
@@ -88,7 +88,7 @@ final class RepairClientTest {
             PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
             new Ed25519Signer(RepairNode.key(9)),
             new Ed25519Verifier(),
-            desk,
+            repairQueues,
             () -> peers,
             () -> nowNs[0],
             () -> RepairNode.START_MS + nowNs[0] / 1_000_000,

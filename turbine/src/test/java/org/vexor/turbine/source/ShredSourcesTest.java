@@ -159,7 +159,7 @@ final class ShredSourcesTest {
     assertFalse(privateSource.name().isEmpty());
   }
 
-  private Standing statistics(String name) {
+  private SourceStatistics statistics(String name) {
     return receiver.sourceStatistics().stream()
         .filter(element -> element.name().equals(name))
         .findFirst()

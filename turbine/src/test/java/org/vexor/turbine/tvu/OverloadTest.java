@@ -20,7 +20,7 @@ import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
@@ -46,7 +46,7 @@ final class OverloadTest {
   private final Random random = new Random(1);
   private final List<DatagramHandler> handlers = new ArrayList<>();
   private final MemorySegment frame = MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
-  private final FrameDatagram datagram = new FrameDatagram(frame, new FrameLedger(2, 1));
+  private final FrameDatagram datagram = new FrameDatagram(frame, new ReceiveFramePool(2, 1));
   private long nowNs;
   private int signatureChecks;
 

@@ -28,8 +28,8 @@ import org.vexor.solana.certificate.RankMapJson;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.testkit.Fixtures;
-import org.vexor.votor.message.VotorReading.Reason;
-import org.vexor.votor.message.VotorReading.Refused;
+import org.vexor.votor.message.VotorParseResult.Reason;
+import org.vexor.votor.message.VotorParseResult.Refused;
 
 final class VotorDatagramsTest {
   private static final int SHRED_VERSION = 0xc3ad;

@@ -47,7 +47,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   private static final long NO_CONTEXT = -1;
 
-  private final BindDesk bindDesk;
+  private final BoundUdpHandler boundUdpHandler;
   private final ServerStream stream;
   private final Session session;
   private final PeerFilter peerFilter;
@@ -65,15 +65,15 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private Optional<PublicPort> port = Optional.empty();
   private boolean isClosed;
 
-  BindSession(BindDesk bindDesk, ServerStream stream, Session session) {
-    this.bindDesk = bindDesk;
+  BindSession(BoundUdpHandler boundUdpHandler, ServerStream stream, Session session) {
+    this.boundUdpHandler = boundUdpHandler;
     this.stream = stream;
     this.session = session;
     this.peerFilter = new PeerFilter(session, MAX_CACHED_DECISIONS);
-    this.bindAddress = bindDesk.addressAllocator().acquire(session.owner());
+    this.bindAddress = boundUdpHandler.addressAllocator().acquire(session.owner());
     this.isBehindNat = !bindAddress.local().equals(bindAddress.advertised());
     this.flow =
-        new UdpFlow(stream, this, new FlowCounters(bindDesk.sockets().flows(stream.eventLoop())));
+        new UdpFlow(stream, this, new FlowCounters(boundUdpHandler.sockets().flows(stream.eventLoop())));
   }
 
   StreamListener listener() {
@@ -86,7 +86,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       return;
     }
     var _ =
-        bindDesk
+        boundUdpHandler
             .openPort(stream.eventLoop(), bindAddress.local(), this)
             .whenComplete(
                 (openedPort, failure) -> {
@@ -116,7 +116,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private void onPortOpened(PublicPort openedPort) {
     port = Optional.of(openedPort);
     Endpoint advertised = Endpoint.of(bindAddress.advertised(), openedPort.local().port());
-    bindDesk.add(openedPort.local(), advertised);
+    boundUdpHandler.add(openedPort.local(), advertised);
     session.assigned(List.of(advertised.toString()));
     session.granted();
     stream.respond(BoundRequest.granted(List.of(advertised)), false);
@@ -200,7 +200,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     if (peer.port() == 0 || peer.isIpv4() != (bindAddress.local() instanceof Inet4Address)) {
       return null;
     }
-    Endpoint localEndpoint = bindDesk.localEndpointOf(peer);
+    Endpoint localEndpoint = boundUdpHandler.localEndpointOf(peer);
     if (localEndpoint != null) {
       return localEndpoint;
     }
@@ -255,7 +255,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
     peerFilter.received(header.high(), header.low());
     // If the sender is another bound port of this proxy, report its public address.
-    Endpoint publicSender = isBehindNat ? bindDesk.publicEndpointOf(header.endpoint()) : null;
+    Endpoint publicSender = isBehindNat ? boundUdpHandler.publicEndpointOf(header.endpoint()) : null;
     Long context =
         contextsByPeer.isEmpty()
             ? null
@@ -286,10 +286,10 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     isClosed = true;
     port.ifPresent(
         openPort -> {
-          bindDesk.remove(openPort.local());
+          boundUdpHandler.remove(openPort.local());
           openPort.close();
         });
-    bindDesk.addressAllocator().release(session.owner());
+    boundUdpHandler.addressAllocator().release(session.owner());
     session.end(end.toString(), flow.counters().receivedBytes(), flow.counters().sentBytes());
   }
 }

@@ -21,7 +21,7 @@ import org.vexor.masque.ip.IpCapsule;
 import org.vexor.masque.ip.IpFlow;
 import org.vexor.masque.ip.IpFlowHandler;
 import org.vexor.masque.ip.IpRules;
-import org.vexor.masque.ip.Ipv6Room;
+import org.vexor.masque.ip.Ipv6MtuCheck;
 import org.vexor.masque.ip.packet.ErrorLimit;
 import org.vexor.masque.ip.packet.IcmpError;
 import org.vexor.masque.ip.packet.IpHeader;
@@ -62,7 +62,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private final ErrorLimit icmpRateLimit = new ErrorLimit(System.nanoTime());
   private volatile Optional<PacketQueue> outboundQueue = Optional.empty();
   private volatile Optional<IpFlow> flow = Optional.empty();
-  private Optional<Ipv6Room> ipv6MtuTracker = Optional.empty();
+  private Optional<Ipv6MtuCheck> ipv6MtuTracker = Optional.empty();
 
   /// All addresses that the proxy assigned and all routes that it advertised.
   private IpRules advertisedRules = IpRules.NONE;
@@ -104,7 +104,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     outboundQueue = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
     newFlow.packets().open();
     tunnel.onOpen(this);
-    var ipv6 = new Ipv6Room(newFlow.packets(), Ipv6Room.PATH_MTU_TIMEOUT, this::configure);
+    var ipv6 = new Ipv6MtuCheck(newFlow.packets(), Ipv6MtuCheck.PATH_MTU_TIMEOUT, this::configure);
     ipv6MtuTracker = Optional.of(ipv6);
     ipv6.pathChanged();
     var _ =
@@ -218,15 +218,15 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   private int mtu() {
     int maxPayloadBytes =
-        flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6Room.MIN_MTU_BYTES);
+        flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6MtuCheck.MIN_MTU_BYTES);
     boolean ipv6 =
         rules.sources().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
-    return Math.clamp(maxPayloadBytes, ipv6 ? Ipv6Room.MIN_MTU_BYTES : MIN_IPV4_MTU, MAX_MTU);
+    return Math.clamp(maxPayloadBytes, ipv6 ? Ipv6MtuCheck.MIN_MTU_BYTES : MIN_IPV4_MTU, MAX_MTU);
   }
 
   @Override
   public void maxPayloadChanged() {
-    ipv6MtuTracker.ifPresent(Ipv6Room::pathChanged);
+    ipv6MtuTracker.ifPresent(Ipv6MtuCheck::pathChanged);
     configure();
   }
 

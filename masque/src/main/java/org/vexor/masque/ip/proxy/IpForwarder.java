@@ -31,7 +31,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// The number of access control decisions to cache.
   private static final int ACCESS_CACHE_SIZE = 256;
 
-  private final IpDesk ipDesk;
+  private final ConnectIpHandler connectIpHandler;
   private final IpFlow flow;
   private final Session session;
 
@@ -44,8 +44,8 @@ final class IpForwarder implements PacketQueue.Consumer {
   private IpRules rules = IpRules.NONE;
   private boolean forwarded;
 
-  IpForwarder(IpDesk ipDesk, IpFlow flow, Session session) {
-    this.ipDesk = ipDesk;
+  IpForwarder(ConnectIpHandler connectIpHandler, IpFlow flow, Session session) {
+    this.connectIpHandler = connectIpHandler;
     this.flow = flow;
     this.session = session;
     filter = new PeerFilter(session, ACCESS_CACHE_SIZE);
@@ -123,14 +123,14 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   private void drop(IpDrop reason) {
-    ipDesk.counters().drops(reason).increment();
+    connectIpHandler.counters().drops(reason).increment();
   }
 
   /// Returns whether the current packet is ICMP addressed to the proxy's own address in the tunnel.
   /// Clients may ping that address regardless of access control.
   private boolean isIcmpToProxy() {
     return header.isIcmp()
-        && ipDesk.service().pool().proxyAddresses().stream()
+        && connectIpHandler.service().pool().proxyAddresses().stream()
             .anyMatch(address -> address.contains(header.targetHigh(), header.targetLow()));
   }
 
@@ -139,15 +139,15 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// which is the proxy's interface to the outside network.
   private void forward(ByteBuf packet, long nowNs) {
     forwarded = true;
-    ipDesk.counters().fromClients.increment();
-    ipDesk.counters().fromClientsBytes.add(packet.readableBytes());
-    if (ipDesk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
-      ipDesk.service().port().send(packet); // The kernel decrements the hop limit.
+    connectIpHandler.counters().fromClients.increment();
+    connectIpHandler.counters().fromClientsBytes.add(packet.readableBytes());
+    if (connectIpHandler.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
+      connectIpHandler.service().port().send(packet); // The kernel decrements the hop limit.
     } else if (header.hopLimit() <= 1) {
       dropWithIcmpError(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {
       header.decrementHopLimit(packet);
-      if (!ipDesk.deliver(packet, header)) {
+      if (!connectIpHandler.deliver(packet, header)) {
         drop(IpDrop.NOBODY);
       }
     }
@@ -156,7 +156,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// Returns the proxy's own tunnel address for the IP version of the current packet, or empty if
   /// it has none.
   private Optional<Network> proxyAddress() {
-    return ipDesk.service().pool().proxyAddresses().stream()
+    return connectIpHandler.service().pool().proxyAddresses().stream()
         .filter(address -> Endpoint.isIpv4(address.high(), address.low()) == header.isIpv4())
         .findFirst();
   }
@@ -208,7 +208,7 @@ final class IpForwarder implements PacketQueue.Consumer {
               header.targetHigh(),
               header.targetLow(),
               flow.packets().maxPayloadBytes());
-      ipDesk.service().port().send(reply);
+      connectIpHandler.service().port().send(reply);
       boolean _ = reply.release();
     }
   }
@@ -238,8 +238,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     int length = packet.readableBytes();
     UdpFlow.Sent result = flow.packets().send(packet);
     if (result == UdpFlow.Sent.QUEUED) {
-      ipDesk.counters().toClients.increment();
-      ipDesk.counters().toClientsBytes.add(length);
+      connectIpHandler.counters().toClients.increment();
+      connectIpHandler.counters().toClientsBytes.add(length);
     } else if (result == UdpFlow.Sent.TOO_LARGE) {
       packet.readerIndex(packet.writerIndex() - length);
       sendTooBig(packet);

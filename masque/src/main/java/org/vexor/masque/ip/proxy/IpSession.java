@@ -21,7 +21,7 @@ import org.vexor.masque.ip.IpFlowHandler;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.IpRules;
 import org.vexor.masque.ip.IpScope;
-import org.vexor.masque.ip.Ipv6Room;
+import org.vexor.masque.ip.Ipv6MtuCheck;
 import org.vexor.masque.ip.port.PacketQueue;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.proxy.request.Refusal;
@@ -37,7 +37,7 @@ final class IpSession implements IpFlowHandler {
   /// client may take over its address.
   private static final long TAKEOVER_IDLE_NS = 1_000_000_000;
 
-  private final IpDesk ipDesk;
+  private final ConnectIpHandler connectIpHandler;
   private final ServerStream stream;
 
   /// The proxy's protocol-independent state for this request, through which it is granted, refused
@@ -50,23 +50,23 @@ final class IpSession implements IpFlowHandler {
   private final IpFlow flow;
   private final IpForwarder forwarder;
   private final PacketQueue queueToClient;
-  private final Ipv6Room ipv6MtuTracker;
+  private final Ipv6MtuCheck ipv6MtuTracker;
   private Optional<IpPool.Lease> lease = Optional.empty();
   private List<IpRange> routes = List.of();
   private boolean isClosed;
 
-  IpSession(IpDesk ipDesk, ServerStream stream, Session session, Optional<TunnelId> tunnelId) {
+  IpSession(ConnectIpHandler connectIpHandler, ServerStream stream, Session session, Optional<TunnelId> tunnelId) {
     this.tunnelId = tunnelId;
-    this.ipDesk = ipDesk;
+    this.connectIpHandler = connectIpHandler;
     this.stream = stream;
     this.session = session;
     owner = session.owner();
     flow = new IpFlow(stream, this, new FlowCounters());
-    forwarder = new IpForwarder(ipDesk, flow, session);
+    forwarder = new IpForwarder(connectIpHandler, flow, session);
     ipv6MtuTracker =
-        new Ipv6Room(flow.packets(), ipDesk.service().pathMtuTimeout(), this::onMtuChanged);
+        new Ipv6MtuCheck(flow.packets(), connectIpHandler.service().pathMtuTimeout(), this::onMtuChanged);
     queueToClient =
-        new PacketQueue(stream.eventLoop(), forwarder, ipDesk.counters().drops(IpDrop.QUEUE_FULL));
+        new PacketQueue(stream.eventLoop(), forwarder, connectIpHandler.counters().drops(IpDrop.QUEUE_FULL));
   }
 
   StreamListener listener() {
@@ -87,29 +87,29 @@ final class IpSession implements IpFlowHandler {
     if (isClosed) {
       return;
     }
-    List<Network> hostAddresses = IpDesk.resolvedNetworks(answer);
+    List<Network> hostAddresses = ConnectIpHandler.resolvedNetworks(answer);
     if (scope.host().isPresent() && hostAddresses.isEmpty()) {
       refuse(Refusal.of(RefusalReason.DNS_ERROR, "the target's host name does not resolve"));
       return;
     }
-    routes = scope.of(ipDesk.service().routes(), hostAddresses);
+    routes = scope.of(connectIpHandler.service().routes(), hostAddresses);
     if (routes.isEmpty()) {
       refuse(
           Refusal.of(
               RefusalReason.PROHIBITED, "the proxy has no route within the requested scope"));
       return;
     }
-    lease = ipDesk.assign(this);
+    lease = connectIpHandler.assign(this);
     if (lease.isEmpty()) {
       refuse(
-          ipDesk.isAtQuota(owner)
+          connectIpHandler.isAtQuota(owner)
               ? Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client address limit reached")
               : Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS, "the proxy's address pool is exhausted"));
       return;
     }
-    ipDesk.counters().opened.increment();
+    connectIpHandler.counters().opened.increment();
     session.granted();
     stream.respond(ResponseHead.tunnel(FieldLines.EMPTY), false);
     advertise();
@@ -178,7 +178,7 @@ final class IpSession implements IpFlowHandler {
       // the final lease, so all forwarded traffic must have used that lease.
       requested.stream()
           .filter(each -> !each.isNone() && !forwarder.hasForwarded())
-          .flatMap(each -> ipDesk.changeLease(lease.get(), each.network(), this).stream())
+          .flatMap(each -> connectIpHandler.changeLease(lease.get(), each.network(), this).stream())
           .findFirst()
           .ifPresent(other -> lease = Optional.of(other));
       var answers = new ArrayList<AssignedAddress>();
@@ -219,7 +219,7 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void expired() {
-    ipDesk.counters().drops(IpDrop.QUEUE_FULL).increment();
+    connectIpHandler.counters().drops(IpDrop.QUEUE_FULL).increment();
   }
 
   @Override
@@ -228,12 +228,12 @@ final class IpSession implements IpFlowHandler {
     queueToClient.close();
     lease.ifPresent(
         currentLease -> {
-          ipDesk.release(currentLease, this);
+          connectIpHandler.release(currentLease, this);
           session.assigned(
               currentLease.addresses().stream()
                   .map(each -> NetUtil.toAddressString(Endpoint.address(each.high(), each.low())))
                   .toList());
-          ipDesk.counters().closed.increment();
+          connectIpHandler.counters().closed.increment();
         });
     FlowCounters counters = flow.packets().counters();
     session.end(end.toString(), counters.receivedBytes(), counters.sentBytes());

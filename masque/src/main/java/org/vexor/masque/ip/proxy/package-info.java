@@ -1,4 +1,4 @@
-/// The CONNECT-IP proxy (RFC 9484). Start with [IpDesk], configured by an [IpService].
+/// The CONNECT-IP proxy (RFC 9484). Start with [ConnectIpHandler], configured by an [IpService].
 ///
 /// Each request has an `IpSession`, which holds a lease from the [IpPool], and an `IpForwarder`;
 /// both run on the stream's event loop. Packets are forwarded to the kernel or directly to another

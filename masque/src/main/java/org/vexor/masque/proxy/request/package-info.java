@@ -1,4 +1,4 @@
-/// Admission control for requests. [Gatekeeper] authenticates the client, validates the request and
+/// Admission control for requests. [ProxyAdmission] authenticates the client, validates the request and
 /// reserves quota; [TargetFinder] then resolves and checks the target. Both are thread-safe.
 ///
 /// No name is resolved and no socket is opened before a request is admitted. Every [Refusal] has a

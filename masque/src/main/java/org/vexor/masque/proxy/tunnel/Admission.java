@@ -9,26 +9,26 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.proxy.limit.ProxyLimits;
-import org.vexor.masque.proxy.request.Gatekeeper;
+import org.vexor.masque.proxy.request.ProxyAdmission;
 import org.vexor.masque.proxy.request.Refusal;
-import org.vexor.masque.proxy.request.Wanted;
+import org.vexor.masque.proxy.request.TunnelRequest;
 
 /// The first step for every request that the proxy receives. It counts the request and passes it to
-/// admission control ([Gatekeeper]). A refused request gets its error response and an access log
+/// admission control ([ProxyAdmission]). A refused request gets its error response and an access log
 /// record; an admitted request gets a [Session]. Thread-safe; each request is handled on its
 /// stream's event loop.
 public final class Admission {
-  private final Gatekeeper gatekeeper;
+  private final ProxyAdmission proxyAdmission;
   private final AccessLog log;
   private final ProxyCounters counters = new ProxyCounters();
 
   /// The connections on which every request was refused, oldest first. Some may have closed.
   private final SequencedSet<Client> rejectedClients = new LinkedHashSet<>();
 
-  public Admission(Gatekeeper gatekeeper, AccessLog log) {
-    this.gatekeeper = gatekeeper;
+  public Admission(ProxyAdmission proxyAdmission, AccessLog log) {
+    this.proxyAdmission = proxyAdmission;
     this.log = log;
   }
 
@@ -40,9 +40,9 @@ public final class Admission {
       ServerStream stream, RequestHead head, Client client, TunnelService service) {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
-    return switch (gatekeeper.admitIp(head, address, client.identity().get())) {
-      case Gatekeeper.IpDecision.Refused(var refusal) -> refuse(stream, client, refusal);
-      case Gatekeeper.IpDecision.Admitted(var user, var permit) -> {
+    return switch (proxyAdmission.admitIp(head, address, client.identity().get())) {
+      case ProxyAdmission.IpDecision.Refused(var refusal) -> refuse(stream, client, refusal);
+      case ProxyAdmission.IpDecision.Admitted(var user, var permit) -> {
         client.hasAuthenticated().set(true);
         yield new Session(this, stream, service.kind(), address, user, permit)
             .start(session -> service.open(stream, head, session));
@@ -58,12 +58,12 @@ public final class Admission {
       ServerStream stream,
       RequestHead head,
       Client client,
-      BiFunction<Wanted, Session, StreamListener> openTunnel) {
+      BiFunction<TunnelRequest, Session, StreamListener> openTunnel) {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
-    return switch (gatekeeper.admit(head, address, client.identity().get())) {
-      case Gatekeeper.Decision.Refused(var refusal) -> refuse(stream, client, refusal);
-      case Gatekeeper.Decision.Admitted(var request) -> {
+    return switch (proxyAdmission.admit(head, address, client.identity().get())) {
+      case ProxyAdmission.Decision.Refused(var refusal) -> refuse(stream, client, refusal);
+      case ProxyAdmission.Decision.Admitted(var request) -> {
         client.hasAuthenticated().set(true);
         TunnelKind kind = TunnelKind.of(request.protocol());
         yield new Session(this, stream, kind, address, request.client(), request.permit())
@@ -75,7 +75,7 @@ public final class Admission {
   private StreamListener refuse(ServerStream stream, Client client, Refusal refusal) {
     counters.addRefused(refusal.reason());
     stream.refuseDatagrams();
-    stream.respond(refusal.response(gatekeeper.proxy()), true);
+    stream.respond(refusal.response(proxyAdmission.proxy()), true);
     log.ended(
         new TunnelRecord(
             stream.version(),
@@ -92,13 +92,13 @@ public final class Admission {
     if (!client.hasAuthenticated().get() && stream.version() != HttpVersion.HTTP_1_1) {
       evictOldestRejected(client);
     }
-    return Unheard.STREAM;
+    return NoopStreamListener.STREAM;
   }
 
   /// Keeps rejected connections to a quarter of the connection limits, so that a client that leaks
   /// them cannot lock out the others behind the same NAT or load balancer.
   private synchronized void evictOldestRejected(Client newest) {
-    ProxyLimits limits = gatekeeper.settings().limits();
+    ProxyLimits limits = proxyAdmission.settings().limits();
     int maxConnections = Math.min(limits.connections(), limits.connectionsPerAddress());
     rejectedClients.addLast(newest);
     if (rejectedClients.size() > Math.ceilDiv(maxConnections, 4)) {
@@ -109,8 +109,8 @@ public final class Admission {
     }
   }
 
-  Gatekeeper gatekeeper() {
-    return gatekeeper;
+  ProxyAdmission proxyAdmission() {
+    return proxyAdmission;
   }
 
   AccessLog log() {

@@ -12,22 +12,22 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.proxy.outbound.TargetListener;
-import org.vexor.masque.proxy.request.Gatekeeper;
+import org.vexor.masque.proxy.request.ProxyAdmission;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.TargetFinder;
 import org.vexor.masque.proxy.request.TunnelProtocol;
-import org.vexor.masque.proxy.request.Wanted;
+import org.vexor.masque.proxy.request.TunnelRequest;
 import org.vexor.packet.Endpoint;
 
 /// The proxy's side of a [ProbeRequest]. It applies admission control and access control, and sends
 /// nothing to the target. Confined to the stream's event loop.
 final class ProbeResponse implements TargetListener {
-  private final FrontDesk dispatcher;
+  private final RequestRouter dispatcher;
   private final ServerStream stream;
   private final boolean isUpgrade;
 
-  private ProbeResponse(FrontDesk dispatcher, ServerStream stream, RequestHead head) {
+  private ProbeResponse(RequestRouter dispatcher, ServerStream stream, RequestHead head) {
     isUpgrade = stream.version() == HttpVersion.HTTP_1_1 && head.isConnectUdp();
     this.dispatcher = dispatcher;
     this.stream = stream;
@@ -38,20 +38,20 @@ final class ProbeResponse implements TargetListener {
   ///
   /// @return whether the request was handled
   static boolean tryRespond(
-      FrontDesk dispatcher, ServerStream stream, RequestHead head, Client client) {
+      RequestRouter dispatcher, ServerStream stream, RequestHead head, Client client) {
     if (!ProbeRequest.isMarked(head.fields()) || !(head.isConnectUdp() || head.isConnectTcp())) {
       return false;
     }
     var probe = new ProbeResponse(dispatcher, stream, head);
-    switch (dispatcher.gatekeeper().admit(head, client.address().get(), client.identity().get())) {
-      case Gatekeeper.Decision.Refused(var refusal) -> {
+    switch (dispatcher.proxyAdmission().admit(head, client.address().get(), client.identity().get())) {
+      case ProxyAdmission.Decision.Refused(var refusal) -> {
         if (refusal.reason() == RefusalReason.CREDENTIALS_MISSING
             || refusal.reason() == RefusalReason.CREDENTIALS_WRONG) {
           return false;
         }
         probe.refuse(refusal);
       }
-      case Gatekeeper.Decision.Admitted(var request) -> {
+      case ProxyAdmission.Decision.Admitted(var request) -> {
         request.permit().close();
         probe.check(request, head);
       }
@@ -59,7 +59,7 @@ final class ProbeResponse implements TargetListener {
     return true;
   }
 
-  private void check(Wanted request, RequestHead head) {
+  private void check(TunnelRequest request, RequestHead head) {
     boolean hasTarget = !request.target().equals(ProbeRequest.NO_TARGET);
     boolean isUdp = request.protocol() == TunnelProtocol.UDP;
     if (hasTarget && !isUdp) {
@@ -99,7 +99,7 @@ final class ProbeResponse implements TargetListener {
                   } else if (addresses.hasNext()) {
                     openSocket(addresses);
                   } else {
-                    refuse(UdpTunnel.refusal(failure));
+                    refuse(ProxyUdpTunnel.refusal(failure));
                   }
                 });
   }
@@ -110,7 +110,7 @@ final class ProbeResponse implements TargetListener {
         .orElseThrow()
         .probe(
             probe,
-            dispatcher.gatekeeper().via(head),
+            dispatcher.proxyAdmission().via(head),
             ProbeRequest.handler(
                 response -> execute(() -> onUpstreamResponse(response)),
                 failure ->
@@ -139,13 +139,13 @@ final class ProbeResponse implements TargetListener {
       respond(ResponseHead.tunnel(FieldLines.EMPTY), isMarked);
     } else {
       respond(
-          Refusal.of(response).response(dispatcher.gatekeeper().proxy()),
+          Refusal.of(response).response(dispatcher.proxyAdmission().proxy()),
           isMarked || response.proxyStatus().isEmpty());
     }
   }
 
   private void refuse(Refusal refusal) {
-    respond(refusal.response(dispatcher.gatekeeper().proxy()), true);
+    respond(refusal.response(dispatcher.proxyAdmission().proxy()), true);
   }
 
   private void respond(ResponseHead head, boolean isMarked) {

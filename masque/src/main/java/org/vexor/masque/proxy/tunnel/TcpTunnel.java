@@ -21,14 +21,14 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.channel.ResetOnClose;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.TargetFinder;
-import org.vexor.masque.proxy.request.Wanted;
+import org.vexor.masque.proxy.request.TunnelRequest;
 import org.vexor.masque.relay.StreamRelay;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.packet.Endpoint;
@@ -36,10 +36,10 @@ import org.vexor.packet.Endpoint;
 /// The proxy's side of a plain CONNECT request (RFC 9110 §9.3.6). It resolves the target, connects
 /// to it, and then passes all stream events to a relay. Confined to the stream's event loop.
 final class TcpTunnel implements StreamListener {
-  private final FrontDesk dispatcher;
+  private final RequestRouter dispatcher;
   private final ThrottledStream stream;
   private final Session session;
-  private final Wanted request;
+  private final TunnelRequest request;
   private final List<String> via;
 
   /// Data that the client sent before the response. The queue stays small, because reading is
@@ -53,18 +53,18 @@ final class TcpTunnel implements StreamListener {
   private boolean isSetupDone;
 
   /// The relay to the target; a no-op listener until the tunnel is granted.
-  private StreamListener relay = Unheard.STREAM;
+  private StreamListener relay = NoopStreamListener.STREAM;
 
   TcpTunnel(
-      FrontDesk dispatcher,
+      RequestRouter dispatcher,
       ServerStream stream,
       Session session,
-      Wanted request,
+      TunnelRequest request,
       List<String> via) {
     this.request = request;
     this.via = via;
     this.dispatcher = dispatcher;
-    this.stream = new ThrottledStream(stream, request.permit().allowance(), this::writable);
+    this.stream = new ThrottledStream(stream, request.permit().rateLimiter(), this::writable);
     this.session = session;
   }
 
@@ -97,7 +97,7 @@ final class TcpTunnel implements StreamListener {
       if (!head.isSuccess()) {
         upstreamStream.abort(StreamError.CANCELLED);
         runOnStreamLoop(() -> refuseIfPending(Refusal.of(head)));
-        return Unheard.STREAM;
+        return NoopStreamListener.STREAM;
       }
       var newRelay = new StreamRelay(stream, upstreamStream, TcpTunnel.this::onRelayEnded);
       runOnStreamLoop(
@@ -145,7 +145,7 @@ final class TcpTunnel implements StreamListener {
             .dialer()
             .dial(
                 endpoints,
-                dispatcher.gatekeeper().settings().limits().connectTimeout(),
+                dispatcher.proxyAdmission().settings().limits().connectTimeout(),
                 ChannelInboundHandlerAdapter::new)
             .whenComplete(
                 (channel, failure) -> {
@@ -219,7 +219,7 @@ final class TcpTunnel implements StreamListener {
             200,
             FieldLines.EMPTY.with(
                 ProxyStatus.NAME,
-                ProxyStatus.success(dispatcher.gatekeeper().proxy(), nextHop).format())),
+                ProxyStatus.success(dispatcher.proxyAdmission().proxy(), nextHop).format())),
         false);
     relay = newRelay;
     for (ByteBuf bytes : earlyData) {

@@ -8,24 +8,24 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
-import org.vexor.masque.proxy.limit.Allowance;
+import org.vexor.masque.proxy.limit.ClientRateLimiter;
 
 /// Applies a client's byte rate limit to a TCP tunnel by back-pressure, in both directions.
 /// Confined to the stream's event loop.
 final class ThrottledStream implements ServerStream {
   private final ServerStream stream;
-  private final Allowance allowance;
+  private final ClientRateLimiter rateLimiter;
   private final Throttle readThrottle;
   private final Throttle writeThrottle;
   private boolean isReadingRequested = true;
 
   /// Wraps `stream`, and counts its traffic against a rate limit.
   ///
-  /// @param allowance the client's rate limit
+  /// @param rateLimiter the client's rate limit
   /// @param onWritable called when writing may resume after a pause
-  ThrottledStream(ServerStream stream, Allowance allowance, Runnable onWritable) {
+  ThrottledStream(ServerStream stream, ClientRateLimiter rateLimiter, Runnable onWritable) {
     this.stream = stream;
-    this.allowance = allowance;
+    this.rateLimiter = rateLimiter;
     readThrottle = new Throttle(() -> stream.setReading(isReadingRequested));
     writeThrottle =
         new Throttle(
@@ -123,11 +123,11 @@ final class ThrottledStream implements ServerStream {
 
     /// Counts `length` bytes against the rate limit, and starts or extends a pause if necessary.
     private void charge(int length) {
-      if (!allowance.isLimited()) {
+      if (!rateLimiter.isLimited()) {
         return;
       }
       long nowNs = System.nanoTime();
-      long delayNs = allowance.charge(length, nowNs);
+      long delayNs = rateLimiter.charge(length, nowNs);
       resumeAtNs = nowNs + delayNs;
       if (delayNs > 0 && !isPaused) {
         isPaused = true;

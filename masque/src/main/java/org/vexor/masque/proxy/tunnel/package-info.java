@@ -1,5 +1,5 @@
 /// The proxy's tunnels, from the admission of a request until the tunnel ends. Start with
-/// [FrontDesk], the request dispatcher. Each tunnel has a [Session], and runs on its stream's event
+/// [RequestRouter], the request dispatcher. Each tunnel has a [Session], and runs on its stream's event
 /// loop.
 ///
 /// A tunnel's socket, quota permit and stream are released together. Every datagram is forwarded or

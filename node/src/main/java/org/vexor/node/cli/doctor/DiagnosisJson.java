@@ -18,8 +18,8 @@ final class DiagnosisJson {
   /// each candidate backend.
   static ObjectNode of(Diagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    AsRoot asRoot = diagnosis.surroundings().root();
-    json.put("uid", diagnosis.surroundings().privileges().uid());
+    AsRoot asRoot = diagnosis.hostEnvironment().root();
+    json.put("uid", diagnosis.hostEnvironment().privileges().uid());
     json.put("best", diagnosis.isBest());
     diagnosis
         .choice()

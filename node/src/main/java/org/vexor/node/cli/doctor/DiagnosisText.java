@@ -27,7 +27,7 @@ public final class DiagnosisText {
 
   /// Prints the findings and the backend selection.
   public static void print(PrintWriter out, Diagnosis diagnosis) {
-    var lines = new FindingLines(out, diagnosis.surroundings().root());
+    var lines = new FindingLines(out, diagnosis.hostEnvironment().root());
     lines.print("process and host", "interface ", diagnosis.findings());
     out.println();
     out.println("backend selection");

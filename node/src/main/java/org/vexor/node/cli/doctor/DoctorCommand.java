@@ -29,8 +29,8 @@ import org.vexor.packet.doctor.Doctor;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.FixScript;
 import org.vexor.packet.doctor.State;
-import org.vexor.packet.doctor.Validator;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.doctor.ValidatorClient;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
@@ -282,7 +282,7 @@ public final class DoctorCommand implements Callable<Integer> {
           "the host check requires Linux; on %s Vexor uses the JDK's UDP sockets"
               .formatted(System.getProperty("os.name", "unknown")));
     }
-    return new Doctor(Surroundings.here());
+    return new Doctor(HostEnvironment.here());
   }
 
   /// Checks the host.
@@ -305,18 +305,18 @@ public final class DoctorCommand implements Callable<Integer> {
   /// warning counts as a failure.
   private static void examineForOtherValidator(
       DoctorOutput output, OtherValidator validatorOptions, Selection tvu) throws UserException {
-    Validator validator =
+    ValidatorClient validator =
         BackendOptions.parseChoice(
-            "--for", validatorOptions.validator, Validator.values(), Validator::word);
+            "--for", validatorOptions.validator, ValidatorClient.values(), ValidatorClient::word);
     List<Finding> findings =
         hostDoctor().examineFor(validator, tvu, Optional.ofNullable(validatorOptions.executable));
-    output.print(out -> DiagnosisText.print(out, Surroundings.here().root(), findings));
+    output.print(out -> DiagnosisText.print(out, HostEnvironment.here().root(), findings));
     output.add(
         findings.stream()
             .noneMatch(each -> each.state() == State.WARN || each.state() == State.PROBLEM),
         "the host does not meet the validator's requirements",
         "",
-        DiagnosisJson.of(findings, Surroundings.here().root()));
+        DiagnosisJson.of(findings, HostEnvironment.here().root()));
   }
 
   /// Checks a MASQUE proxy, which passes if the preferred HTTP version works without warnings.

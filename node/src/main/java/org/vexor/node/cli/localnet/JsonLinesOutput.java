@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
-import org.vexor.localnet.ShredAccount;
+import org.vexor.localnet.ShredTotals;
 import org.vexor.localnet.SlotReport;
 
 /// Prints each localnet event as one JSON object per line, with the event type in the `event`
@@ -179,7 +179,7 @@ final class JsonLinesOutput implements LocalnetOutput {
                     .put("longest_ms", finality.longestNs() / NS_PER_MS));
     ArrayNode incomplete = json.putArray("incomplete");
     summary.incomplete().forEach(report -> putSlotReport(incomplete.addObject(), report));
-    ShredAccount shreds = summary.shreds();
+    ShredTotals shreds = summary.shreds();
     ObjectNode shredCounters =
         json.putObject("shreds")
             .put("sent", shreds.sent())

@@ -7,12 +7,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.vexor.localnet.ClientAccount;
+import org.vexor.localnet.TransactionTotals;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
-import org.vexor.localnet.ShredAccount;
+import org.vexor.localnet.ShredTotals;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 import org.vexor.node.cli.common.ClusterOption;
@@ -217,7 +217,7 @@ final class LocalnetText {
                         Locale.ROOT, "  slot %d: %s", report.slot(), describeProblems(report))));
     lines.add(transactionsLine(summary));
     summary.client().ifPresent(client -> lines.addAll(quicClientLines(client)));
-    ShredAccount shreds = summary.shreds();
+    ShredTotals shreds = summary.shreds();
     lines.add(
         String.format(
             Locale.ROOT,
@@ -252,7 +252,7 @@ final class LocalnetText {
 
   /// Returns the lines that show the outcomes of the transactions that were sent over QUIC. A
   /// transaction has "landed" when it is included in a block.
-  private static List<String> quicClientLines(ClientAccount client) {
+  private static List<String> quicClientLines(TransactionTotals client) {
     return List.of(
         String.format(
             Locale.ROOT,

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.vexor.localnet.ClientAccount;
+import org.vexor.localnet.TransactionTotals;
 import org.vexor.localnet.LocalnetSummary;
 
 /// Decides whether a localnet has succeeded.
@@ -35,7 +35,7 @@ final class LocalnetVerdict {
         .filter(client -> client.landed() == 0 && transactionsPerSecond > 0)
         // The client sees only the first node's chain, and that node may be cut off.
         .filter(_ -> summary.transactionsSent() == summary.votes())
-        .map(ClientAccount::sent)
+        .map(TransactionTotals::sent)
         .filter(sent -> sent >= MIN_SENDING_SECONDS * (long) transactionsPerSecond)
         .ifPresent(sent -> failures.add("none of " + sent + " transactions has landed"));
     if (!failures.isEmpty() && loadAverage > OVERLOAD_PER_CPU * cpus) {

@@ -17,7 +17,7 @@ import org.vexor.gateway.ip.IpGateway;
 import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyCertificate;
 import org.vexor.gateway.proxy.ProxyConfig;
-import org.vexor.gateway.proxy.ProxyFigures;
+import org.vexor.gateway.proxy.ProxyStatistics;
 import org.vexor.gateway.proxy.ProxyService;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.gateway.proxy.StakedNodes;
@@ -244,19 +244,19 @@ public final class ProxyCommand
                 "clients",
                 4,
                 () -> ClientsJson.of(proxy.counters().openTunnels(), System.nanoTime())),
-        new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
+        new ProxyMetrics("proxy", () -> ProxyStatistics.of(proxy)),
         service::notReadyReason);
   }
 
   /// Builds the JSON of the dashboard topic `traffic`.
   private static ObjectNode trafficJson(MasqueProxy proxy) {
-    ProxyFigures.Totals totals = ProxyFigures.totals(proxy);
-    return TrafficJson.of(ProxyFigures.of(proxy))
+    ProxyStatistics.Totals totals = ProxyStatistics.totals(proxy);
+    return TrafficJson.of(ProxyStatistics.of(proxy))
         .put("in", totals.datagramsIn())
         .put("inBytes", totals.bytesIn())
         .put("out", totals.datagramsOut())
         .put("outBytes", totals.bytesOut())
-        .put("clients", proxy.gate().ledger().clients())
+        .put("clients", proxy.gate().quotas().clients())
         .put("tunnels", totals.tunnels());
   }
 
@@ -319,7 +319,7 @@ public final class ProxyCommand
   }
 
   private void printSummary(MasqueProxy proxy, PrintWriter out) {
-    Map<String, Number> metrics = ProxyFigures.of(proxy);
+    Map<String, Number> metrics = ProxyStatistics.of(proxy);
     if (proxyOptions.json()) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");
       metrics.forEach((name, value) -> node.put(name, value.longValue()));

@@ -32,7 +32,7 @@ final class NodeOptions {
   @Mixin private final StreamOptions stream = new StreamOptions();
   @Mixin final RepairOptions repair = new RepairOptions();
   @Mixin private final CheckOptions check = new CheckOptions();
-  @Mixin private final SenderOptions sender = new SenderOptions();
+  @Mixin private final TvuAllowOptions sender = new TvuAllowOptions();
   @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
   @Mixin final SourceOptions source = new SourceOptions();
 

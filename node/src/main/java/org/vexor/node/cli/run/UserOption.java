@@ -9,7 +9,7 @@ import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.UserSwitch;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
-import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.runtime.status.NodeLog;
 import picocli.CommandLine.Option;
 
@@ -35,7 +35,7 @@ final class UserOption implements Validated {
     String errorPrefix = "--user " + userName + ": ";
     try {
       UserSwitch target = lookUpUser(userName);
-      Surroundings host = Surroundings.here();
+      HostEnvironment host = HostEnvironment.here();
       if (host.privileges().uid() == target.uid()) {
         return;
       }
@@ -57,7 +57,7 @@ final class UserOption implements Validated {
   static EffectiveCapabilities lowerCapabilities(NodeLog log) {
     try {
       if (System.getProperty("os.name", "").equals("Linux")) {
-        return EffectiveCapabilities.lower(Surroundings.here().capabilities().wanted());
+        return EffectiveCapabilities.lower(HostEnvironment.here().capabilities().wanted());
       }
     } catch (KernelException e) {
       log.warn("capabilities stay effective in all threads: " + e.getMessage());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.node.sending.Broadcast;
+import org.vexor.node.sending.GossipOnlySender;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
@@ -26,7 +26,7 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderFilter;
@@ -38,9 +38,9 @@ import picocli.CommandLine.Option;
 /// The options shared by the commands that send transactions or votes. This class also creates the
 /// RPC client, cluster link and sender of those commands.
 ///
-/// A cluster link joins gossip, and can also receive blocks from turbine. The sender is a [Landing]
+/// A cluster link joins gossip, and can also receive blocks from turbine. The sender is a [TransactionSubmitter]
 /// (named after "landing" a transaction in a block) if there is an RPC node, and otherwise a
-/// [Broadcast]. A sender's targets are the nodes that it sends to.
+/// [GossipOnlySender]. A sender's targets are the nodes that it sends to.
 public final class LandingOptions {
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
@@ -193,7 +193,7 @@ public final class LandingOptions {
   /// @param listener is notified of each delivery step of a transaction
   /// @throws UserException if `--entrypoint` is not set, `--strict-leader-keys` is set, or no
   ///   target is found
-  Broadcast startBroadcast(
+  GossipOnlySender startBroadcast(
       Optional<SlotLeaders> schedule,
       Egress egress,
       Keypair identity,
@@ -217,11 +217,11 @@ public final class LandingOptions {
             "confirmed",
             true,
             sendOptions().leaderFilter());
-    Broadcast sender;
+    GossipOnlySender sender;
     try {
       sender =
-          Broadcast.join(
-              new Broadcast.Dependencies(
+          GossipOnlySender.join(
+              new GossipOnlySender.Dependencies(
                   linkOptions.createLinkWithoutRpc(messages),
                   schedule,
                   sendOptions,
@@ -273,7 +273,7 @@ public final class LandingOptions {
   /// @param warnings receives messages about slow start-up steps, and the sender's later warnings
   /// @throws UserException if the sender cannot be started, or no leader is known before the
   ///   timeout
-  public Landing startSender(
+  public TransactionSubmitter startSender(
       ClusterRpc clusterRpc,
       Optional<ClusterLink> clusterLink,
       Egress egress,
@@ -281,7 +281,7 @@ public final class LandingOptions {
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
+    TransactionSubmitter sender = createSubmitter(clusterRpc, clusterLink, egress, identity, listener, warnings);
     sender.subscribeSlots();
     try {
       sender.start();
@@ -315,7 +315,7 @@ public final class LandingOptions {
     return sender;
   }
 
-  private Landing createLanding(
+  private TransactionSubmitter createSubmitter(
       ClusterRpc clusterRpc,
       Optional<ClusterLink> clusterLink,
       Egress egress,
@@ -326,7 +326,7 @@ public final class LandingOptions {
     try {
       InetSocketAddress bindAddress = localAddress().toSocketAddress();
       // The argument 1 is the number of local UDP ports to send from.
-      return new Landing(
+      return new TransactionSubmitter(
           clusterRpc,
           clusterLink,
           loops -> egress.leaders(loops, bindAddress, 1, identity).paths(),

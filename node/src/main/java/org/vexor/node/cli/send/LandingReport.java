@@ -18,7 +18,7 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
 
 /// Prints the outcomes of sent transactions, as text or JSON. A [TransactionStory] is the delivery
@@ -45,11 +45,11 @@ final class LandingReport {
 
   /// Creates a report for a sender with an RPC node. Success then requires an execution result at
   /// the commitment level that `sendOptions` specify.
-  LandingReport(Landing landing, List<Signature> signatures, SendOptions sendOptions) {
+  LandingReport(TransactionSubmitter submitter, List<Signature> signatures, SendOptions sendOptions) {
     this(
-        landing.history(),
+        submitter.history(),
         signatures,
-        landing::hadAlreadyLanded,
+        submitter::hadAlreadyLanded,
         Optional.of(sendOptions.commitment()));
   }
 

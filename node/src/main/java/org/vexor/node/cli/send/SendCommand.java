@@ -18,7 +18,7 @@ import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
-import org.vexor.node.sending.Broadcast;
+import org.vexor.node.sending.GossipOnlySender;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
@@ -26,7 +26,7 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.send.Submission;
 import picocli.CommandLine.Command;
@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// `vexor send`: sends signed transactions to the leaders. A transaction has "landed" when it is
-/// included in a block. The sender is a [Landing] if there is an RPC node, and otherwise a
-/// [Broadcast].
+/// included in a block. The sender is a [TransactionSubmitter] if there is an RPC node, and otherwise a
+/// [GossipOnlySender].
 @Command(
     name = "send",
     description = {
@@ -122,7 +122,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
         RpcClient client = landingOptions.createRpcClient();
         MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
-      try (Landing landing =
+      try (TransactionSubmitter submitter =
           landingOptions.startSender(
               rpc,
               landingOptions.createLink(messages),
@@ -130,7 +130,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
               identityOption.keypair(),
               stepListener,
               messages::println)) {
-        return sendWithRpc(parsedTransactions, rpc, landing, out);
+        return sendWithRpc(parsedTransactions, rpc, submitter, out);
       }
     } catch (RpcException e) {
       throw new UserException(e.getMessage() + "; nothing was sent", e);
@@ -146,7 +146,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
       throws UserException {
     try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
         MasqueOptions.Outbound outbound = masqueOptions.open(messages);
-        Broadcast broadcast =
+        GossipOnlySender broadcast =
             landingOptions.startBroadcast(
                 leaderOptions.slotLeaders(),
                 outbound.egress(),
@@ -197,7 +197,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
   /// Sends the transactions that have not yet landed at the required commitment level, waits for
   /// their outcomes, and returns the exit code.
   private int sendWithRpc(
-      List<TransactionView> parsedTransactions, ClusterRpc rpc, Landing landing, PrintWriter out)
+      List<TransactionView> parsedTransactions, ClusterRpc rpc, TransactionSubmitter submitter, PrintWriter out)
       throws UserException, RpcException {
     List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
@@ -224,24 +224,24 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
     long lastValidSlot =
         Math.max(
             new TransferCommand.BlockhashCache(rpc).current().lastValidSlot(),
-            landing.plan().estimate().map(now -> now.latest() + BLOCKHASH_SLOTS).orElse(0L));
+            submitter.plan().estimate().map(now -> now.latest() + BLOCKHASH_SLOTS).orElse(0L));
     for (int i = 0; i < parsedTransactions.size(); i++) {
       Signature signature = signatures.get(i);
       SignatureStatus status = landedStatuses.get(signature);
 
       if (status != null && sendOptions.isSatisfiedBy(status.commitment())) {
-        landing.landedBefore(signature, status);
+        submitter.landedBefore(signature, status);
       } else {
-        landing.submit(signature, parsedTransactions.get(i).bytes(), lastValidSlot);
+        submitter.submit(signature, parsedTransactions.get(i).bytes(), lastValidSlot);
         if (status == null && processed.containsKey(signature)) {
-          landing.onAlreadyProcessed(signature);
+          submitter.onAlreadyProcessed(signature);
         }
       }
     }
-    while (landing.unconfirmedCount() > 0) {
+    while (submitter.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    LandingReport report = new LandingReport(landing, signatures, sendOptions);
+    LandingReport report = new LandingReport(submitter, signatures, sendOptions);
     printReport(report, signatures, out);
     return report.isSuccess() ? 0 : 1;
   }

@@ -34,14 +34,14 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC. [Landing] is the
+/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC. [TransactionSubmitter] is the
 /// sender, which tracks each transaction until it lands (is included in a block) or expires.
 @Command(
     name = "transfer",
@@ -167,7 +167,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       if (!allowsUnfundedRecipient) {
         requireFunded(rpc, recipient);
       }
-      try (Landing landing =
+      try (TransactionSubmitter submitter =
           landingOptions.startSender(
               rpc,
               landingOptions.createLink(messages),
@@ -175,7 +175,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               payer,
               stepListener,
               messages::println)) {
-        return awaitAndReport(landing, send(landing, rpc, payer, recipient), out);
+        return awaitAndReport(submitter, send(submitter, rpc, payer, recipient), out);
       }
     }
   }
@@ -205,7 +205,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   /// Signs and submits the transfers at the requested rate, and returns them by signature.
   private Map<Signature, byte[]> send(
-      Landing landing, ClusterRpc rpc, Keypair payer, Pubkey recipient) throws UserException {
+      TransactionSubmitter submitter, ClusterRpc rpc, Keypair payer, Pubkey recipient) throws UserException {
     TransactionSigner signer =
         TransactionSigner.of(
             transferCount <= MAX_JDK_SIGNATURES
@@ -235,7 +235,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       // Before sending, since the transfer may land even if this command is stopped.
       signatures.println("signature  " + signature);
       signatures.flush();
-      landing.submit(signature, bytes, current.lastValidSlot());
+      submitter.submit(signature, bytes, current.lastValidSlot());
     }
     return transfers;
   }
@@ -271,13 +271,13 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
-  private int awaitAndReport(Landing landing, Map<Signature, byte[]> transfers, PrintWriter out)
+  private int awaitAndReport(TransactionSubmitter submitter, Map<Signature, byte[]> transfers, PrintWriter out)
       throws UserException {
-    while (landing.unconfirmedCount() > 0) {
+    while (submitter.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report =
-        new LandingReport(landing, List.copyOf(transfers.keySet()), landingOptions.sendOptions());
+        new LandingReport(submitter, List.copyOf(transfers.keySet()), landingOptions.sendOptions());
     if (json) {
       report.printJson(out);
     } else {

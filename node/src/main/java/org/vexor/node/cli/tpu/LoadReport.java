@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
-import org.vexor.tpu.send.Ending;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SenderCounters;
 import org.vexor.tpu.send.Submission;
@@ -13,7 +13,7 @@ import org.vexor.tpu.send.Submission;
 /// The result of a `vexor tpu send` load test, as text or JSON.
 ///
 /// Each transaction has a [Submission], which states whether the sender accepted it. Each accepted
-/// transaction also has an [Ending], which is its final outcome. An attempt is the sending of one
+/// transaction also has an [StopReason], which is its final outcome. An attempt is the sending of one
 /// transaction to one server; it is either acknowledged or lost.
 ///
 /// @param counters the sender's final counters
@@ -61,10 +61,10 @@ public record LoadReport(
         out.printf("  %-15s %d%n", label(submission), count);
       }
     }
-    for (Ending ending : Ending.values()) {
-      long count = counters.endings(ending);
+    for (StopReason stopReason : StopReason.values()) {
+      long count = counters.endings(stopReason);
       if (count > 0) {
-        out.printf("  %-15s %d%n", label(ending), count);
+        out.printf("  %-15s %d%n", label(stopReason), count);
       }
     }
     out.printf(
@@ -110,7 +110,7 @@ public record LoadReport(
       submissions.put(label(each), counters.submissions(each));
     }
     ObjectNode endings = json.putObject("endings");
-    for (Ending each : Ending.values()) {
+    for (StopReason each : StopReason.values()) {
       endings.put(label(each), counters.endings(each));
     }
     json.put("attempts", counters.queued());

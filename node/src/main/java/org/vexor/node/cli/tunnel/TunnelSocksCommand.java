@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.CredentialText;
 import org.vexor.gateway.tunnel.SocksMode;
 import org.vexor.masque.client.Credentials;
-import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.SocksLogin;
+import org.vexor.masque.local.ListenerLimits;
+import org.vexor.masque.local.SocksLogin;
 import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -78,7 +78,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
     }
     Listeners.requireFreeTcp("--listen", listenAddress.toSocketAddress());
     // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
-    var limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
+    var limits = new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle());
     session.checkOpenFileLimit(maxTunnels);
     return session.run(
         (proxy, events) -> new SocksMode(proxy, events, listenAddress, limits, login));

@@ -7,7 +7,7 @@ import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.tunnel.TransparentMode;
-import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -62,11 +62,11 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException {
     List<Network> includedNetworks = parse(includedDestinations);
     List<Network> excludedNetworks = parse(excludedDestinations);
-    FrontLimits limits;
+    ListenerLimits limits;
     try {
       // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP
       // flow.
-      limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
+      limits = new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle());
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.vexor.gateway.tunnel.UdpMode;
-import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
@@ -69,7 +69,7 @@ final class TunnelUdpCommand implements Callable<Integer> {
         throw new UserException(String.valueOf(e.getMessage()), e);
       }
     }
-    FrontLimits limits = FrontLimits.DEFAULT.withTunnels(maxTunnelsPerPort);
+    ListenerLimits limits = ListenerLimits.DEFAULT.withTunnels(maxTunnelsPerPort);
     return session.run((proxy, events) -> new UdpMode(proxy, events, ports, limits));
   }
 }

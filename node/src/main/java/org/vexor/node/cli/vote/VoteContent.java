@@ -8,7 +8,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.solana.vote.VoteReading;
+import org.vexor.solana.vote.VoteParseResult;
 import org.vexor.solana.vote.VoteTransactions;
 import picocli.CommandLine.Option;
 
@@ -73,10 +73,10 @@ final class VoteContent {
   }
 
   /// Reads the Tower vote that `--like` specifies.
-  VoteReading.Vote readTowerVote() throws UserException {
+  VoteParseResult.Vote readTowerVote() throws UserException {
     TransactionView view =
         TransactionFiles.transaction(towerVoteSource == null ? "" : towerVoteSource);
-    if (VoteTransactions.read(view) instanceof VoteReading.Vote vote) {
+    if (VoteTransactions.read(view) instanceof VoteParseResult.Vote vote) {
       return vote;
     }
     throw new UserException(

@@ -28,15 +28,15 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.transaction.TransactionSigner;
-import org.vexor.solana.vote.VoteReading;
+import org.vexor.solana.vote.VoteParseResult;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.VoteQuic;
 import org.vexor.tpu.vote.VoteDelivery;
 import org.vexor.tpu.vote.VoteGuard;
 import org.vexor.tpu.vote.VoteOutcome;
 import org.vexor.tpu.vote.VoteSender;
-import org.vexor.tpu.vote.VoteWays;
+import org.vexor.tpu.vote.VoteTransports;
 import org.vexor.votor.voter.VoteHistory;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -186,7 +186,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
               historyDirectory,
               Duration.ofSeconds(timeoutSeconds));
     }
-    VoteReading.Vote towerVote = voteOptions.readTowerVote();
+    VoteParseResult.Vote towerVote = voteOptions.readTowerVote();
     if ((quicEnabled || gossipEnabled) && !landingOptions.hasEntrypoints()) {
       throw new UserException(
           "--vote-quic and --vote-gossip need --entrypoint HOST:PORT or --cluster NAME");
@@ -201,7 +201,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
       AlpenglowVoteRunner.requireTowerCluster(client);
       ClusterRpc rpc = new ClusterRpc(client);
       Optional<ClusterLink> link = landingOptions.createGossipLink(messages);
-      try (Landing landing =
+      try (TransactionSubmitter submitter =
               landingOptions.startSender(
                   rpc,
                   link,
@@ -209,10 +209,10 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
                   identityKeypair,
                   HistoryListener.NONE,
                   messages::println);
-          @Nullable VoteQuic quicSender = quicEnabled ? landing.votes(messages::println) : null;
+          @Nullable VoteQuic quicSender = quicEnabled ? submitter.votes(messages::println) : null;
           VotePorts ports = new VotePorts(outbound.egress(), landingOptions.localAddress())) {
         if (quicEnabled) {
-          awaitQuicVotePort(landing);
+          awaitQuicVotePort(submitter);
         }
         VoteSender sender =
             new VoteSender(
@@ -221,8 +221,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
                     TransactionSigner.of(voter),
                     voteAccountKey),
                 voteHistory,
-                nowNs -> landing.plan(),
-                new VoteWays(
+                nowNs -> submitter.plan(),
+                new VoteTransports(
                     udpDisabled ? Optional.empty() : Optional.of(ports),
                     Optional.ofNullable(quicSender),
                     gossipEnabled ? link.map(ClusterLink::votes) : Optional.empty()));
@@ -254,11 +254,11 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
 
   /// Waits until the leader plan has a QUIC vote port. Only gossip lists those ports, and the plan
   /// is refreshed periodically, so it may still hold the addresses from the RPC node.
-  private static void awaitQuicVotePort(Landing landing) {
+  private static void awaitQuicVotePort(TransactionSubmitter submitter) {
     boolean _ =
         LandingOptions.await(
             () ->
-                landing.plan().targets().stream()
+                submitter.plan().targets().stream()
                     .anyMatch(leader -> leader.contact().voteQuic().isPresent()),
             VOTE_PORT_TIMEOUT_NS);
   }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.localnet.ClientAccount;
+import org.vexor.localnet.TransactionTotals;
 import org.vexor.localnet.LocalnetSummary;
-import org.vexor.localnet.ShredAccount;
+import org.vexor.localnet.ShredTotals;
 import org.vexor.localnet.SlotReport;
 
 final class LocalnetTextTest {
@@ -25,8 +25,8 @@ final class LocalnetTextTest {
 
   private static String lastSummaryLine(
       long blocks, long skipped, long sent, long landed, long inBlocks, double load) {
-    var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
-    var client = new ClientAccount(sent, landed, 0, 0, sent - landed, 0);
+    var shreds = new ShredTotals(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
+    var client = new TransactionTotals(sent, landed, 0, 0, sent - landed, 0);
     var summary =
         new LocalnetSummary(
             2,
@@ -65,7 +65,7 @@ final class LocalnetTextTest {
   void aFailedRunNamesEveryCause() {
     var incomplete =
         new SlotReport(7, 0, 64, 0, 0, 1, 2, 0, List.of(1), List.of(), Optional.empty());
-    var shreds = new ShredAccount(64, 0, Map.of(), 0, 0, 0, 0, Map.of());
+    var shreds = new ShredTotals(64, 0, Map.of(), 0, 0, 0, 0, Map.of());
     var summary =
         new LocalnetSummary(
             2,

@@ -38,7 +38,7 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.net.FreePorts;
 import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairClient;
-import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.repair.RepairQueues;
 import org.vexor.turbine.repair.RepairPeer;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.store.ShredStore;
@@ -91,7 +91,7 @@ final class RunPeerServicesTest {
       ContactInfo info = entrypoint.node().contacts().getFirst().info();
       Endpoint repairAddress = info.socket(SocketKey.SERVE_REPAIR).orElseThrow();
       assertEquals(repairAddress.toString(), logLine.strip().split(" +", -1)[1]);
-      RepairDesk repairQueue = new RepairDesk();
+      RepairQueues repairQueue = new RepairQueues();
       RepairClient client =
           newRepairClient(repairQueue, new RepairPeer(info.owner(), repairAddress, 0));
       // Request exactly the shred with index 31.
@@ -180,7 +180,7 @@ final class RunPeerServicesTest {
     assertTrue(run.err().contains("--retransmit: needs --entrypoint"), run.err());
   }
 
-  private static RepairClient newRepairClient(RepairDesk repairQueue, RepairPeer peer) {
+  private static RepairClient newRepairClient(RepairQueues repairQueue, RepairPeer peer) {
     return new RepairClient(
         new RepairClient.Wiring(
             new ChannelEngine(EngineOptions.DEFAULT),

@@ -32,12 +32,12 @@ import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests [Landing], the transaction sender, against an RPC node that repeatedly follows a dead
+/// Tests [TransactionSubmitter], the transaction sender, against an RPC node that repeatedly follows a dead
 /// fork, which is a chain of blocks that the cluster abandons.
 ///
 /// The first validator of the localnet serves RPC. Every two seconds during the first minute, a
@@ -76,24 +76,24 @@ final class DroppedForkTest {
       cluster.localnet().view().onBlock(block -> blocksBySlot.put(block.slot(), block));
       cluster.awaitBlock();
       ClusterRpc rpc = new ClusterRpc(client);
-      try (Landing landing =
-          new Landing(
+      try (TransactionSubmitter submitter =
+          new TransactionSubmitter(
               rpc,
               Optional.empty(),
               loops -> LeaderPaths.direct(loops, ANY_PORT, 1, Keypair.generate()),
               SendOptions.DEFAULT,
               HistoryListener.NONE,
               line -> {})) {
-        landing.start();
-        Await.until("a leader", () -> !landing.plan().targets().isEmpty());
-        List<Signature> signatures = sendTransfers(landing, rpc);
+        submitter.start();
+        Await.until("a leader", () -> !submitter.plan().targets().isEmpty());
+        List<Signature> signatures = sendTransfers(submitter, rpc);
         // A transaction with an unknown blockhash ends only after about 300 blocks.
         Await.until(
             Duration.ofNanos(TIMEOUT_NS),
             () -> "all transactions to end",
-            () -> landing.unconfirmedCount() == 0);
+            () -> submitter.unconfirmedCount() == 0);
         assertOutcomes(
-            signatures.stream().map(each -> landing.history().find(each).orElseThrow()).toList(),
+            signatures.stream().map(each -> submitter.history().find(each).orElseThrow()).toList(),
             chain(rpc.slot("finalized")));
       }
     }
@@ -113,12 +113,12 @@ final class DroppedForkTest {
   /// Sends transfers until at least [#MIN_TRANSFERS] have been sent, and then until one of them has
   /// been in a dead fork or the timeout has expired. Half of the transfers use the blockhash at the
   /// processed commitment level, which may belong to a dead fork.
-  private static List<Signature> sendTransfers(Landing landing, ClusterRpc rpc) throws Exception {
+  private static List<Signature> sendTransfers(TransactionSubmitter submitter, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();
     while (signatures.size() < MIN_TRANSFERS
-        || (landing.history().counts().of(HistoryListener.Step.DROPPED) == 0
+        || (submitter.history().counts().of(HistoryListener.Step.DROPPED) == 0
             && System.nanoTime() - startNs < TIMEOUT_NS)) {
       var confirmedBlockhash = rpc.latestBlockhash("confirmed");
       var processedBlockhash = rpc.latestBlockhash("processed");
@@ -134,7 +134,7 @@ final class DroppedForkTest {
         // The last valid slot passed to submit assumes a blockhash lifetime of 150 slots.
         assertEquals(
             Submission.ACCEPTED,
-            landing.submit(
+            submitter.submit(
                 signatures.getLast(), transfer.toByteArray(), confirmedBlockhash.slot() + 150));
       }
       LockSupport.parkNanos(BATCH_INTERVAL_NS);

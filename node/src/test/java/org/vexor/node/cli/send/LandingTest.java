@@ -38,12 +38,12 @@ import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests [Landing], the transaction sender, when it gets its cluster data only from RPC and sends
+/// Tests [TransactionSubmitter], the transaction sender, when it gets its cluster data only from RPC and sends
 /// to a localnet over QUIC. A transaction has "landed" when it is included in a block, which its
 /// history records as the stage `SEEN`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -62,43 +62,43 @@ final class LandingTest {
     cluster.close();
   }
 
-  private Landing startLanding() throws IOException {
+  private TransactionSubmitter startLanding() throws IOException {
     return startLanding(rpc, line -> {});
   }
 
-  private Landing startLanding(ClusterRpc senderRpc, Consumer<String> warnings) throws IOException {
+  private TransactionSubmitter startLanding(ClusterRpc senderRpc, Consumer<String> warnings) throws IOException {
     cluster.awaitBlock();
-    Landing landing =
-        new Landing(
+    TransactionSubmitter submitter =
+        new TransactionSubmitter(
             senderRpc,
             Optional.empty(),
             loops -> LeaderPaths.direct(loops, ANY_PORT, 1, Keypair.generate()),
             SendOptions.DEFAULT,
             HistoryListener.NONE,
             warnings);
-    landing.subscribeSlots(URI.create("ws:" + senderRpc.client().url().getSchemeSpecificPart()));
-    landing.start();
-    Await.until(landing::isConnected);
-    return landing;
+    submitter.subscribeSlots(URI.create("ws:" + senderRpc.client().url().getSchemeSpecificPart()));
+    submitter.start();
+    Await.until(submitter::isConnected);
+    return submitter;
   }
 
   @Test
   void reportsTheSlotOfEachLandedTransaction() throws Exception {
-    try (Landing landing = startLanding()) {
-      List<Signature> signatures = submitTransfers(landing, rpc);
-      Await.until(() -> landing.unconfirmedCount() == 0);
+    try (TransactionSubmitter submitter = startLanding()) {
+      List<Signature> signatures = submitTransfers(submitter, rpc);
+      Await.until(() -> submitter.unconfirmedCount() == 0);
       for (Signature signature : signatures) {
-        var story = landing.history().find(signature).orElseThrow();
+        var story = submitter.history().find(signature).orElseThrow();
         assertEquals(Stage.SEEN, story.stage(), story.toString());
         assertEquals(
             localnet.view().slotOf(signature).orElseThrow(),
             story.inclusion().orElseThrow().slot());
       }
-      LandingReport report = new LandingReport(landing, signatures, SendOptions.DEFAULT);
+      LandingReport report = new LandingReport(submitter, signatures, SendOptions.DEFAULT);
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).startsWith("20 transactions: 20 landed"), reportText(report));
       // Slot notifications must have arrived over the WebSocket.
-      Await.until("a slot notification", () -> landing.slotNotifications() > 0);
+      Await.until("a slot notification", () -> submitter.slotNotifications() > 0);
       assertDuplicatesAreReported(signatures.getFirst());
     }
   }
@@ -106,13 +106,13 @@ final class LandingTest {
   /// Creates a report with two entries for one landed transaction. Both entries must count as
   /// duplicates: the first because it has landed, the second because it is repeated.
   private void assertDuplicatesAreReported(Signature landedSignature) throws Exception {
-    try (Landing landing = startLanding()) {
-      landing.landedBefore(
+    try (TransactionSubmitter submitter = startLanding()) {
+      submitter.landedBefore(
           landedSignature,
           rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow());
       LandingReport report =
           new LandingReport(
-              landing, List.of(landedSignature, landedSignature), SendOptions.DEFAULT);
+              submitter, List.of(landedSignature, landedSignature), SendOptions.DEFAULT);
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).contains("2 duplicates not sent"), reportText(report));
     }
@@ -120,18 +120,18 @@ final class LandingTest {
 
   @Test
   void forgetsEarlierLandingsThatTheHistoryHasEvicted() throws Exception {
-    try (Landing landing = startLanding()) {
-      Signature landedSignature = submitTransfers(landing, rpc).getFirst();
-      Await.until(() -> landing.unconfirmedCount() == 0);
+    try (TransactionSubmitter submitter = startLanding()) {
+      Signature landedSignature = submitTransfers(submitter, rpc).getFirst();
+      Await.until(() -> submitter.unconfirmedCount() == 0);
       var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
       // The history keeps DEFAULT_CAPACITY transactions. Record more than twice as many as already
       // landed, so that number 0 is evicted.
       int lastNumber = 2 * TransactionHistory.DEFAULT_CAPACITY;
       for (int i = 0; i <= lastNumber; i++) {
-        landing.landedBefore(numberedSignature(i), status);
+        submitter.landedBefore(numberedSignature(i), status);
       }
-      assertFalse(landing.hadAlreadyLanded(numberedSignature(0)));
-      assertTrue(landing.hadAlreadyLanded(numberedSignature(lastNumber - 1)));
+      assertFalse(submitter.hadAlreadyLanded(numberedSignature(0)));
+      assertTrue(submitter.hadAlreadyLanded(numberedSignature(lastNumber - 1)));
     }
   }
 
@@ -151,17 +151,17 @@ final class LandingTest {
             new RpcClient(
                 URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
                 Duration.ofSeconds(10));
-        Landing landing = startLanding(new ClusterRpc(senderClient), warnings::add)) {
+        TransactionSubmitter submitter = startLanding(new ClusterRpc(senderClient), warnings::add)) {
       failingServer.close();
       Await.until(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
       Await.until(() -> warnings.stream().anyMatch(line -> line.contains("no new slot")));
-      List<Signature> signatures = submitTransfers(landing, rpc);
+      List<Signature> signatures = submitTransfers(submitter, rpc);
       Await.until(
           () ->
               signatures.stream()
                   .allMatch(signature -> localnet.view().slotOf(signature).isPresent()));
       assertEquals(
-          20, landing.unconfirmedCount(), "without RPC, all transactions must remain pending");
+          20, submitter.unconfirmedCount(), "without RPC, all transactions must remain pending");
     }
   }
 
@@ -172,7 +172,7 @@ final class LandingTest {
   }
 
   /// Submits 20 distinct transfers, each valid for the blockhash lifetime of 150 slots.
-  private static List<Signature> submitTransfers(Landing landing, ClusterRpc rpc) throws Exception {
+  private static List<Signature> submitTransfers(TransactionSubmitter submitter, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     var blockhash = rpc.latestBlockhash();
@@ -181,7 +181,7 @@ final class LandingTest {
       Signature signature = transfer.signatures().getFirst();
       assertEquals(
           Submission.ACCEPTED,
-          landing.submit(signature, transfer.toByteArray(), blockhash.slot() + 150));
+          submitter.submit(signature, transfer.toByteArray(), blockhash.slot() + 150));
       signatures.add(signature);
     }
     return signatures;

@@ -69,7 +69,7 @@ final class DeviceHealthCheck {
   }
 
   /// Returns the device's current problem, which has the kind `NONE` if the device is healthy. A
-  /// reported stall is returned only once. The caller must hold the lock of the [Supervisor].
+  /// reported stall is returned only once. The caller must hold the lock of the [DeviceSupervisor].
   ///
   /// @param activeQueueCount the number of active receive queues
   /// @param attachment the loaded XDP program, if any

@@ -6,7 +6,7 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
 /// The XDP modes to try on a device, in order of preference, and the current one. Not thread-safe:
-/// callers hold the lock of the device's [Supervisor].
+/// callers hold the lock of the device's [DeviceSupervisor].
 final class ModeFallback {
   private List<ModePlan> plans;
   private String downgradeReason = "";

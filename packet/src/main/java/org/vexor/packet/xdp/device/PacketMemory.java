@@ -2,13 +2,13 @@ package org.vexor.packet.xdp.device;
 
 import java.lang.foreign.MemorySegment;
 import org.vexor.linux.xdp.Umem;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 
 /// The UMEM of a queue (the packet memory that it shares with the kernel for AF_XDP), divided into
 /// receive and transmit frames.
 ///
 /// ```
-///   | 0 … receiveFrames-1: FrameLedger | receiveFrames …: transmit pool |
+///   | 0 … receiveFrames-1: ReceiveFramePool | receiveFrames …: transmit pool |
 /// ```
 ///
 /// The two pools never mix, so a retained frame is never used for transmission. Not thread-safe,
@@ -18,7 +18,7 @@ public final class PacketMemory {
   public static final int NONE = -1;
 
   private final Umem umem;
-  private final FrameLedger receivePool;
+  private final ReceiveFramePool receivePool;
   private final int receiveFrames;
 
   /// The base-2 logarithm of the frame size in bytes.
@@ -34,7 +34,7 @@ public final class PacketMemory {
   /// @param frameBytes the size of a frame, 2048 or 4096
   public PacketMemory(int receiveFrames, int transmitFrames, int reserve, int frameBytes) {
     this.receiveFrames = receiveFrames;
-    receivePool = new FrameLedger(receiveFrames, reserve);
+    receivePool = new ReceiveFramePool(receiveFrames, reserve);
     frameShift = Integer.numberOfTrailingZeros(frameBytes);
     // Round the frame count up to an even number, so that 2048-byte frames fill whole pages.
     umem = Umem.map((receiveFrames + transmitFrames + 1) & ~1, frameBytes);
@@ -54,7 +54,7 @@ public final class PacketMemory {
   }
 
   /// Returns the pool of receive frames.
-  public FrameLedger receive() {
+  public ReceiveFramePool receive() {
     return receivePool;
   }
 

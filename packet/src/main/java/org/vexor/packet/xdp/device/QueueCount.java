@@ -9,7 +9,7 @@ import org.vexor.linux.netlink.Link;
 /// only the maximum, for example 128 for the ena driver and one per CPU for veth.
 ///
 /// An instance uses the network namespace of the thread that created it. It is used only by the
-/// [Supervisor].
+/// [DeviceSupervisor].
 final class QueueCount implements AutoCloseable {
   private final Ethtool ethtool = Ethtool.open();
 

@@ -6,12 +6,12 @@ import org.vexor.linux.xdp.CompletionRing;
 import org.vexor.linux.xdp.FillRing;
 import org.vexor.linux.xdp.ReceiveRing;
 import org.vexor.linux.xdp.TransmitRing;
-import org.vexor.packet.frame.FrameLedger;
+import org.vexor.packet.frame.ReceiveFramePool;
 
 /// The four rings of an AF_XDP socket, and the frames that the kernel holds through them.
 ///
 /// ```
-///  FrameLedger ──refill──▶ fill ring ──▶ kernel ──▶ RX ring ──receive──▶ FrameLedger
+///  ReceiveFramePool ──refill──▶ fill ring ──▶ kernel ──▶ RX ring ──receive──▶ ReceiveFramePool
 ///  pool ──put, submit──▶ TX ring ──▶ kernel ──▶ completion ring ──complete──▶ pool
 /// ```
 ///
@@ -49,7 +49,7 @@ public final class QueueRings {
   private final long[] fillAddresses = new long[MAX_BATCH];
 
   private final PacketMemory memory;
-  private final FrameLedger ledger;
+  private final ReceiveFramePool framePool;
   private final FillRing fillRing;
   private final ReceiveRing receiveRing;
   private final TransmitRing transmitRing;
@@ -83,7 +83,7 @@ public final class QueueRings {
     this.transmitRing = transmitRing;
     this.completionRing = completionRing;
     this.targetFilledFrames = targetFilledFrames;
-    ledger = memory.receive();
+    framePool = memory.receive();
     heldByKernel = new boolean[memory.umem().frames()];
   }
 
@@ -145,7 +145,7 @@ public final class QueueRings {
         try {
           arrival.onPacket(frame, address, length);
         } finally {
-          ledger.give(frame);
+          framePool.give(frame);
         }
       }
     } finally {
@@ -189,8 +189,8 @@ public final class QueueRings {
   private boolean fill(int wanted) {
     int count = 0;
     while (count < wanted) {
-      int frame = ledger.take();
-      if (frame == FrameLedger.NONE) {
+      int frame = framePool.take();
+      if (frame == ReceiveFramePool.NONE) {
         break;
       }
       heldByKernel[frame] = true;
@@ -256,7 +256,7 @@ public final class QueueRings {
       if (heldByKernel[frame]) {
         heldByKernel[frame] = false;
         if (memory.isReceiveFrame(frame)) {
-          ledger.give(frame);
+          framePool.give(frame);
         } else {
           memory.giveTransmit(frame);
         }

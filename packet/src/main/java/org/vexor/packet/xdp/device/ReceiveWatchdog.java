@@ -6,7 +6,7 @@ import org.vexor.linux.xdp.program.FilterCounts;
 
 /// Detects that AF_XDP receives nothing. It compares the packets that the XDP program redirected,
 /// those that the AF_XDP sockets received, and those that the engines received through kernel
-/// sockets. Only the [Supervisor] may call it, except for [#reportNoXdpTraffic].
+/// sockets. Only the [DeviceSupervisor] may call it, except for [#reportNoXdpTraffic].
 final class ReceiveWatchdog {
   /// A detected receive failure.
   ///

@@ -107,7 +107,7 @@ final class RedirectRules {
 
   private boolean updateSpecificBindings() {
     Set<Endpoint> bindings =
-        sharedPorts.isEmpty() ? Set.of() : SharedNumber.specificBindings(sharedPorts);
+        sharedPorts.isEmpty() ? Set.of() : PortConflicts.specificBindings(sharedPorts);
     boolean changed = !bindings.equals(specificBindings);
     specificBindings = bindings;
     return changed;

@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The operations with which the [Supervisor] opens, binds and closes the AF_XDP sockets of a
+/// The operations with which the [DeviceSupervisor] opens, binds and closes the AF_XDP sockets of a
 /// device's queues.
 ///
 /// A *session* ([QueueSession]) is one such socket with its lifecycle state. A [Member] is an

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.base.BoundedMaps;
-import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -29,7 +29,7 @@ import org.vexor.turbine.store.FinalityLog;
 /// reads the ledger.
 final class BlockHeights {
   private static final System.Logger LOG = System.getLogger(BlockHeights.class.getName());
-  private static final int TICKS_PER_SECOND = 1_000 / Feed.TICK_MS;
+  private static final int TICKS_PER_SECOND = 1_000 / EventDispatcher.TICK_MS;
   private static final int MAX_QUERY_INTERVAL_SECONDS = 32;
 
   /// The maximum size of each of `links`, `finalizedIds` and `anchors`.
@@ -183,7 +183,7 @@ final class BlockHeights {
             .map(Link::block);
   }
 
-  /// Starts the background task once a second. Call it every [Feed#TICK_MS] milliseconds.
+  /// Starts the background task once a second. Call it every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     if (source.isEmpty() || ticks++ % TICKS_PER_SECOND != 0 || isTaskRunning.getAndSet(true)) {
       return;

@@ -12,13 +12,13 @@ import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StreamEvent;
 
 /// Serves Yellowstone's `SubscribeDeshred` call. The transactions of each entry are sent as soon as
 /// the entry can be read, even before those of an earlier batch.
 final class DeshredFeed extends SubscriberFeed {
-  DeshredFeed(History history) {
+  DeshredFeed(EventHistory history) {
     var writer = new TransactionWriter();
     super(
         history,

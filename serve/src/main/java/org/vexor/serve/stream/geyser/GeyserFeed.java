@@ -15,7 +15,7 @@ import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StreamEvent;
 
 /// Serves Yellowstone's `Subscribe` call, which sends the contents of each block in order. At
@@ -27,7 +27,7 @@ final class GeyserFeed extends SubscriberFeed {
   private final BlockUpdates updates;
   private final FinalitySource finality;
 
-  GeyserFeed(History history, FinalitySource finality, BlockHeights heights, GrpcConfig config) {
+  GeyserFeed(EventHistory history, FinalitySource finality, BlockHeights heights, GrpcConfig config) {
     boolean withMeta = config.meta();
     var writer = new TransactionWriter();
     super(

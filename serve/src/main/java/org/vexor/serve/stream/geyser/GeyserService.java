@@ -10,7 +10,7 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.StreamingCalls;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.store.FinalityLog;
 
@@ -29,7 +29,7 @@ public final class GeyserService {
   /// @param contacts supplies the gossip table; empty if the node does not join gossip
   /// @param background runs tasks that may block
   public GeyserService(
-      History history,
+      EventHistory history,
       FinalitySource finality,
       Optional<ClusterRpc> rpc,
       Optional<FinalityLog> chain,

@@ -23,7 +23,7 @@ import org.vexor.proto.SubscribeUpdatePing;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
-import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.solana.Pubkey;
 
 /// Serves Yellowstone's `SubscribeGossip` call: a snapshot of the contact infos in the gossip
@@ -31,7 +31,7 @@ import org.vexor.solana.Pubkey;
 /// Confined to the stream thread.
 final class GossipFeed {
   /// One second, the interval at which gossip publishes its contacts.
-  private static final int POLL_TICKS = 1_000 / Feed.TICK_MS;
+  private static final int POLL_TICKS = 1_000 / EventDispatcher.TICK_MS;
 
   /// The low bits of an advertised minor version; the others mark a pre-release.
   private static final int MINOR_MASK = 0x3fff;
@@ -99,7 +99,7 @@ final class GossipFeed {
     }
   }
 
-  /// Sends the changes of the table once a second. Call it every [Feed#TICK_MS] milliseconds.
+  /// Sends the changes of the table once a second. Call it every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     if (++ticks % POLL_TICKS == 0 && !subscribers.isEmpty()) {
       poll();

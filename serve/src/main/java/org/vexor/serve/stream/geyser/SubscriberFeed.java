@@ -10,8 +10,8 @@ import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventDispatcher;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
@@ -25,12 +25,12 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   final AtomicLong outOfRangeCount = new AtomicLong();
 
   final FilterIndex<Subscriber.Route> index = new FilterIndex<>();
-  final History history;
+  final EventHistory history;
   final TransactionRouter router;
-  final Feed<Subscriber> feed;
+  final EventDispatcher<Subscriber> feed;
 
   SubscriberFeed(
-      History history,
+      EventHistory history,
       TransactionRouter.Format format,
       TransactionRouter.LoadedAddresses loadedAddresses) {
     this.history = history;
@@ -164,7 +164,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     };
   }
 
-  /// Retries the transactions that are waiting for lookup tables. Call it every [Feed#TICK_MS]
+  /// Retries the transactions that are waiting for lookup tables. Call it every [EventDispatcher#TICK_MS]
   /// milliseconds.
   void tick() {
     router.tick();

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventDispatcher;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.Resolution;
@@ -56,7 +56,7 @@ final class TransactionRouter {
       long deadlineTick) {}
 
   /// How often deferred transactions are retried even if no lookup table has changed: every 500 ms.
-  static final int RETRY_TICKS = 500 / Feed.TICK_MS;
+  static final int RETRY_TICKS = 500 / EventDispatcher.TICK_MS;
 
   /// The number of deferred transactions (about 20 MB) at which delivery pauses for the subscribers
   /// that have any.
@@ -265,7 +265,7 @@ final class TransactionRouter {
               transactionIndex,
               bytes,
               waitingSubscribers,
-              ticks + History.TABLE_TIMEOUT_TICKS));
+              ticks + EventHistory.TABLE_TIMEOUT_TICKS));
       deferredCount.incrementAndGet();
     }
   }
@@ -283,7 +283,7 @@ final class TransactionRouter {
   }
 
   /// Sends the deferred transactions whose lookup tables have arrived, and ends the calls that have
-  /// waited too long for a table. Call it every [Feed#TICK_MS] milliseconds.
+  /// waited too long for a table. Call it every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     long tablesRevision = tables.revision();
     if (++ticks % RETRY_TICKS == 0 || tablesRevision != lastTablesRevision) {

@@ -37,7 +37,7 @@ import org.vexor.proto.PingRequest;
 import org.vexor.proto.PongResponse;
 import org.vexor.proto.SubscribeReplayInfoRequest;
 import org.vexor.proto.SubscribeReplayInfoResponse;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.version.BuildInfo;
 import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -70,7 +70,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
     T run(ClusterRpc rpc, String commitment) throws RpcException;
   }
 
-  private final History history;
+  private final EventHistory history;
   private final boolean verifiesFinality;
   private final Optional<ClusterRpc> rpc;
   private final Semaphore rpcPermits = new Semaphore(MAX_CONCURRENT_RPC_CALLS, true);
@@ -84,7 +84,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
 
   private @Nullable FutureTask<OptionalLong> firstSlotRead;
 
-  UnaryCalls(History history, boolean verifiesFinality, Optional<ClusterRpc> rpc) {
+  UnaryCalls(EventHistory history, boolean verifiesFinality, Optional<ClusterRpc> rpc) {
     this.verifiesFinality = verifiesFinality;
     this.history = history;
     this.rpc = rpc;

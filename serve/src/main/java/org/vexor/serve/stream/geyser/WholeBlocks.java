@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventDispatcher;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
 
@@ -42,8 +42,8 @@ final class WholeBlocks {
     }
   }
 
-  private final History history;
-  private final Feed<Subscriber> feed;
+  private final EventHistory history;
+  private final EventDispatcher<Subscriber> feed;
   private final TransactionRouter router;
   private final BlockWriter writer;
   private final List<Job> waitingJobs = new ArrayList<>();
@@ -54,8 +54,8 @@ final class WholeBlocks {
       new MapMaker().weakKeys().weakValues().makeMap();
 
   WholeBlocks(
-      History history,
-      Feed<Subscriber> feed,
+      EventHistory history,
+      EventDispatcher<Subscriber> feed,
       TransactionRouter router,
       FilterIndex<Subscriber.Route> index,
       boolean withMeta) {
@@ -150,7 +150,7 @@ final class WholeBlocks {
   }
 
   /// Retries the deferred blocks, and ends the calls that have waited too long. Call it every
-  /// `Feed.TICK_MS` milliseconds.
+  /// `EventDispatcher.TICK_MS` milliseconds.
   void tick() {
     long tablesRevision = history.tables().revision();
     boolean haveTablesChanged = tablesRevision != lastTablesRevision;
@@ -177,7 +177,7 @@ final class WholeBlocks {
       }
       return true;
     }
-    boolean isExpired = job.waitedTicks >= History.TABLE_TIMEOUT_TICKS;
+    boolean isExpired = job.waitedTicks >= EventHistory.TABLE_TIMEOUT_TICKS;
     if (isExpired) {
       job.recipients.forEach(each -> each.fail(LookupTableResolver.timeoutMessage(slot)));
     }

@@ -73,7 +73,7 @@ final class Coverage {
     return slot < chainStartSlot;
   }
 
-  /// See [Feed#resumeSlot].
+  /// See [EventDispatcher#resumeSlot].
   long resumeSlot(StreamEvent.Completed block) {
     return nextSlot < 0 ? block.resumeSlot() : Math.min(nextSlot, block.resumeSlot());
   }

@@ -43,7 +43,7 @@ final class Cursor<S> {
   private static final int MAX_UNFINALIZED = 16_384;
 
   final Position<S> position;
-  private final History history;
+  private final EventHistory history;
   private final LiveBlocks live;
   private final StoredBlocks stored;
   private final LedgerReads.Holder reads;
@@ -57,7 +57,7 @@ final class Cursor<S> {
   /// The lowest slot that is not settled. Negative to start at the beginning of the chain.
   long nextSlot;
 
-  /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) for which the cursor has been
+  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) for which the cursor has been
   /// waiting for a missing block or for address lookup tables.
   int waitedTicks;
 
@@ -84,7 +84,7 @@ final class Cursor<S> {
       Position<S> position,
       long firstSlot,
       boolean isFinalizedOnly,
-      History history,
+      EventHistory history,
       StoredBlocks stored) {
     this.position = position;
     this.isFinalizedOnly = isFinalizedOnly;

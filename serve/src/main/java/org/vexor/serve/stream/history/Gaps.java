@@ -11,7 +11,7 @@ public final class Gaps {
 
   /// One minute in timer ticks: how long a gap counts as recent, and how long similar gaps are not
   /// logged.
-  private static final int RECENT_TICKS = 60_000 / Feed.TICK_MS;
+  private static final int RECENT_TICKS = 60_000 / EventDispatcher.TICK_MS;
 
   private final GapLog log = new GapLog();
   private volatile Optional<ChainEntry.Gap> recent = Optional.empty();
@@ -32,7 +32,7 @@ public final class Gaps {
     ticksSinceGap = 0;
   }
 
-  /// Advances the timers. Call it every [Feed#TICK_MS] milliseconds.
+  /// Advances the timers. Call it every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     logSuppressionTicks = Math.max(0, logSuppressionTicks - 1);
     if (recent.isPresent() && ++ticksSinceGap > RECENT_TICKS) {

@@ -2,7 +2,7 @@ package org.vexor.serve.stream.history;
 
 import java.util.List;
 
-/// A stream protocol, such as gRPC or NATS, that sends events to consumers of type `S`. A [Feed]
+/// A stream protocol, such as gRPC or NATS, that sends events to consumers of type `S`. A [EventDispatcher]
 /// calls its methods on the stream thread.
 public interface Output<S> {
   /// True if the entry batches of a block must be delivered in order; false if each is delivered as
@@ -17,7 +17,7 @@ public interface Output<S> {
   }
 
   /// Whether the consumer can take another event. After returning false, the output must call
-  /// [Feed#wake] when the consumer has room again.
+  /// [EventDispatcher#wake] when the consumer has room again.
   boolean hasRoom(S consumer);
 
   /// Whether the consumer is served after the others, because its client costs much more.

@@ -58,7 +58,7 @@ final class Position<S> {
   /// The consumer's reads of the ledger, and the block that it holds. Null without a ledger.
   final LedgerReads.@Nullable Holder reads;
 
-  /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) for which the consumer has had no
+  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) for which the consumer has had no
   /// room for events.
   int stalledTicks;
 
@@ -84,7 +84,7 @@ final class Position<S> {
   private final NavigableSet<Long> incompleteBankIds = new TreeSet<>();
 
   /// Creates a position; see [Coverage] for `firstSlot` and `isNamed`.
-  Position(S consumer, History history, long firstSlot, boolean isNamed) {
+  Position(S consumer, EventHistory history, long firstSlot, boolean isNamed) {
     reads =
         history
             .stored()

@@ -12,30 +12,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Replays stored blocks to the consumers of one [Feed]. Each replaying consumer has a [Cursor],
+/// Replays stored blocks to the consumers of one [EventDispatcher]. Each replaying consumer has a [Cursor],
 /// which selects one block at a time for the consumer's backlog. Consumers at the same block share
 /// its events, so that each event is serialized only once.
 final class Replays<S> {
   /// How long to wait for a missing parent while the node verifies finality: five minutes. Normally
   /// the block or a gap is added to the chain sooner.
-  private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
+  private static final int REPAIR_TIMEOUT_TICKS = 300_000 / EventDispatcher.TICK_MS;
 
   /// How long to wait for a missing block, which may just be arriving out of order, when there is
   /// no finalized chain: five seconds.
-  private static final int REORDER_TIMEOUT_TICKS = 5_000 / Feed.TICK_MS;
+  private static final int REORDER_TIMEOUT_TICKS = 5_000 / EventDispatcher.TICK_MS;
 
   /// How many slots ahead address lookup tables are prefetched.
   private static final int PREFETCH_SLOTS = 64;
 
-  private final History history;
+  private final EventHistory history;
   private final LiveBlocks live;
   private final StoredBlocks stored;
   private final Output<S> output;
-  private final Feed<S> feed;
+  private final EventDispatcher<S> feed;
   private final Map<S, Cursor<S>> cursors = new LinkedHashMap<>();
   private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-  Replays(History history, StoredBlocks stored, Output<S> output, Feed<S> feed) {
+  Replays(EventHistory history, StoredBlocks stored, Output<S> output, EventDispatcher<S> feed) {
     this.history = history;
     this.live = history.live();
     this.stored = stored;
@@ -44,14 +44,14 @@ final class Replays<S> {
     stored.addListener(this::wake);
   }
 
-  /// Starts a replay; see [Feed#start(Object, OptionalLong, boolean)] for the parameters.
+  /// Starts a replay; see [EventDispatcher#start(Object, OptionalLong, boolean)] for the parameters.
   void start(Position<S> position, long firstSlot, boolean isFinalizedOnly) {
     cursors.put(
         position.consumer, new Cursor<>(position, firstSlot, isFinalizedOnly, history, stored));
     wake();
   }
 
-  /// See [Feed#includeUnfinalized].
+  /// See [EventDispatcher#includeUnfinalized].
   void includeUnfinalized(S consumer) {
     Cursor<S> cursor = cursors.get(consumer);
     if (cursor != null) {
@@ -87,7 +87,7 @@ final class Replays<S> {
     }
   }
 
-  /// Advances the cursors' timeouts and retries them. Call it every [Feed#TICK_MS] milliseconds.
+  /// Advances the cursors' timeouts and retries them. Call it every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     for (Cursor<S> cursor : cursors.values()) {
       cursor.waitedTicks += cursor.isWaiting ? 1 : 0;
@@ -146,7 +146,7 @@ final class Replays<S> {
   /// after a timeout. Does not block.
   private void awaitTables(Cursor<S> cursor, long slot) {
     cursor.isWaiting = true;
-    if (cursor.waitedTicks > History.TABLE_TIMEOUT_TICKS) {
+    if (cursor.waitedTicks > EventHistory.TABLE_TIMEOUT_TICKS) {
       feed.fail(cursor.position, LookupTableResolver.timeoutMessage(slot));
     } else if (cursor.prefetch.isDone()
         && cursor.prefetchedSlot < slot + PREFETCH_SLOTS / 2

@@ -31,9 +31,9 @@ public final class StoredBlocks implements EntryStream.Store {
   private record Refill(
       long slot, Optional<BlockRef> block, CompletableFuture<List<byte[]>> shreds) {}
 
-  /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) that the ledger may take to store
+  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) that the ledger may take to store
   /// a block that has arrived.
-  static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
+  static final int LAG_TICKS = 2_000 / EventDispatcher.TICK_MS;
 
   private static final int MAX_REFILL_FAILURES = 8_192;
   private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
@@ -166,7 +166,7 @@ public final class StoredBlocks implements EntryStream.Store {
   /// Advances the timeouts, and retries the refill that is waiting for the ledger, if any. Call it
   /// once per timer tick.
   void tick() {
-    clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS));
+    clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(EventDispatcher.TICK_MS));
     consumerReads.tick();
     Refill refill = pendingRetry;
     if (refill != null) {

@@ -18,8 +18,8 @@ import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventDispatcher;
+import org.vexor.serve.stream.history.EventHistory;
 
 /// Publishes the node's entry batches and slot statuses to NATS. The stream thread produces the
 /// events and queues them. A separate thread publishes them, so that the stream thread never waits
@@ -32,16 +32,16 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
 
   /// The number of calls of [#tick] for which the status stays degraded after a slot could not be
   /// published: one minute.
-  private static final int DEGRADED_TICKS = 60_000 / Feed.TICK_MS;
+  private static final int DEGRADED_TICKS = 60_000 / EventDispatcher.TICK_MS;
 
   /// How often the feed reconnects while it may not read the stream, to notice new permissions.
-  private static final int READ_RETRY_TICKS = 60_000 / Feed.TICK_MS;
+  private static final int READ_RETRY_TICKS = 60_000 / EventDispatcher.TICK_MS;
 
   private static final String SLOW_PATH_ADVICE =
       "check the bandwidth and the round-trip time to the NATS server";
 
   private final NatsConfig config;
-  private final History history;
+  private final EventHistory history;
   private final Broker broker;
   private final NatsQueue queue;
   private final NatsPublisher publisher;
@@ -55,7 +55,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private final JobHealth health =
       new JobHealth(
           "no block published to NATS",
-          () -> TimeUnit.MILLISECONDS.toNanos(ticks.get() * Feed.TICK_MS));
+          () -> TimeUnit.MILLISECONDS.toNanos(ticks.get() * EventDispatcher.TICK_MS));
   private final AtomicInteger readDeniedTicks = new AtomicInteger();
   private final AtomicInteger degradedTicksLeft = new AtomicInteger();
 
@@ -70,7 +70,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private @Nullable NatsEvent currentEvent;
 
   /// Creates the feed. It must be created before `history` receives its first live event.
-  public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
+  public NatsFeed(NatsConfig config, Broker broker, EventHistory history, Executor streamThread) {
     this.config = config;
     this.broker = broker;
     this.history = history;
@@ -173,7 +173,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   }
 
   /// Advances the queue's retry timers, and updates the lag and the degraded state that [#status]
-  /// reports. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
+  /// reports. Call it every [EventDispatcher#TICK_MS] milliseconds on the stream thread.
   public void tick() {
     queue.tick();
     long checkpoint = publisher.checkpoint();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -33,7 +33,7 @@ final class NatsPublisher {
   final BlockPublisher blocks;
 
   private final StreamContents stream;
-  private final History history;
+  private final EventHistory history;
   private final NatsQueue queue;
   private final boolean hasLedger;
 
@@ -74,7 +74,7 @@ final class NatsPublisher {
   NatsPublisher(
       Broker broker,
       String subjectPrefix,
-      History history,
+      EventHistory history,
       NatsQueue queue,
       OptionalLong savedSlot) {
     this.history = history;

@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventDispatcher;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
 /// A bounded queue that passes events from the stream thread, which produces them, to the thread
-/// that publishes to NATS. The queue subscribes to the [Feed] twice, once for each [Lane], and the
+/// that publishes to NATS. The queue subscribes to the [EventDispatcher] twice, once for each [Lane], and the
 /// feed pauses both lanes while the queue is full. Confined to the stream thread, except where
 /// noted.
 final class NatsQueue implements Output<NatsQueue.Lane> {
@@ -36,11 +36,11 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private static final System.Logger LOG = System.getLogger(NatsQueue.class.getName());
   private static final long MAX_BYTES = 4 << 20;
   private static final int MAX_EVENTS = 4_096;
-  private static final int RETRY_DELAY_TICKS = 5_000 / Feed.TICK_MS;
+  private static final int RETRY_DELAY_TICKS = 5_000 / EventDispatcher.TICK_MS;
 
-  private final History history;
+  private final EventHistory history;
   private final Executor streamThread;
-  private final Feed<Lane> feed;
+  private final EventDispatcher<Lane> feed;
   private final LinkedBlockingQueue<Queued> events = new LinkedBlockingQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean isFeedPaused = new AtomicBoolean();
@@ -59,7 +59,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private volatile Optional<String> failure = Optional.empty();
 
   /// Creates the queue. It must be created before `history` receives its first live event.
-  NatsQueue(History history, Executor streamThread) {
+  NatsQueue(EventHistory history, Executor streamThread) {
     this.history = history;
     this.streamThread = streamThread;
     feed = history.feed(this);
@@ -96,7 +96,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
   }
 
-  /// Counts down to the restart of a failed lane. Call every [Feed#TICK_MS] milliseconds.
+  /// Counts down to the restart of a failed lane. Call every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     if (ticksUntilChainRetry > 0 && --ticksUntilChainRetry == 0) {
       startChain(nextChainSlot);

@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
-import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.EventDispatcher;
+import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
@@ -20,11 +20,11 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// the Netty event loop of the connections.
 public final class SseFeed implements Output<SseConnection> {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
-  private final History history;
+  private final EventHistory history;
   private final AccessControl accessControl;
   private final Executor streamThread;
   private final Executor eventLoop;
-  private final Feed<SseConnection> feed;
+  private final EventDispatcher<SseConnection> feed;
   private final SseEvents formatter;
 
   /// Creates the feed.
@@ -32,7 +32,7 @@ public final class SseFeed implements Output<SseConnection> {
   /// @param streamThread runs tasks on the stream thread
   /// @param eventLoop the single event loop that handles all connections
   public SseFeed(
-      History history, AccessControl accessControl, Executor streamThread, Executor eventLoop) {
+      EventHistory history, AccessControl accessControl, Executor streamThread, Executor eventLoop) {
     this.history = history;
     this.accessControl = accessControl;
     this.streamThread = streamThread;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.serve.stream.TestBlock;
-import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.store.ChainEntry;
@@ -87,7 +87,7 @@ final class BlockHeightsTest {
   }
 
   private void advanceSeconds(int seconds) {
-    for (int i = 0; i < seconds * 1_000 / Feed.TICK_MS; i++) {
+    for (int i = 0; i < seconds * 1_000 / EventDispatcher.TICK_MS; i++) {
       heights.tick();
     }
   }

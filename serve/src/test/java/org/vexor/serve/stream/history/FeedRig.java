@@ -19,7 +19,7 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
 
-/// A [Feed] and a ledger on one thread. It fails the test if the stream thread's work reads from
+/// A [EventDispatcher] and a ledger on one thread. It fails the test if the stream thread's work reads from
 /// the disk.
 public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   /// Records its events: `C` and the slot for a complete block, `F` for a finalized one, `D` for a
@@ -38,8 +38,8 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   final ShredStore store;
-  public final History history;
-  final Feed<Consumer> feed;
+  public final EventHistory history;
+  final EventDispatcher<Consumer> feed;
   final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
 
   /// The consumer of each delivered `Completed` event, in order.
@@ -84,7 +84,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
             diskTasks::add,
             diskTasks::add);
     history =
-        new History(
+        new EventHistory(
             Optional.of(stored).filter(_ -> usesLedger),
             new LookupTableResolver(),
             () -> clusterSlot,

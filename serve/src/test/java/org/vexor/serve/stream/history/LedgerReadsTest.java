@@ -102,7 +102,7 @@ final class LedgerReadsTest {
     try (var rig = open()) {
       storeDamagedChain(rig);
       var consumer = rig.start(11, true);
-      rig.tick(300_000 / Feed.TICK_MS);
+      rig.tick(300_000 / EventDispatcher.TICK_MS);
       assertEquals("G11-11 C12 F12", consumer.trace());
     }
   }

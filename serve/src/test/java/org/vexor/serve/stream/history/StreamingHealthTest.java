@@ -9,8 +9,8 @@ import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.store.ChainEntry;
 
 final class StreamingHealthTest {
-  private final History history =
-      new History(
+  private final EventHistory history =
+      new EventHistory(
           Optional.empty(),
           new LookupTableResolver(),
           () -> Long.MAX_VALUE,

@@ -1,0 +1,298 @@
+package org.vexor.runtime.tvu;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.foreign.MemorySegment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.packet.Backend;
+import org.vexor.packet.BackendReport;
+import org.vexor.packet.BackendReport.Attempt;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.health.Problem;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.ReceiveHealth;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.turbine.block.AssemblerOptions;
+import org.vexor.turbine.block.BlockChecks;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.shredder.Shredder;
+import org.vexor.turbine.tvu.TvuReceiver;
+import org.vexor.turbine.verify.SlotLeaders;
+
+final class TvuMonitorTest {
+  private static final long SECOND_NS = 1_000_000_000L;
+
+  private final long[] nowNs = {0};
+  private final MemoryNetwork network = new MemoryNetwork(1, () -> nowNs[0]);
+  private final PacketEngine senders = network.engine(EngineOptions.DEFAULT);
+  private final PacketPort sender =
+      senders.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
+
+  private final TvuReceiver receiver =
+      new TvuReceiver(
+          new TvuReceiver.Wiring(
+              network.engine(EngineOptions.DEFAULT),
+              PortOptions.bind(Endpoint.parse("10.0.0.2:9004")),
+              1,
+              SlotLeaders.always(Pubkey.of(new byte[Pubkey.LENGTH])),
+              (_, _, _, _, _, _, _) -> true,
+              AssemblerOptions.live(BlockChecks.NONE),
+              () -> nowNs[0],
+              new NodeListener() {},
+              ShredSink.NONE));
+  private final StringWriter log = new StringWriter();
+  private final List<BackendReport> changes = new ArrayList<>();
+  private final TvuMonitor monitor =
+      new TvuMonitor(receiver, () -> nowNs[0], NodeLog.to(new PrintWriter(log)), changes::add);
+
+  @AfterEach
+  void close() {
+    receiver.onClose();
+    senders.close();
+  }
+
+  private void runOneSecond(int datagrams) {
+    for (int i = 0; i < datagrams; i++) {
+      MemorySegment bytes = MemorySegment.ofArray(new byte[125]);
+      assertTrue(sender.send(bytes, 0, 125, receiver.port().localEndpoint()));
+    }
+    senders.doWork();
+    receiver.doWork();
+    nowNs[0] += SECOND_NS;
+    monitor.tick();
+  }
+
+  @Test
+  void logsTheMeasuredRateEveryTenSeconds() {
+    for (int i = 0; i < 25; i++) {
+      runOneSecond(i < 10 ? 100 : 40);
+    }
+    assertEquals(
+        List.of(
+            "TVU 100 packets/s, 0.1 Mbit/s, dropped 1000 (unknown_variant 1000) in 10 s, blocks complete 0",
+            "TVU 40 packets/s, 0.0 Mbit/s, dropped 400 (unknown_variant 400) in 10 s, blocks complete 0"),
+        log.toString().lines().filter(line -> line.contains("packets/s")).toList());
+    assertEquals(40, monitor.status().lastSecond().orElseThrow().receivedPackets());
+    assertEquals((10 * 100 + 15 * 40) / 25.0, lastMinuteRate(), 1e-9);
+  }
+
+  @Test
+  void reportsWhyAllPacketsAreInvalid() {
+    for (int i = 0; i < 12; i++) {
+      runOneSecond(2);
+    }
+    List<String> lines =
+        log.toString().lines().filter(line -> line.startsWith("warning: TVU:")).toList();
+    assertEquals(1, lines.size(), log::toString);
+    assertTrue(
+        lines.getFirst().contains("(unknown_variant): their shred variant is unknown"),
+        lines::toString);
+    assertTrue(monitor.receiveHealth().diagnosis().isPresent());
+  }
+
+  @Test
+  void theClustersSlotIsTheHighestOfTheVerifiedTheQueuedAndTheRpcNodes() {
+    var shredder = new Shredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 1);
+    shredder.startSlot(100, 99, new byte[32]);
+    shredder.shred(
+        new byte[100],
+        0,
+        100,
+        1,
+        true,
+        (bytes, offset, length) ->
+            assertTrue(
+                sender.send(
+                    MemorySegment.ofArray(bytes),
+                    offset,
+                    length,
+                    receiver.port().localEndpoint())));
+    runOneSecond(0);
+    ReceiveHealth health = monitor.receiveHealth();
+    health.compareWith(() -> 10, Optional::empty);
+    assertEquals(100, health.clusterSlot(), "a lagging RPC node has no effect");
+    health.includeQueues(() -> 115, Optional::empty);
+    assertEquals(115, health.clusterSlot());
+    health.compareWith(() -> 120, Optional::empty);
+    assertEquals(120, health.clusterSlot());
+  }
+
+  @Test
+  void reportsWhyNoPacketsArrive() {
+    for (int i = 0; i < 29; i++) {
+      runOneSecond(0);
+    }
+    assertTrue(monitor.receiveHealth().diagnosis().isEmpty(), "too early to tell");
+    runOneSecond(0);
+    assertTrue(monitor.receiveHealth().diagnosis().orElseThrow().action().contains("--entrypoint"));
+    monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty()));
+    runOneSecond(0);
+    Problem unreached = monitor.receiveHealth().diagnosis().orElseThrow();
+    assertTrue(
+        unreached.reason().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
+    assertTrue(unreached.action().contains("firewalls"), unreached::action);
+    monitor.receiveHealth().joined(new FakeGossip(3, Optional.of("Twin")));
+    runOneSecond(0);
+    assertTrue(
+        monitor
+            .receiveHealth()
+            .diagnosis()
+            .orElseThrow()
+            .reason()
+            .contains("node Twin advertises the same"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "9, true"})
+  void mostBlocksMustBeComplete(int completeOfTen, boolean isWorking) {
+    for (long slot = 1; slot <= 100; slot++) {
+      List<byte[]> shreds = new ArrayList<>();
+      ShredSink sink =
+          (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+      var shredder = new BlockShredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 1);
+      shredder.begin(
+          slot, new BlockComponent.Header(slot - 1, Hash.ZERO), new byte[32], sink::accept);
+      var footer =
+          new BlockComponent.Footer(
+              Hash.ZERO, 0, "", Optional.empty(), Optional.empty(), Optional.empty());
+      var _ = shredder.end(footer, new EntryChain(Hash.ZERO).tick(1), sink::accept);
+      for (byte[] shred : slot % 10 < completeOfTen ? shreds : shreds.subList(0, 1)) {
+        assertTrue(
+            sender.send(
+                MemorySegment.ofArray(shred), 0, shred.length, receiver.port().localEndpoint()));
+        senders.doWork();
+        receiver.doWork();
+      }
+      runOneSecond(0);
+    }
+    assertEquals(10L * completeOfTen, receiver.finishedBlocks());
+    assertEquals(isWorking, monitor.receiveHealth().problem().isEmpty());
+  }
+
+  private Problem diagnose(Optional<Boolean> portCheck, Duration standstill) {
+    monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty(), portCheck));
+    monitor.receiveHealth().compareWith(() -> 0, () -> Optional.of(standstill));
+    for (int i = 0; i < 30; i++) {
+      runOneSecond(0);
+    }
+    return monitor.receiveHealth().diagnosis().orElseThrow();
+  }
+
+  @Test
+  void blamesTheFirewallOnlyIfThePortCheckDidNotPass() {
+    Problem closed = diagnose(Optional.of(false), Duration.ZERO);
+    assertTrue(closed.reason().endsWith("could not reach UDP port 9004 at start"), closed::reason);
+    assertTrue(closed.action().contains("firewall"), closed::action);
+
+    Problem open = diagnose(Optional.of(true), Duration.ZERO);
+    assertEquals(
+        "no current block completed yet: no shreds received: the cause is unknown (3 gossip peers, advertised TVU address 192.0.2.1:9004, the RPC node's slot advances, the entrypoint reached UDP port 9004 at start)",
+        open.reason());
+    assertFalse(open.action().contains("firewall"), open::action);
+
+    Problem halted = diagnose(Optional.of(true), Duration.ofSeconds(25));
+    assertTrue(halted.reason().contains("the cluster has stalled"), halted::reason);
+    assertFalse(halted.action().contains("firewall"), halted::action);
+
+    runOneSecond(20);
+    assertEquals(
+        halted.action(),
+        monitor.receiveHealth().diagnosis().orElseThrow().action(),
+        "stray packets explain nothing");
+  }
+
+  @Test
+  void aHiddenAddressExplainsWhyNoPacketsArrive() {
+    monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty(), Optional.empty(), true));
+    for (int i = 0; i < 30; i++) {
+      runOneSecond(0);
+    }
+    assertEquals("add --masque-bind", monitor.receiveHealth().diagnosis().orElseThrow().action());
+  }
+
+  private record FakeGossip(
+      int peers, Optional<String> addressConflict, Optional<Boolean> portCheck, boolean isHidden)
+      implements ReceiveHealth.GossipState {
+    FakeGossip(int peers, Optional<String> addressConflict) {
+      this(peers, addressConflict, Optional.empty());
+    }
+
+    FakeGossip(int peers, Optional<String> addressConflict, Optional<Boolean> portCheck) {
+      this(peers, addressConflict, portCheck, false);
+    }
+
+    @Override
+    public Optional<Boolean> wasReachable(Endpoint local) {
+      return portCheck;
+    }
+
+    @Override
+    public String address() {
+      return "192.0.2.1:9004";
+    }
+  }
+
+  private double lastMinuteRate() {
+    return monitor.status().lastMinute().orElseThrow().receivedPackets();
+  }
+
+  @Test
+  void theFirstLineNamesTheBackend() {
+    monitor.logStartup();
+    assertEquals("TVU started with memory", log.toString().lines().findFirst().orElse(""));
+    assertTrue(log.toString().contains("  port          10.0.0.2:9004"), log::toString);
+    assertEquals(1, changes.size());
+  }
+
+  @Test
+  void aBackendChangeIsReportedOnceWithItsReason() {
+    var attempts = List.of(Attempt.inUse(Backend.AF_XDP));
+    var first = new BackendReport(Backend.AF_XDP, "native, copy", Instant.EPOCH, attempts);
+    var lost =
+        new BackendReport(
+            Backend.UDP,
+            "recvmmsg/sendmmsg",
+            Instant.EPOCH,
+            List.of(
+                new Attempt(Backend.AF_XDP, "interface v0 is down", "ip link set dev v0 up"),
+                Attempt.inUse(Backend.UDP)));
+    var now = new BackendReport[] {first};
+    var backend = new BackendMonitor(() -> now[0]);
+    assertEquals(Optional.empty(), backend.change());
+    now[0] = lost;
+    assertEquals(Optional.of(lost), backend.change());
+    assertEquals(Optional.empty(), backend.change());
+    assertEquals(
+        "TVU now on UDP (recvmmsg/sendmmsg): not AF_XDP, interface v0 is down; fix: ip link set"
+            + " dev v0 up",
+        TvuText.change(lost));
+    now[0] = first;
+    assertEquals(
+        "TVU now on AF_XDP (native, copy)", TvuText.change(backend.change().orElseThrow()));
+  }
+}
