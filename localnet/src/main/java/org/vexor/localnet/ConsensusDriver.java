@@ -48,8 +48,8 @@ interface ConsensusDriver {
   /// A finality stall.
   ///
   /// @param forNs the time since the last finalized block
-  /// @param why the likely cause, for display
-  record Standstill(long forNs, String why) {}
+  /// @param reason the likely cause, for display
+  record Standstill(long forNs, String reason) {}
 
   /// Creates the driver for the configured protocol.
   static ConsensusDriver of(LocalnetContext context) {

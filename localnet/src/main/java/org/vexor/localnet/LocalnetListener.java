@@ -19,12 +19,12 @@ public interface LocalnetListener {
   /// Called when the cluster has voted to skip a slot. May follow a [#slot] report in which the
   /// block was not finalized.
   ///
-  /// @param why the likely cause, for display
-  default void passedOver(long slot, int leader, String why) {}
+  /// @param reason the likely cause, for display
+  default void passedOver(long slot, int leader, String reason) {}
 
   /// Called when finality stalls, and again when it resumes.
   ///
   /// @param forNs the time since the last finalized block, or 0 on resuming
-  /// @param why the likely cause, for display
-  default void standstill(long forNs, String why) {}
+  /// @param reason the likely cause, for display
+  default void standstill(long forNs, String reason) {}
 }

@@ -108,7 +108,7 @@ final class AlpenglowTest {
     assertTrue(outcome.summary().isGood(), outcome.toString());
     assertFalse(outcome.skipped().isEmpty());
     assertTrue(
-        outcome.reasons().stream().allMatch(why -> why.isEmpty() || why.endsWith("leader is down")),
+        outcome.reasons().stream().allMatch(reason -> reason.isEmpty() || reason.endsWith("leader is down")),
         outcome.reasons().toString());
     assertEquals(4, outcome.reports().getLast().nodes());
   }
@@ -118,7 +118,7 @@ final class AlpenglowTest {
     Fault halves = new Fault.CutOff(Set.of(1), 1_000_000_000L, 4_000_000_000L);
     Simulation.Outcome outcome = Simulation.run(alpenglow(4, 64, halves), 0);
     List<String> standstillReports =
-        outcome.reasons().stream().filter(why -> !why.startsWith("its")).limit(2).toList();
+        outcome.reasons().stream().filter(reason -> !reason.startsWith("its")).limit(2).toList();
     assertEquals(
         List.of("the largest partition has 54 % of the stake, finality needs 60 %", ""),
         standstillReports);

@@ -37,7 +37,7 @@ final class MembershipService extends ReportingService {
             localAddresses,
             node.stakes()::current,
             node.log().named("gossip"),
-            why -> node.supervisor().fail(new NodeFailure(why, null, isRestartable())),
+            reason -> node.supervisor().fail(new NodeFailure(reason, null, isRestartable())),
             node.subscriptions().gossipVotes);
     if (host.proxyUsage().equals(ProxyUsage.NONE)) {
       gossip.enableFastRestart();

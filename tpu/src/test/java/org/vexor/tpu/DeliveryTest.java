@@ -167,7 +167,7 @@ final class DeliveryTest {
     }
 
     @Override
-    public void refused(Refusal why) {}
+    public void refused(Refusal reason) {}
 
     @Override
     public void closed(QuicConnection connection, CloseReason reason) {}

@@ -60,7 +60,7 @@ public final class VotorAgent {
   public boolean received(Pubkey sender, byte[] datagram, long nowNs) {
     return switch (VotorDatagrams.read(datagram)) {
       case VotorParseResult.Refused refused -> {
-        listener.refused(sender, refused.why());
+        listener.refused(sender, refused.reason());
         yield true;
       }
       case VoteMessage vote -> {

@@ -104,7 +104,7 @@ public final class HostState implements AutoCloseable {
     return entries.stream()
         .flatMap(entry -> entry.failure.stream())
         .findFirst()
-        .map(why -> new Problem(why, action))
+        .map(reason -> new Problem(reason, action))
         .or(() -> job.problem(() -> new Problem("", action)));
   }
 
@@ -152,11 +152,11 @@ public final class HostState implements AutoCloseable {
       entry.failure = Optional.empty();
       return wasChanged;
     } catch (IOException | KernelException | IllegalStateException e) {
-      String why = "cannot maintain " + entry.name + ": " + e.getMessage();
-      if (!entry.failure.equals(Optional.of(why))) {
-        warnings.accept(why);
+      String reason = "cannot maintain " + entry.name + ": " + e.getMessage();
+      if (!entry.failure.equals(Optional.of(reason))) {
+        warnings.accept(reason);
       }
-      entry.failure = Optional.of(why);
+      entry.failure = Optional.of(reason);
       return false;
     }
   }

@@ -99,14 +99,14 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   }
 
   @Override
-  public void lost(String why) {
-    outage = Optional.of(why);
-    report("lost: " + why);
+  public void lost(String reason) {
+    outage = Optional.of(reason);
+    report("lost: " + reason);
   }
 
   /// Why the interface carries no traffic, or not all of it; empty while it does.
   public Optional<Problem> problem() {
-    return host.problem().or(() -> outage.map(why -> new Problem(why, OUTAGE_ACTION)));
+    return host.problem().or(() -> outage.map(reason -> new Problem(reason, OUTAGE_ACTION)));
   }
 
   private void report(String line) {

@@ -27,14 +27,14 @@ final class LimitMonitor implements ComponentSource {
   /// Called once a second with the totals of refused connections and of lost UDP flows.
   void sample(long refused, long evicted) {
     if (refused > refusedBefore || evicted > evictedBefore) {
-      String why =
+      String reason =
           refused > refusedBefore
               ? "connection limit reached: %,d connections refused".formatted(refused)
               : "tunnel limit reached: %,d UDP flows refused or evicted early".formatted(evicted);
       if (problem.isEmpty()) {
-        warnings.accept(why + "; " + ACTION);
+        warnings.accept(reason + "; " + ACTION);
       }
-      problem = Optional.of(why);
+      problem = Optional.of(reason);
       secondsLeft = REPORT_SECONDS;
     } else if (secondsLeft > 0 && --secondsLeft == 0) {
       problem = Optional.empty();
@@ -47,13 +47,13 @@ final class LimitMonitor implements ComponentSource {
   Optional<Problem> currentProblem() {
     return problem
         .filter(_ -> secondsLeft > REPORT_SECONDS - CURRENT_SECONDS)
-        .map(why -> new Problem(why, ACTION));
+        .map(reason -> new Problem(reason, ACTION));
   }
 
   @Override
   public List<ComponentStatus> status() {
     return problem.stream()
-        .map(why -> new ComponentStatus("Limits", ComponentStatus.State.DEGRADED, why, "", ACTION))
+        .map(reason -> new ComponentStatus("Limits", ComponentStatus.State.DEGRADED, reason, "", ACTION))
         .toList();
   }
 }

@@ -85,7 +85,7 @@ public final class TransparentMode implements TunnelMode {
       if (captureBridges) {
         rules
             .captureBridges(traffic, listener.udp())
-            .ifPresent(why -> report(Level.WARNING, "containers' traffic" + uncaptured + why));
+            .ifPresent(reason -> report(Level.WARNING, "containers' traffic" + uncaptured + reason));
       }
       killSwitch.ifPresent(each -> each.keep(host));
     } catch (IllegalStateException e) {

@@ -100,7 +100,7 @@ public final class TunnelRunner implements AutoCloseable {
             () ->
                 FileDescriptors.PROCESS
                     .recentFailure()
-                    .map(why -> new Problem(why, FileDescriptors.REMEDY)));
+                    .map(reason -> new Problem(reason, FileDescriptors.REMEDY)));
   }
 
   /// Runs the periodic work on the calling thread until `isDone`.

@@ -32,7 +32,7 @@ public final class ContactFile {
     }
 
     /// The file is corrupt.
-    record Refused(GossipRefusal why) implements Reading {}
+    record Refused(GossipRefusal reason) implements Reading {}
   }
 
   /// Replaces the file atomically.

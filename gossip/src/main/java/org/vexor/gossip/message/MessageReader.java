@@ -55,7 +55,7 @@ public final class MessageReader {
     record Read(GossipMessage message) implements Reading {}
 
     /// The packet was rejected.
-    record Refused(GossipRefusal why) implements Reading {}
+    record Refused(GossipRefusal reason) implements Reading {}
   }
 
   /// Decodes the message in the given range of `source`. The result does not reference the array.

@@ -96,7 +96,7 @@ final class InboundHandler implements DatagramHandler {
         datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), packetBuffer, 0, length);
     switch (reader.read(packetBuffer, 0, length)) {
       case MessageReader.Reading.Refused refused -> {
-        counters.recordDecodeFailure(refused.why());
+        counters.recordDecodeFailure(refused.reason());
         counters.recordRejectedSource(source);
       }
       case MessageReader.Reading.Read read -> onMessage(read.message(), source, nowMs);

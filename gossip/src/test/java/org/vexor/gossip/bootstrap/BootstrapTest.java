@@ -56,7 +56,7 @@ final class BootstrapTest {
               Bootstrap.Outcome.Failed.class,
               learn(
                   OptionalInt.empty(), firstServer.localEndpoint(), secondServer.localEndpoint()));
-      assertTrue(failed.why().contains("different shred versions"), failed.why());
+      assertTrue(failed.reason().contains("different shred versions"), failed.reason());
       assertInstanceOf(
           Bootstrap.Outcome.Failed.class, learn(OptionalInt.of(7), firstServer.localEndpoint()));
       assertInstanceOf(
@@ -77,7 +77,7 @@ final class BootstrapTest {
       var unanswered =
           assertInstanceOf(
               Bootstrap.Outcome.Unanswered.class, learn(OptionalInt.empty(), closedPort));
-      assertTrue(unanswered.why().contains(closedPort.toString()), unanswered.why());
+      assertTrue(unanswered.reason().contains(closedPort.toString()), unanswered.reason());
     }
   }
 

@@ -190,7 +190,7 @@ final class MessageCodecTest {
   private static GossipRefusal refusal(byte[] datagram) {
     return new MessageReader().read(datagram, 0, datagram.length)
             instanceof MessageReader.Reading.Refused refused
-        ? refused.why()
+        ? refused.reason()
         : GossipRefusal.NONE;
   }
 }

@@ -11,7 +11,7 @@ public sealed interface Reading {
   record Absent() implements Reading {}
 
   /// The file may exist, but could not be read.
-  record Refused(String why) implements Reading {}
+  record Refused(String reason) implements Reading {}
 
   /// Returns the content if the file was read.
   default Optional<String> value() {

@@ -23,7 +23,7 @@ public sealed interface UringProbe {
   record Unsupported(String reason, String remedy) implements UringProbe {}
 
   /// The test itself could not be run.
-  record Unknown(String why) implements UringProbe {}
+  record Unknown(String reason) implements UringProbe {}
 
   /// Sends a datagram to itself over loopback. Takes well under a millisecond, or one second if the
   /// datagram is lost.

@@ -17,7 +17,7 @@ import org.vexor.serve.dashboard.PartsJson;
 /// process, the status of each component, and the packet engine (the UDP I/O layer) if there is
 /// one.
 ///
-/// In the entry of a component, `why` is the reason for its state, `performance` summarizes its
+/// In the entry of a component, `reason` is the reason for its state, `performance` summarizes its
 /// measurements as text, `figures` holds them as numbers, and `action` is what the operator should
 /// do.
 public final class StatusDocument implements Supplier<String> {

@@ -49,7 +49,7 @@ public final class StatusTable {
     return String.join(System.lineSeparator(), lines) + System.lineSeparator();
   }
 
-  /// Joins a component's performance summary and the reason for its state (the field `why`). The
+  /// Joins a component's performance summary and the reason for its state (the field `reason`). The
   /// reason comes first unless the component is ready.
   private static String details(JsonNode row) {
     List<String> parts = List.of(field(row, "performance"), field(row, "why"));

@@ -175,7 +175,7 @@ final class DeviceFindings {
                 finding(
                     "xdp_program",
                     State.PROBLEM,
-                    unsupported.why(),
+                    unsupported.reason(),
                     "an interface has one XDP program, which Vexor never replaces: no AF_XDP on "
                         + interfaceName,
                     Remedy.advice(unsupported.remedy())))
@@ -225,7 +225,7 @@ final class DeviceFindings {
       return finding(
           "queues",
           State.PROBLEM,
-          observation + "; " + queueConflict.get().why(),
+          observation + "; " + queueConflict.get().reason(),
           "only one process can bind AF_XDP to a queue",
           Remedy.advice(queueConflict.get().remedy()));
     }

@@ -17,11 +17,11 @@ final class FirewallFindings {
     return firewall
         .refusal(NetworkReader.readOnce(), link, bind)
         .map(
-            why ->
+            reason ->
                 firewall.failure().isEmpty()
                     ? Finding.of(
-                        TOPIC, State.WARN, why.outcome(), MEANING, Remedy.advice(why.remedy()))
-                    : Finding.of(TOPIC, State.UNKNOWN, why.outcome(), MEANING))
+                        TOPIC, State.WARN, reason.outcome(), MEANING, Remedy.advice(reason.remedy()))
+                    : Finding.of(TOPIC, State.UNKNOWN, reason.outcome(), MEANING))
         .orElseGet(() -> Finding.of(TOPIC, State.OK, "admits UDP port " + bind.port(), MEANING));
   }
 }

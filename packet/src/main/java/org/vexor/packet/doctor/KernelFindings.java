@@ -143,7 +143,7 @@ final class KernelFindings {
                   State.PROBLEM,
                   "a seccomp filter is active and blocks: "
                       + blocked.stream()
-                          .map(Probe.Unsupported::why)
+                          .map(Probe.Unsupported::reason)
                           .collect(Collectors.joining("; ")),
                   "features that need a blocked call are unavailable",
                   List.of(Remedy.advice(blocked.getFirst().remedy())));

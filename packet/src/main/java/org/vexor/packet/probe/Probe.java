@@ -11,14 +11,14 @@ public sealed interface Probe {
 
   /// The feature does not work.
   ///
-  /// @param why a description of the failure, with the relevant values
+  /// @param reason a description of the failure, with the relevant values
   /// @param remedy a suggested fix, or empty
-  record Unsupported(Cause cause, String why, String remedy) implements Probe {}
+  record Unsupported(Cause cause, String reason, String remedy) implements Probe {}
 
   /// Support could not be determined, for example for lack of permission.
   ///
-  /// @param why the reason
-  record Unknown(String why) implements Probe {}
+  /// @param reason the reason
+  record Unknown(String reason) implements Probe {}
 
   /// Returns this result if it is [Unsupported], and otherwise empty.
   default Optional<Unsupported> obstacle() {

@@ -46,7 +46,7 @@ public final class UringSupport {
         case UringProbe.Supported(String mode) -> new Probe.Supported(mode);
         case UringProbe.Unsupported(String reason, String remedy) ->
             new Probe.Unsupported(Cause.KERNEL, reason, remedy);
-        case UringProbe.Unknown(String why) -> new Probe.Unknown(why);
+        case UringProbe.Unknown(String cause) -> new Probe.Unknown(cause);
       };
     } catch (KernelException e) {
       return e.errno() == Errno.EPERM ? permissionDenied(e) : classifier.classify(e);

@@ -15,8 +15,8 @@ import org.vexor.packet.Endpoint;
 sealed interface InterfaceChoice {
   /// An interface was chosen.
   ///
-  /// @param why the reason, for reports
-  record Chosen(Link link, String why) implements InterfaceChoice {}
+  /// @param reason the reason, for reports
+  record Chosen(Link link, String reason) implements InterfaceChoice {}
 
   /// No interface is usable, or the choice is ambiguous.
   ///
@@ -131,17 +131,17 @@ sealed interface InterfaceChoice {
             : "select one with --interface: " + names(usableLinks));
   }
 
-  private static InterfaceChoice requireEthernet(Link link, String why) {
+  private static InterfaceChoice requireEthernet(Link link, String reason) {
     if (link.isLoopback()) {
       return new None("loopback interface " + link.name() + ": its packets reach no device", "");
     }
     if (!isEthernet(link)) {
       return new None(
-          "interface " + link.name() + " (" + why + ") is not an Ethernet device",
+          "interface " + link.name() + " (" + reason + ") is not an Ethernet device",
           "bind an address of an Ethernet interface",
           /* lacksEthernet= */ true);
     }
-    return new Chosen(link, why);
+    return new Chosen(link, reason);
   }
 
   /// Returns whether a link is a loopback or dummy interface. These often hold addresses, such as

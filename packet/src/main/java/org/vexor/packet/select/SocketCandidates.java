@@ -138,7 +138,7 @@ final class SocketCandidates {
   /// Throws a [PortException] with the reason and the fix of a failed probe, if there is one.
   static void throwIfPresent(Optional<Probe.Unsupported> failure) {
     if (failure.isPresent()) {
-      throw new PortException(failure.get().why(), failure.get().remedy());
+      throw new PortException(failure.get().reason(), failure.get().remedy());
     }
   }
 

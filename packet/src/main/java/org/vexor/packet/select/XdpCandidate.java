@@ -79,10 +79,10 @@ final class XdpCandidate implements Candidate {
           "; member %s: %s"
               .formatted(
                   device.link().name(),
-                  obstacle.map(Probe.Unsupported::why).orElse(target.mode().label())));
+                  obstacle.map(Probe.Unsupported::reason).orElse(target.mode().label())));
     }
     if (obstacles.size() == target.devices().size()) {
-      return unavailable(obstacles.getFirst().why(), obstacles.getFirst().remedy());
+      return unavailable(obstacles.getFirst().reason(), obstacles.getFirst().remedy());
     }
     Optional<PortException> refusal = target.firewallRefusal(selection);
     return refusal.isPresent()

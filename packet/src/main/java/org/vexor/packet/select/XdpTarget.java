@@ -102,7 +102,7 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
     return new DeviceProbe(HostEnvironment.here().root())
         .automaticMode(device)
         .obstacle()
-        .map(obstacle -> new PortException(obstacle.why(), orGenericMode(obstacle.remedy())))
+        .map(obstacle -> new PortException(obstacle.reason(), orGenericMode(obstacle.remedy())))
         .or(
             () ->
                 DriverPolicy.whyOnRequest(driver)

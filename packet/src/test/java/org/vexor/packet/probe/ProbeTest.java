@@ -73,7 +73,7 @@ final class ProbeTest {
     assertEquals(Cause.CAPABILITY, unsupported.cause());
     assertEquals(
         "loading XDP program: bpf() failed: EPERM, this process lacks CAP_BPF, CAP_NET_ADMIN",
-        unsupported.why());
+        unsupported.reason());
     assertEquals(
         "run it as a systemd service with AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW CAP_IPC_LOCK CAP_BPF",
         unsupported.remedy());
@@ -124,7 +124,7 @@ final class ProbeTest {
     assertEquals(Cause.KERNEL, unsupported.cause());
     assertEquals(
         "the BPF verifier rejected the XDP program: 2: bad): bpf() failed: EACCES",
-        unsupported.why());
+        unsupported.reason());
   }
 
   @Test
@@ -153,7 +153,7 @@ final class ProbeTest {
     assertEquals(
         "a UMEM of 40960 KiB exceeds the locked memory limit of 8192 KiB, and the process"
             + " lacks CAP_IPC_LOCK",
-        lowLimit.why());
+        lowLimit.reason());
   }
 
   /// A JVM that no Vexor launcher script has started, such as this one, gets the `setpriv` prefix

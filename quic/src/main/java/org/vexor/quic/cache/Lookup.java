@@ -17,8 +17,8 @@ public sealed interface Lookup {
   /// The last attempt failed or the connection was lost, and the cache is waiting to reconnect.
   ///
   /// @param pause the remaining backoff until the next attempt
-  /// @param why a description of the last failure
-  record BackedOff(Duration pause, String why) implements Lookup {}
+  /// @param reason a description of the last failure
+  record BackedOff(Duration pause, String reason) implements Lookup {}
 
   /// The cache is closed.
   record Closed() implements Lookup {}

@@ -150,7 +150,7 @@ final class ConnectionCacheTest {
     var backoffs = new ArrayList<Duration>();
     for (int i = 0; i < 5; i++) {
       Lookup.BackedOff backedOff = assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
-      assertTrue(backedOff.why().contains("unreachable"));
+      assertTrue(backedOff.reason().contains("unreachable"));
       backoffs.add(backedOff.pause());
       timer.advance(backedOff.pause());
     }

@@ -117,8 +117,8 @@ public final class ClusterStartup {
         switch (PortCheck.of(bind, survey, PORT_CHECK_TIMEOUT)) {
           case PortCheck.Reachable _ -> reachable.add(bind);
           case PortCheck.Unreachable _ -> unreachable.add(bind);
-          case PortCheck.Failed(String why) ->
-              log.log(Level.DEBUG, "cannot check UDP port " + bind.port() + ": " + why);
+          case PortCheck.Failed(String reason) ->
+              log.log(Level.DEBUG, "cannot check UDP port " + bind.port() + ": " + reason);
         }
       }
     }
@@ -169,10 +169,10 @@ public final class ClusterStartup {
     }
   }
 
-  private void backOff(int attempt, String why) throws InterruptedException {
-    onWait.accept(Optional.of(why));
+  private void backOff(int attempt, String reason) throws InterruptedException {
+    onWait.accept(Optional.of(reason));
     if (attempt % ATTEMPTS_PER_MESSAGE == 0) {
-      log.warn(why + "; retrying");
+      log.warn(reason + "; retrying");
     }
     sleeper.sleep(Duration.ofSeconds(ExponentialBackoff.delay(1, MAX_BACKOFF_SECONDS, attempt)));
   }

@@ -59,7 +59,7 @@ final class GossipMonitor {
     if (step.isPresent() != hasLoggedStep) {
       hasLoggedStep = step.isPresent();
       step.ifPresentOrElse(
-          why -> log.warn(why + ": " + ClockSkew.FIX),
+          reason -> log.warn(reason + ": " + ClockSkew.FIX),
           () -> log.info("gossip: this host's clock agrees with its peers again"));
     }
     boolean isPushDue = pushesDue > 0;

@@ -24,24 +24,24 @@ public final class GossipRow implements ComponentSource {
     List<KnownContact> contacts = membership.node().contacts();
     long staked = contacts.stream().filter(contact -> contact.stakeLamports() > 0).count();
     State state = State.READY;
-    String why = "port " + membership.node().port().localEndpoint();
+    String reason = "port " + membership.node().port().localEndpoint();
     String action = "";
     Optional<Problem> diagnosis = membership.diagnosis();
     if (!membership.isRunning()) {
       state = State.OFF;
-      why = "the gossip service failed; see the log";
+      reason = "the gossip service failed; see the log";
       action = "restart the node";
     } else if (diagnosis.isPresent()) {
       state = State.DEGRADED;
-      why += ", " + diagnosis.get().reason();
+      reason += ", " + diagnosis.get().reason();
       action = diagnosis.get().action();
     } else if (contacts.isEmpty() || membership.isSilent()) {
       state = State.DEGRADED;
-      why += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
+      reason += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
       action = "check that UDP passes between this port and the entrypoints, and the system time";
     }
-    why += membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse("");
-    why += RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources);
+    reason += membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse("");
+    reason += RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources);
     // A pong stays valid for minutes, so the number of verified peers outlives the peers.
     String activity =
         membership.isSilent() && !contacts.isEmpty()
@@ -49,7 +49,7 @@ public final class GossipRow implements ComponentSource {
             : membership.node().peerCount() + " verified by ping";
     String performance = "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity);
     return List.of(
-        new ComponentStatus("Gossip", state, why, performance, action, metrics(contacts, staked)));
+        new ComponentStatus("Gossip", state, reason, performance, action, metrics(contacts, staked)));
   }
 
   private Metrics metrics(List<KnownContact> contacts, long staked) {

@@ -56,7 +56,7 @@ public final class LeadersRow implements ComponentSource {
     String detail =
         problem
             .or(() -> follower.endpointFailures().stream().findFirst())
-            .map(why -> "; " + why)
+            .map(reason -> "; " + reason)
             .orElse("");
     return List.of(
         new ComponentStatus(

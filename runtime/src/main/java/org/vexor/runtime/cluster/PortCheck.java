@@ -22,7 +22,7 @@ public sealed interface PortCheck {
   record Unreachable() implements PortCheck {}
 
   /// The check could not be made.
-  record Failed(String why) implements PortCheck {}
+  record Failed(String reason) implements PortCheck {}
 
   /// Checks a port, in up to two attempts and with different entrypoints if there are several.
   ///

@@ -45,21 +45,21 @@ final class SharedAddressCheck {
   /// @param isStopped whether it is a staked node that no longer renews its contact info
   record Neighbor(Pubkey identity, Endpoint tvu, long wallclockMs, boolean isStopped) {
     Problem describe(boolean isOursAdvertised) {
-      String why =
+      String reason =
           "node %s has its TVU on the same IP address (%s), and turbine serves one node per address"
               .formatted(identity, tvu);
       if (isStopped) {
         return new Problem(
-            why
+            reason
                 + "; that validator stopped at %s, but Agave keeps serving a staked node for 48 hours"
                     .formatted(Instant.ofEpochMilli(wallclockMs).truncatedTo(ChronoUnit.SECONDS)),
             "use another IP address, start that validator on another one, or wait");
       }
       String fix = "use another IP address, or have that node forward its shreds to this one";
       return isOursAdvertised
-          ? new Problem(why + ", so one of the two gets no shreds", fix)
+          ? new Problem(reason + ", so one of the two gets no shreds", fix)
           : new Problem(
-              why + ", so this node's TVU is not advertised",
+              reason + ", so this node's TVU is not advertised",
               fix + "; --advertise-shared-tvu overrides this, and may cut that node off");
     }
   }

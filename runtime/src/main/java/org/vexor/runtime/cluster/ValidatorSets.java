@@ -22,7 +22,7 @@ final class ValidatorSets {
   private final EpochCache<RankMap, RpcException> cache;
   private final LongSupplier clockNs;
   private final Optional<String> blsFault =
-      BlsLibrary.fault().map(why -> "the BLS library did not load: " + why);
+      BlsLibrary.fault().map(reason -> "the BLS library did not load: " + reason);
   private long attemptNs;
   private boolean warned;
   private volatile boolean unsupported;

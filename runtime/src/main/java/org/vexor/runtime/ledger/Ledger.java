@@ -193,7 +193,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     if (!failure.isEmpty()) {
       warnings.add("cannot write: " + failure);
     }
-    content().takeReadFailure().ifPresent(why -> warnings.add("cannot read: " + why));
+    content().takeReadFailure().ifPresent(reason -> warnings.add("cannot read: " + reason));
     if (lost > reportedLosses) {
       warnings.add("%,d damaged blocks could not be repaired".formatted(lost - reportedLosses));
     }
@@ -218,8 +218,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   /// Why writes currently fail; empty if they succeed.
   public Optional<String> failure() {
     return Optional.of(recorder.trouble())
-        .filter(why -> !why.isEmpty())
-        .map(why -> "cannot write the ledger: " + why);
+        .filter(reason -> !reason.isEmpty())
+        .map(reason -> "cannot write the ledger: " + reason);
   }
 
   public Worker worker() {

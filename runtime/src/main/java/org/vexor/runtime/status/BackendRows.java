@@ -54,11 +54,11 @@ public final class BackendRows implements ComponentSource {
             CapabilityRemedy.update(attempt.remedy()));
       }
     }
-    String why =
+    String reason =
         backend.compareTo(report.backend()) > 0
             ? report.backend().label() + " is used instead"
             : "not tried";
-    return new ComponentStatus(backend.label(), State.OFF, why, "", "");
+    return new ComponentStatus(backend.label(), State.OFF, reason, "", "");
   }
 
   /// The row of the backend in use, which is degraded if packets bypass it.

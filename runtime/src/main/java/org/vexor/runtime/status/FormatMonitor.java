@@ -76,8 +76,8 @@ public final class FormatMonitor implements BlockListener, ComponentSource {
     boolean hasUnknownMarker = false;
     boolean hasUnreadableBatch = false;
     for (BlockComponent component : block.content().components()) {
-      if (component instanceof BlockComponent.Refused(EntryRefusal why)) {
-        boolean isMarker = why == EntryRefusal.MARKER_VERSION || why == EntryRefusal.MARKER_PAYLOAD;
+      if (component instanceof BlockComponent.Refused(EntryRefusal reason)) {
+        boolean isMarker = reason == EntryRefusal.MARKER_VERSION || reason == EntryRefusal.MARKER_PAYLOAD;
         hasUnknownMarker |= isMarker;
         hasUnreadableBatch |= !isMarker;
       }

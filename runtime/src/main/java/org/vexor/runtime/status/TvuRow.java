@@ -50,30 +50,30 @@ public final class TvuRow implements ComponentSource {
     BackendReport report = now.backend();
     double dropsPerSecond = now.lastMinute().map(Rates::drops).orElse(0.0);
     State state = State.READY;
-    String why = "port " + receiver.port().localEndpoint() + " on " + report.backend().label();
+    String reason = "port " + receiver.port().localEndpoint() + " on " + report.backend().label();
     String action = "";
     var problem = trouble.get();
     if (report.backend().compareTo(initialBackend) > 0) {
       state = State.DEGRADED;
       Attempt lost = attempt(report, initialBackend);
-      why += ", fell back from " + initialBackend.label() + ": " + lost.outcome();
+      reason += ", fell back from " + initialBackend.label() + ": " + lost.outcome();
       action = lost.remedy();
     } else if (problem.isPresent()) {
       state = State.DEGRADED;
-      why += ", " + problem.get().reason();
+      reason += ", " + problem.get().reason();
       action = problem.get().action();
     } else if (dropsPerSecond > 0) {
       Map<DropReason, Long> drops = recentDrops.get();
       DropAdvice advice = DropAdvice.of(drops);
       double rate = dropsPerSecond * (advice.isLoss() ? DropAdvice.lossShare(drops) : 1);
       state = advice.isLoss() ? State.DEGRADED : State.READY;
-      why += ", %.1f datagrams/s %s in the last minute".formatted(rate, advice.what());
+      reason += ", %.1f datagrams/s %s in the last minute".formatted(rate, advice.what());
       action = advice.action();
     }
-    why += RejectedSources.reasonSuffix(receiver.counters()::topRejectedSources);
+    reason += RejectedSources.reasonSuffix(receiver.counters()::topRejectedSources);
     return List.of(
         new ComponentStatus(
-            "TVU", state, why, performance(now), action, metrics(receiver.counters())));
+            "TVU", state, reason, performance(now), action, metrics(receiver.counters())));
   }
 
   private static Attempt attempt(BackendReport report, Backend of) {

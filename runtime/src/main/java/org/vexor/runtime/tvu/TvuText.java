@@ -25,14 +25,14 @@ final class TvuText {
 
   /// The message for a change of backend.
   static String change(BackendReport now) {
-    String why =
+    String reason =
         now.attempts().stream()
             .filter(attempt -> !attempt.isInUse())
             .filter(attempt -> attempt.backend().compareTo(now.backend()) < 0)
             .map(TvuText::reason)
             .collect(Collectors.joining("; "));
     return "TVU now on %s (%s)%s"
-        .formatted(now.backend().label(), now.mode(), why.isEmpty() ? "" : ": " + why);
+        .formatted(now.backend().label(), now.mode(), reason.isEmpty() ? "" : ": " + reason);
   }
 
   private static String reason(Attempt attempt) {

@@ -37,8 +37,8 @@ public final class VotorMonitor implements VotorListener {
   }
 
   @Override
-  public void refused(Pubkey sender, Enum<?> why) {
-    refused.computeIfAbsent(why.name(), _ -> new LongAdder()).increment();
+  public void refused(Pubkey sender, Enum<?> reason) {
+    refused.computeIfAbsent(reason.name(), _ -> new LongAdder()).increment();
   }
 
   VoterTable voters() {
@@ -48,7 +48,7 @@ public final class VotorMonitor implements VotorListener {
   /// The number of rejected messages by reason. Thread-safe.
   public Map<String, Long> refusals() {
     Map<String, Long> counts = new TreeMap<>();
-    refused.forEach((why, count) -> counts.put(why, count.sum()));
+    refused.forEach((reason, count) -> counts.put(reason, count.sum()));
     return counts;
   }
 }

@@ -117,7 +117,7 @@ public final class VotorRow implements ComponentSource {
   }
 
   private static ComponentStatus row(
-      State state, String why, String performance, String action, Metrics metrics) {
-    return new ComponentStatus("Votor", state, why, performance, action, metrics);
+      State state, String reason, String performance, String action, Metrics metrics) {
+    return new ComponentStatus("Votor", state, reason, performance, action, metrics);
   }
 }

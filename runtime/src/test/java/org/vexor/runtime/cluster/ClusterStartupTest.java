@@ -170,7 +170,7 @@ final class ClusterStartupTest {
               throw new InterruptedException();
             },
             NodeLog.to(new PrintWriter(log)),
-            why -> why.ifPresent(reason::append));
+            cause -> cause.ifPresent(reason::append));
     var proxy =
         new ProxyUsage(!masque.equals("none"), masque.equals("required"), masque.equals("bound"));
     try {

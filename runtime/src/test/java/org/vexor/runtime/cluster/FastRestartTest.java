@@ -217,10 +217,10 @@ final class FastRestartTest {
     Membership node = restart(validator);
     run(20);
     assertTrue(advertises(node));
-    String why = node.sharedAddress().orElseThrow().reason();
+    String reason = node.sharedAddress().orElseThrow().reason();
     assertTrue(
-        why.contains(key.publicKey() + " has") && why.contains("stopped at 2027-01-15T08:00"), why);
-    assertEquals(1, log.stream().filter(line -> line.startsWith(why)).count(), log::toString);
+        reason.contains(key.publicKey() + " has") && reason.contains("stopped at 2027-01-15T08:00"), reason);
+    assertEquals(1, log.stream().filter(line -> line.startsWith(reason)).count(), log::toString);
   }
 
   @Test

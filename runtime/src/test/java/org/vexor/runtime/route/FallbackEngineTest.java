@@ -57,7 +57,7 @@ final class FallbackEngineTest {
     }
 
     @Override
-    public void turned(String role, String route, String why) {
+    public void turned(String role, String route, String reason) {
       routes.add(route);
     }
   }

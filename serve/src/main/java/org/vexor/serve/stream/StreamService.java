@@ -124,7 +124,7 @@ public final class StreamService implements Service {
     return ranks
         .failure()
         .filter(_ -> node.finality().metrics().newestSlot() >= 0 && ranks.apply(slot).isEmpty())
-        .map(why -> "it has no validator set: " + why);
+        .map(reason -> "it has no validator set: " + reason);
   }
 
   /// The bound gRPC address; empty before [#prepare] or if gRPC is disabled.

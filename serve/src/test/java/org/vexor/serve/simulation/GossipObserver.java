@@ -46,8 +46,8 @@ final class GossipObserver {
     }
     pullRequests = sent;
     pulledNs = cluster.nanoTime();
-    String why = new GossipRow(membership).status().getFirst().reason();
-    assertEquals(cluster.clockOffsetMs > 0, why.contains("clock stepped 540 s forward"), why);
-    assertEquals(cluster.clockOffsetMs < 0, why.contains("clock stepped 540 s backward"), why);
+    String reason = new GossipRow(membership).status().getFirst().reason();
+    assertEquals(cluster.clockOffsetMs > 0, reason.contains("clock stepped 540 s forward"), reason);
+    assertEquals(cluster.clockOffsetMs < 0, reason.contains("clock stepped 540 s backward"), reason);
   }
 }

@@ -86,8 +86,8 @@ public final class JsonInput {
     } catch (JsonProcessingException e) {
       String line = e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
       // Jackson's advice on its parser features is of no use to the file's author.
-      String why = e.getOriginalMessage().replaceFirst(": (enable `|maybe a ).*", "");
-      throw new IllegalArgumentException(line + "not JSON: " + why, e);
+      String reason = e.getOriginalMessage().replaceFirst(": (enable `|maybe a ).*", "");
+      throw new IllegalArgumentException(line + "not JSON: " + reason, e);
     }
   }
 

@@ -19,7 +19,7 @@ public sealed interface VoteInstruction {
   record Vote(TowerSync tower, Optional<Hash> switchProof) implements VoteInstruction {}
 
   /// Another instruction, or a malformed vote.
-  record Refused(VoteRefusal why) implements VoteInstruction {}
+  record Refused(VoteRefusal reason) implements VoteInstruction {}
 
   /// The tag of a vote without a switch proof.
   int TOWER_SYNC = 14;

@@ -12,5 +12,5 @@ public sealed interface VoteParseResult {
   record NotAVote() implements VoteParseResult {}
 
   /// A simple vote whose instruction is unsupported or malformed.
-  record Refused(VoteRefusal why) implements VoteParseResult {}
+  record Refused(VoteRefusal reason) implements VoteParseResult {}
 }

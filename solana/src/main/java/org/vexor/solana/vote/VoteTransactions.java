@@ -47,7 +47,7 @@ public final class VoteTransactions {
         new WireReader(
             MemorySegment.ofArray(bytes), instruction.dataOffset(), instruction.dataLength());
     return switch (VoteInstruction.read(data)) {
-      case VoteInstruction.Refused(VoteRefusal why) -> new VoteParseResult.Refused(why);
+      case VoteInstruction.Refused(VoteRefusal reason) -> new VoteParseResult.Refused(reason);
       case VoteInstruction.Vote vote -> {
         if (instruction.accountCount() < 2) {
           yield new VoteParseResult.Refused(VoteRefusal.ACCOUNTS);

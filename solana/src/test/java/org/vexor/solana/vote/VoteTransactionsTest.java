@@ -161,7 +161,7 @@ final class VoteTransactionsTest {
   void anyInputRoundTripsOrIsRejected(byte[] data) {
     switch (VoteInstruction.read(new WireReader(data))) {
       case VoteInstruction.Vote vote -> assertArrayEquals(data, VoteInstruction.serialize(vote));
-      case VoteInstruction.Refused(VoteRefusal why) -> assertNotEquals(VoteRefusal.ACCOUNTS, why);
+      case VoteInstruction.Refused(VoteRefusal reason) -> assertNotEquals(VoteRefusal.ACCOUNTS, reason);
     }
   }
 }

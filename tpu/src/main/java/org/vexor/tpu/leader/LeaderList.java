@@ -90,7 +90,7 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   }
 
   private LeaderList start() {
-    problem().ifPresent(why -> log.accept("warning: " + why));
+    problem().ifPresent(reason -> log.accept("warning: " + reason));
     if (isReloadable) {
       poller.start();
     }
@@ -117,12 +117,12 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
     try {
       identities = parse(applied);
       reloadFailure = Optional.empty();
-      log.accept(problem().map(why -> "warning: " + why).orElse("reloaded the " + this));
+      log.accept(problem().map(reason -> "warning: " + reason).orElse("reloaded the " + this));
     } catch (IllegalArgumentException e) {
-      String why = "cannot reload the " + name() + ", keeping the previous list: " + e.getMessage();
+      String reason = "cannot reload the " + name() + ", keeping the previous list: " + e.getMessage();
       reloadFailures.increment();
-      reloadFailure = Optional.of(why);
-      log.accept("warning: " + why);
+      reloadFailure = Optional.of(reason);
+      log.accept("warning: " + reason);
     }
   }
 

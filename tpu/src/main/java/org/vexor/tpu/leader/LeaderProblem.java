@@ -25,21 +25,21 @@ public sealed interface LeaderProblem {
 
   /// Requests to an RPC node fail, or the node lags behind.
   ///
-  /// @param why a description of the failure or the lag
-  record NoAnswer(String why) implements LeaderProblem {
+  /// @param reason a description of the failure or the lag
+  record NoAnswer(String reason) implements LeaderProblem {
     @Override
     public String toString() {
-      return "RPC request failed: " + why;
+      return "RPC request failed: " + reason;
     }
   }
 
   /// The WebSocket slot subscription has failed.
   ///
-  /// @param why a description of the failure
-  record NoFeed(String why) implements LeaderProblem {
+  /// @param reason a description of the failure
+  record NoFeed(String reason) implements LeaderProblem {
     @Override
     public String toString() {
-      return "the slot subscription failed, polling instead: " + why;
+      return "the slot subscription failed, polling instead: " + reason;
     }
   }
 

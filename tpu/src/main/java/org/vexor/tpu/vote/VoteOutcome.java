@@ -20,9 +20,9 @@ public sealed interface VoteOutcome {
 
   /// Double-vote protection refused the vote, and nothing was sent.
   ///
-  /// @param why the reason for the refusal
+  /// @param reason the reason for the refusal
   /// @param last the most recently recorded vote
-  record Refused(GuardVerdict why, Optional<LastVote> last) implements VoteOutcome {}
+  record Refused(GuardVerdict reason, Optional<LastVote> last) implements VoteOutcome {}
 
   /// No leader with a usable address is known, and gossip is not enabled. The vote was not
   /// recorded, and may be sent again.

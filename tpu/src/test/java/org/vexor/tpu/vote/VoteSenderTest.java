@@ -162,7 +162,7 @@ final class VoteSenderTest {
     sentOverGossip.clear();
     var refused =
         assertInstanceOf(VoteOutcome.Refused.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
-    assertEquals(GuardVerdict.SAME_SLOT, refused.why());
+    assertEquals(GuardVerdict.SAME_SLOT, refused.reason());
     assertEquals(7, refused.last().orElseThrow().slot());
     assertInstanceOf(VoteOutcome.Refused.class, sender.send(vote(-1, 6), BLOCKHASH, 0));
     assertEquals(List.of(), sentOverUdp);

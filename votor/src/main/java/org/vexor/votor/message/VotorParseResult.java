@@ -4,7 +4,7 @@ package org.vexor.votor.message;
 /// The result of decoding a datagram.
 public sealed interface VotorParseResult permits VotorMessage, VotorParseResult.Refused {
   /// The datagram is malformed.
-  record Refused(Reason why) implements VotorParseResult {}
+  record Refused(Reason reason) implements VotorParseResult {}
 
   /// The reason why a datagram was rejected.
   enum Reason {

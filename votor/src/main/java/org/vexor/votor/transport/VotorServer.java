@@ -49,8 +49,8 @@ public final class VotorServer implements AutoCloseable {
       DatagramReceiver receiver) {
     this.isExpected = isExpected;
     this.receiver = receiver;
-    for (VotorClose why : VotorClose.values()) {
-      closed.put(why, new LongAdder());
+    for (VotorClose reason : VotorClose.values()) {
+      closed.put(reason, new LongAdder());
     }
     endpoint =
         QuicServer.bind(
@@ -98,9 +98,9 @@ public final class VotorServer implements AutoCloseable {
     connections.forEach(each -> close(each, VotorClose.BANNED));
   }
 
-  private void close(QuicConnection connection, VotorClose why) {
-    Optional.ofNullable(closed.get(why)).ifPresent(LongAdder::increment);
-    connection.close(why.code(), why.name());
+  private void close(QuicConnection connection, VotorClose reason) {
+    Optional.ofNullable(closed.get(reason)).ifPresent(LongAdder::increment);
+    connection.close(reason.code(), reason.name());
   }
 
   /// Registers the connection and returns empty, or returns the reason for rejecting it.
@@ -198,8 +198,8 @@ public final class VotorServer implements AutoCloseable {
   }
 
   /// Returns the number of connections that this server has closed with the given reason.
-  public long closed(VotorClose why) {
-    return Optional.ofNullable(closed.get(why)).map(LongAdder::sum).orElse(0L);
+  public long closed(VotorClose reason) {
+    return Optional.ofNullable(closed.get(reason)).map(LongAdder::sum).orElse(0L);
   }
 
   /// Returns the connection limits and their counters. The limits are lower with a heap below 1.5

@@ -53,7 +53,7 @@ public final class QuicProbe {
     record Silent() implements Outcome {}
 
     /// The probe could not be sent.
-    record Unsent(String why) implements Outcome {}
+    record Unsent(String reason) implements Outcome {}
   }
 
   private final int[] sizes;
@@ -81,7 +81,7 @@ public final class QuicProbe {
       case Outcome.Answers _ -> Optional.empty();
       case Outcome.Refused _ -> Optional.of("port unreachable");
       case Outcome.Silent _ -> Optional.of("no response");
-      case Outcome.Unsent(String why) -> Optional.of(why);
+      case Outcome.Unsent(String reason) -> Optional.of(reason);
     };
   }
 

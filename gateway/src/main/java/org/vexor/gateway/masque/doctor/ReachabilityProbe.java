@@ -44,9 +44,9 @@ final class ReachabilityProbe {
           certain = false;
           facts.add(text(to) + " does not respond over UDP");
         }
-        case QuicProbe.Outcome.Unsent(String why) -> {
+        case QuicProbe.Outcome.Unsent(String reason) -> {
           certain = false;
-          facts.add(text(to) + ": " + why);
+          facts.add(text(to) + ": " + reason);
         }
       }
     }

@@ -61,11 +61,11 @@ final class TunnelCheck {
   boolean run(ProxyLink link, TunnelProbe probe, Optional<Integer> pathBytes)
       throws InterruptedException {
     return switch (probe.answer(RESPONSE_TIMEOUT)) {
-      case Answer.Failed(String why) -> {
+      case Answer.Failed(String reason) -> {
         report(
             "tunnel",
             failureState,
-            "CONNECT-UDP: " + why,
+            "CONNECT-UDP: " + reason,
             "UDP cannot be tunneled",
             templateRemedy());
         yield false;

@@ -44,7 +44,7 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     record Answered(ResponseHead head, boolean datagrams, long tookNs) implements Answer {}
 
     /// No response was received.
-    record Failed(String why) implements Answer {}
+    record Failed(String reason) implements Answer {}
   }
 
   private TunnelProbe() {}

@@ -165,7 +165,7 @@ final class VersionCheck {
   }
 
   private void reportDialFailure(
-      Optional<DialException.Stage> stage, String why, Optional<Finding> udpFailure) {
+      Optional<DialException.Stage> stage, String reason, Optional<Finding> udpFailure) {
     boolean failedAtSettings = stage.filter(DialException.Stage.SETTINGS::equals).isPresent();
     if (udpFailure.isPresent() && !failedAtSettings) {
       // Without any UDP response, the failed handshake adds no information.
@@ -178,7 +178,7 @@ final class VersionCheck {
           finding(
               "settings",
               failureState,
-              why,
+              reason,
               "the server does not support tunnels over " + version.label(),
               Remedy.advice(
                   "enable Extended CONNECT on the proxy (SETTINGS_ENABLE_CONNECT_PROTOCOL)"),
@@ -189,13 +189,13 @@ final class VersionCheck {
         finding(
             "handshake",
             failureState,
-            why,
+            reason,
             "no connection over " + version.label(),
-            handshakeRemedy(why)));
+            handshakeRemedy(reason)));
   }
 
-  private Remedy handshakeRemedy(String why) {
-    String message = why.toLowerCase(Locale.ROOT);
+  private Remedy handshakeRemedy(String reason) {
+    String message = reason.toLowerCase(Locale.ROOT);
     if (message.startsWith("http proxy")) {
       return Remedy.advice(
           "check the address and password in HTTPS_PROXY, and that it permits CONNECT to port "

@@ -58,9 +58,9 @@ public final class OpenFileLimit {
   static List<ComponentStatus> status() {
     return FileDescriptors.PROCESS.recentFailure().stream()
         .map(
-            why ->
+            reason ->
                 new ComponentStatus(
-                    "open files", ComponentStatus.State.DEGRADED, why, "", FileDescriptors.REMEDY))
+                    "open files", ComponentStatus.State.DEGRADED, reason, "", FileDescriptors.REMEDY))
         .toList();
   }
 }

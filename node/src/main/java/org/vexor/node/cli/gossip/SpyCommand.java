@@ -169,8 +169,8 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
     return switch (Bootstrap.discover(
         entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {
-      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
-      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
+      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.reason());
+      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.reason());
       case Bootstrap.Outcome.Learned clusterInfo -> spy(entrypointAddresses, clusterInfo);
     };
   }

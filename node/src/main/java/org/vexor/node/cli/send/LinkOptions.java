@@ -113,8 +113,8 @@ final class LinkOptions {
                       Optional.empty()),
                   tvuAddress,
                   messages));
-      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
-      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
+      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.reason());
+      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.reason());
     };
   }
 }

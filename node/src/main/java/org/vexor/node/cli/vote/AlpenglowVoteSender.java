@@ -59,8 +59,8 @@ public final class AlpenglowVoteSender {
   public sealed interface Outcome {
     /// Nothing was sent.
     ///
-    /// @param why the reason, for display
-    record Refused(String why) implements Outcome {}
+    /// @param reason the reason, for display
+    record Refused(String reason) implements Outcome {}
 
     /// The vote is in the vote history, and sending was attempted.
     ///

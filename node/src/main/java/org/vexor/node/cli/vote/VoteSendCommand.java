@@ -279,7 +279,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
       case VoteOutcome.Refused refused -> {
         out.println(
             "refused: "
-                + refused.why()
+                + refused.reason()
                 + refused.last().map(last -> ", the last vote was for " + last.slot()).orElse(""));
         out.flush();
         yield 1;

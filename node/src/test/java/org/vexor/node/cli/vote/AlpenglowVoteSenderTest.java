@@ -106,7 +106,7 @@ final class AlpenglowVoteSenderTest {
         assertInstanceOf(
             AlpenglowVoteSender.Outcome.Refused.class,
             send(voter, history, Vote.of(VoteKind.SKIP, 9)));
-    assertTrue(refused.why().contains("CONTRADICTING"), refused::why);
+    assertTrue(refused.reason().contains("CONTRADICTING"), refused::reason);
   }
 
   private AlpenglowVoteSender newSender(VoteHistory history) {

@@ -287,7 +287,7 @@ final class DeviceSupervisor implements AutoCloseable {
     return redirectRules
         .firewallRefusal()
         .filter(_ -> problem.kind() == DeviceProblem.Kind.NONE)
-        .map(why -> new DeviceProblem(DeviceProblem.Kind.PAUSED, why.outcome(), why.remedy()))
+        .map(reason -> new DeviceProblem(DeviceProblem.Kind.PAUSED, reason.outcome(), reason.remedy()))
         .orElse(problem);
   }
 

@@ -124,7 +124,7 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
         "Clients disconnected because they may have missed notifications",
         clients.interruptedClients());
     Optional<Problem> problem = problem().filter(_ -> connection.failure().isEmpty());
-    String why =
+    String cause =
         problem.map(Problem::reason).orElseGet(() -> describe(connection))
             + clients
                 .pollFailure()
@@ -137,7 +137,7 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
     return new ComponentStatus(
         "RPC subscriptions",
         fix.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-        why,
+        cause,
         "%d subscriptions, %d upstream"
             .formatted(clients.subscriptions(), clients.upstreamSubscriptions()),
         fix,
