@@ -1,6 +1,5 @@
 /// Rate limiters, backoff, bounded maps, memory budgets and durable files for the other modules.
-/// Internal, and not thread-safe unless documented otherwise. Limiters take the time as a
-/// parameter.
+/// Not thread-safe unless documented otherwise. Limiters take the time as a parameter.
 @NullMarked
 package org.vexor.base;
 

@@ -13,7 +13,6 @@
 /// node       a node on one port, driven by the caller
 /// bootstrap  IP echo and saved contacts
 /// service    a node with its own threads
-/// internal   state for Vexor's runtime
 /// ```
 ///
 /// Clocks, randomness and the [org.vexor.packet.PacketPort] are injected, so a whole cluster can

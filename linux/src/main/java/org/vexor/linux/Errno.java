@@ -1,6 +1,5 @@
 package org.vexor.linux;
 
-
 /// The kernel's error numbers; the same on x86_64 and aarch64 (asm-generic/errno.h).
 public final class Errno {
   public static final int EPERM = 1;

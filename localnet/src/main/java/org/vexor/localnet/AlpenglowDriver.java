@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.localnet.bank.Banks;
+import org.vexor.localnet.votes.AdaptiveTimeout;
 import org.vexor.localnet.votes.DirectVoters;
+import org.vexor.localnet.votes.FooterCollector;
+import org.vexor.localnet.votes.QuicVoters;
 import org.vexor.localnet.votes.ValidatorSet;
 import org.vexor.localnet.votes.Voters;
-import org.vexor.localnet.votes.AdaptiveTimeout;
-import org.vexor.localnet.votes.QuicVoters;
-import org.vexor.localnet.votes.FooterCollector;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.PortLoops;
@@ -158,7 +158,8 @@ final class AlpenglowDriver implements ConsensusDriver {
             banks,
             context.chain());
     WindowLeaders made =
-        new WindowLeaders(context, builder, routes, footerCollector, ready, genesis, adaptiveTimeout);
+        new WindowLeaders(
+            context, builder, routes, footerCollector, ready, genesis, adaptiveTimeout);
     leaders = Optional.of(made);
     return new Parts(made, context.options().byQuic() ? Optional.empty() : Optional.of(voters));
   }

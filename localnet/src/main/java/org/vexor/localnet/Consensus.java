@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-
 /// The consensus protocol of a localnet.
 public enum Consensus {
   /// Tower BFT, used by the public clusters until 2026: 64 ticks per block, and votes as

@@ -163,7 +163,8 @@ final class LeaderWindow {
     Hash bankHash = parent.blockhash();
     long nowTimeNs = TimeUnit.MILLISECONDS.toNanos(context.clockMs().getAsLong());
     long timeNs = Math.max(parent.producerTimeNs() + 1, nowTimeNs);
-    Footer footer = context.footerCollector().get(leader).footer(slot, bankHash, timeNs, USER_AGENT);
+    Footer footer =
+        context.footerCollector().get(leader).footer(slot, bankHash, timeNs, USER_AGENT);
     if (context.leaderFaults().isOptimisticParent(slot)) {
       context.faults().onWithheld(slot, "the end of its block reached only the next leader");
       context.listener().onOptimisticParent(context.builder().end(footer, _ -> {}).tip());

@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-
 /// Receives a localnet's progress in slot order, on the thread that calls [Localnet#run].
 public interface LocalnetListener {
   /// Called when all nodes have discovered each other and the first slot begins.

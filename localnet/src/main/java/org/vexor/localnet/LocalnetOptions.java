@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-
 /// The configuration of a localnet. Equal options give the same identities, stakes, schedule,
 /// transactions and random loss.
 ///

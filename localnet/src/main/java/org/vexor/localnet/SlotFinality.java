@@ -1,6 +1,5 @@
 package org.vexor.localnet;
 
-
 /// The finalization of a slot. Times are from its first shred.
 ///
 /// @param finalOn the number of nodes that finalized it

@@ -108,7 +108,8 @@ final class AlpenglowTest {
     assertTrue(outcome.summary().isGood(), outcome.toString());
     assertFalse(outcome.skipped().isEmpty());
     assertTrue(
-        outcome.reasons().stream().allMatch(reason -> reason.isEmpty() || reason.endsWith("leader is down")),
+        outcome.reasons().stream()
+            .allMatch(reason -> reason.isEmpty() || reason.endsWith("leader is down")),
         outcome.reasons().toString());
     assertEquals(4, outcome.reports().getLast().nodes());
   }

@@ -1,6 +1,5 @@
 package org.vexor.packet;
 
-
 /// A handler that rejects datagrams by their first bytes. AF_XDP, which verifies UDP checksums in
 /// software, then verifies only those of the accepted datagrams.
 public interface FilteringHandler extends DatagramHandler {

@@ -13,9 +13,9 @@ import org.vexor.quic.direct.DirectConnection;
 import org.vexor.quic.direct.MigratedPeers;
 import org.vexor.quic.direct.PacketIntake;
 import org.vexor.quic.direct.PacketOutlet;
+import org.vexor.quic.liveness.DeadPeerDetector;
 import org.vexor.quic.message.ReadBatchListener;
 import org.vexor.quic.quiche.QuicheCalls;
-import org.vexor.quic.liveness.DeadPeerDetector;
 
 /// The handler in front of a datagram channel's QUIC codec. If direct packet I/O is enabled, it
 /// makes packets of established connections bypass the codec and go straight to quiche, the QUIC

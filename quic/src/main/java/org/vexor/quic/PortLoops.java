@@ -5,9 +5,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.vexor.netty.EventLoops;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
-import org.vexor.netty.EventLoops;
 import org.vexor.netty.PacketLoops;
 import org.vexor.packet.PacketEngine;
 

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests [AsyncSemaphore], an asynchronous semaphore in which `acquire` takes a permit and `release` returns
-/// one.
+/// Tests [AsyncSemaphore], an asynchronous semaphore in which `acquire` takes a permit and
+/// `release` returns one.
 final class AsyncSemaphoreTest {
   private final List<String> started = new ArrayList<>();
   private final AsyncSemaphore semaphore = new AsyncSemaphore(2, Runnable::run);

@@ -21,10 +21,10 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.turbine.entries.EntryListener;
-import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.entries.ChainReader;
+import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.FutureSlotCheck;
+import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 

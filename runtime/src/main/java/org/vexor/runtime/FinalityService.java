@@ -110,7 +110,8 @@ final class FinalityService extends ReportingService {
   private void logFailure(NodeContext node) {
     Optional<String> failure = failure().filter(_ -> isEnabled);
     if (!hadFailure) {
-      failure.ifPresent(reason -> node.log().named("finality").warn("cannot finalize blocks: " + reason));
+      failure.ifPresent(
+          reason -> node.log().named("finality").warn("cannot finalize blocks: " + reason));
     }
     hadFailure = failure.isPresent();
   }

@@ -58,7 +58,8 @@ final class NodeAssembly {
     Optional<Ledger> ledger = LedgerService.open(node);
     node.setLedger(ledger);
     ledger.ifPresent(opened -> subscriptions.backPressure(opened::isCongested));
-    repairQueues.ifPresent(repairQueues -> repairQueues.pauseBacklogWhile(subscriptions::isCongested));
+    repairQueues.ifPresent(
+        repairQueues -> repairQueues.pauseBacklogWhile(subscriptions::isCongested));
     config.listeners.forEach(subscriptions::decodedBlocks);
     for (Service service : added) {
       service.prepare(node);
@@ -87,7 +88,8 @@ final class NodeAssembly {
     Optional<RepairClient> repairClient =
         repairQueues.isPresent()
             ? Optional.of(
-                register(new RepairService(node, repairQueues.get(), receiver, gossip.orElseThrow()))
+                register(
+                        new RepairService(node, repairQueues.get(), receiver, gossip.orElseThrow()))
                     .client())
             : Optional.empty();
     if (retransmitQueue.isPresent()) {

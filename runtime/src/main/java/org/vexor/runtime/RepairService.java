@@ -32,7 +32,8 @@ final class RepairService extends ReportingService {
 
   private final RepairClient client;
 
-  RepairService(NodeContext node, RepairQueues repairQueues, TvuReceiver receiver, Membership gossip)
+  RepairService(
+      NodeContext node, RepairQueues repairQueues, TvuReceiver receiver, Membership gossip)
       throws ConfigException {
     NodeEnvironment host = node.environment();
     PacketEngine engine = host.engine("repair", EngineOptions.DEFAULT);

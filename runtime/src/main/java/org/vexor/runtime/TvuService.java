@@ -10,8 +10,8 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
-import org.vexor.base.MemoryBudget;
 import org.vexor.base.CpuLimits;
+import org.vexor.base.MemoryBudget;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.PacketEngine;
@@ -155,7 +155,8 @@ final class TvuService extends ReportingService {
 
   private void addRows(NodeContext node) {
     var row =
-        new TvuRow(receiver, monitor::status, monitor.receiveHealth()::diagnosis, monitor::recentDrops);
+        new TvuRow(
+            receiver, monitor::status, monitor.receiveHealth()::diagnosis, monitor::recentDrops);
     monitor.logStartup();
     if (node.leaders().isEmpty()) {
       node.log()

@@ -6,8 +6,7 @@
 ///                   └ NodeEnvironment: clocks, randomness, packet engines, RPC
 /// ```
 ///
-/// It prints nothing, handles no signal and sets no system property. The subpackages contain both
-/// supported and internal types; see the `@API` status of each.
+/// It prints nothing, handles no signal and sets no system property.
 @NullMarked
 package org.vexor.runtime;
 

@@ -22,8 +22,8 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.SendRequest;
@@ -39,9 +39,9 @@ import org.vexor.tpu.send.Submission;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. An instance runs on the daemon threads of a [TransactionSubmitter] and of the JDK's
-/// `HttpClient`. Thread-safe. Use [TransactionSubmitter] directly to supply your own leader addresses, blocks or
-/// retry rules.
+/// signature statuses. An instance runs on the daemon threads of a [TransactionSubmitter] and of
+/// the JDK's `HttpClient`. Thread-safe. Use [TransactionSubmitter] directly to supply your own
+/// leader addresses, blocks or retry rules.
 @API(status = API.Status.STABLE)
 public final class ClusterSender implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ClusterSender.class.getName());

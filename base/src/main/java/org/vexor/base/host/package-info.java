@@ -1,5 +1,5 @@
-/// What the host allows this process: open files ([FileDescriptors]) and IPv6 ([Ipv6Support]).
-/// Internal. Each condition has one message, which names the fix.
+/// What the host allows this process: open files ([FileDescriptors]) and IPv6 ([Ipv6Support]). Each
+/// condition has one message, which names the fix.
 @NullMarked
 package org.vexor.base.host;
 

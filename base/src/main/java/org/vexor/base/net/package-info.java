@@ -1,4 +1,4 @@
-/// Outbound TCP. Internal.
+/// Outbound TCP.
 ///
 /// [Connector] opens every outbound connection of the process. It asks a [Router] whether to
 /// connect directly or through an [HttpProxy], and handles proxy authentication, name resolution,

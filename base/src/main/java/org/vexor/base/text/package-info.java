@@ -1,6 +1,6 @@
 /// User input and output: [UserFile] and [TextLine] read files that users write, [PathResolver]
 /// converts their paths, [Environment] holds their variables, and [Printable] and [Urls] format
-/// text for display. Internal.
+/// text for display.
 @NullMarked
 package org.vexor.base.text;
 

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.local.ListenerLimits;
-import org.vexor.masque.local.TunnelObserver;
-import org.vexor.masque.local.SocksServer;
 import org.vexor.masque.local.SocksLogin;
+import org.vexor.masque.local.SocksServer;
+import org.vexor.masque.local.TunnelObserver;
 
 /// A loopback HTTP proxy that relays this process's TCP connections into the tunnel. A random
 /// password keeps other processes out.

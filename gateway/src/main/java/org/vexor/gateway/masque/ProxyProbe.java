@@ -8,8 +8,8 @@ import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelState;
-import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ProbeRequest;
+import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Periodically asks a proxy whether it would grant a tunnel, over the client's own connection and

@@ -19,8 +19,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.health.Problem;
-import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.CertificateExpiry;
+import org.vexor.runtime.status.ConfigException;
 
 /// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
 /// self-signed; open connections are unaffected. One thread calls [#poll].

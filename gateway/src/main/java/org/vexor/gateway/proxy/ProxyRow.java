@@ -13,9 +13,9 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
+import org.vexor.runtime.status.CertificateExpiry;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.CertificateExpiry;
 
 /// The proxy's row in `vexor status`.
 final class ProxyRow implements ComponentSource {
@@ -29,7 +29,8 @@ final class ProxyRow implements ComponentSource {
     drops =
         new DropHealth(
             () ->
-                ProxyStatistics.sum(proxy, FlowCounters::sent) + packets(proxy, IpCounters::toClients),
+                ProxyStatistics.sum(proxy, FlowCounters::sent)
+                    + packets(proxy, IpCounters::toClients),
             () ->
                 ProxyStatistics.sum(proxy, flows -> flows.total(FlowDrop.SEND_QUEUE_FULL))
                     + packets(proxy, ip -> ip.dropped(IpDrop.QUEUE_FULL)),

@@ -53,7 +53,9 @@ final class LimitMonitor implements ComponentSource {
   @Override
   public List<ComponentStatus> status() {
     return problem.stream()
-        .map(reason -> new ComponentStatus("Limits", ComponentStatus.State.DEGRADED, reason, "", ACTION))
+        .map(
+            reason ->
+                new ComponentStatus("Limits", ComponentStatus.State.DEGRADED, reason, "", ACTION))
         .toList();
   }
 }

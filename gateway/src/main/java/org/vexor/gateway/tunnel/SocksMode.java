@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.local.ListenerCounters;
 import org.vexor.masque.local.ListenerLimits;
-import org.vexor.masque.local.SocksServer;
 import org.vexor.masque.local.SocksLogin;
+import org.vexor.masque.local.SocksServer;
 import org.vexor.packet.Endpoint;
 
 /// A local SOCKS5 and HTTP proxy.

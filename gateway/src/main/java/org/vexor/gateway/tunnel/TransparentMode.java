@@ -16,10 +16,10 @@ import org.vexor.gateway.ip.NameServers;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.local.ListenerCounters;
 import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.local.TransparentProxy;
-import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
@@ -85,7 +85,8 @@ public final class TransparentMode implements TunnelMode {
       if (captureBridges) {
         rules
             .captureBridges(traffic, listener.udp())
-            .ifPresent(reason -> report(Level.WARNING, "containers' traffic" + uncaptured + reason));
+            .ifPresent(
+                reason -> report(Level.WARNING, "containers' traffic" + uncaptured + reason));
       }
       killSwitch.ifPresent(each -> each.keep(host));
     } catch (IllegalStateException e) {

@@ -12,8 +12,8 @@ import org.vexor.gateway.masque.RequestHealth;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
-import org.vexor.masque.local.TunnelObserver;
 import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.local.TunnelObserver;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 

@@ -13,9 +13,9 @@ import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.local.ListenerCounters;
 import org.vexor.runtime.health.Problem;
+import org.vexor.runtime.status.CertificateExpiry;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
-import org.vexor.runtime.status.CertificateExpiry;
 
 /// A running tunnel: a proxy client, the mode that feeds it, and their status rows. Not
 /// thread-safe, except for [#components], [#metrics] and [#notReadyReason].

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.base.Shutdown;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.DeadlineInputStream;
-import org.vexor.base.Shutdown;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 

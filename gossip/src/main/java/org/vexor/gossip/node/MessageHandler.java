@@ -180,7 +180,9 @@ final class MessageHandler {
       counters.count(GossipCount.CONTACTS_UNVERIFIED);
       return InsertOutcome.UNREACHABLE;
     }
-    if (!isForeign && route == ValueOrigin.PULL_RESPONSE && value.data() instanceof ContactInfo info) {
+    if (!isForeign
+        && route == ValueOrigin.PULL_RESPONSE
+        && value.data() instanceof ContactInfo info) {
       ownContact.supersedeIfOlder(info);
     }
     InsertOutcome outcome = table.insert(value, route, nowMs, clock.unixMs());
@@ -208,7 +210,9 @@ final class MessageHandler {
       counters.count(GossipCount.PONGS_UNEXPECTED);
       return;
     }
-    peerVerifier.takePending(peer).ifPresent(value -> insert(value, ValueOrigin.PULL_RESPONSE, nowMs));
+    peerVerifier
+        .takePending(peer)
+        .ifPresent(value -> insert(value, ValueOrigin.PULL_RESPONSE, nowMs));
   }
 
   /// Sends prune messages to the peers that redundantly push values of the origins in

@@ -22,7 +22,8 @@ final class MessageOutput {
   private final GossipCounters counters;
   private final WireWriter writer = new WireWriter();
 
-  MessageOutput(PacketPort port, GossipSigner signer, GossipCounters counters, Destinations destinations) {
+  MessageOutput(
+      PacketPort port, GossipSigner signer, GossipCounters counters, Destinations destinations) {
     this.destinations = destinations;
     this.port = port;
     this.signer = signer;

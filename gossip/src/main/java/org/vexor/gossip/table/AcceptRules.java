@@ -30,7 +30,11 @@ final class AcceptRules {
   ///
   /// @param contact the owner's stored contact info, if any
   InsertOutcome check(
-      CrdsValue value, ValueOrigin route, Stakes stakes, @Nullable ContactInfo contact, long unixMs) {
+      CrdsValue value,
+      ValueOrigin route,
+      Stakes stakes,
+      @Nullable ContactInfo contact,
+      long unixMs) {
     Pubkey owner = value.data().owner();
     if (owner.equals(options.self())) {
       return checkOwnValue(value, contact);

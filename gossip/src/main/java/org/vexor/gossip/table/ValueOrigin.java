@@ -1,6 +1,5 @@
 package org.vexor.gossip.table;
 
-
 /// How a value was received, which determines the admission rules.
 public enum ValueOrigin {
   /// In a push message; the wallclock must be recent.

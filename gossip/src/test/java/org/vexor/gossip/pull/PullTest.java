@@ -18,9 +18,9 @@ import org.vexor.gossip.message.Datagrams;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.gossip.message.MessageReader;
 import org.vexor.gossip.table.CrdsTable;
-import org.vexor.gossip.table.ValueOrigin;
 import org.vexor.gossip.table.TableListener;
 import org.vexor.gossip.table.TableOptions;
+import org.vexor.gossip.table.ValueOrigin;
 import org.vexor.solana.random.ChaCha;
 
 final class PullTest {

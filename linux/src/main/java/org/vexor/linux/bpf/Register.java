@@ -1,6 +1,5 @@
 package org.vexor.linux.bpf;
 
-
 /// The eBPF registers: R0 holds the return value, R1 to R5 are arguments and are clobbered by
 /// calls, R6 to R9 are callee-saved, and R10 is the read-only frame pointer.
 public enum Register {

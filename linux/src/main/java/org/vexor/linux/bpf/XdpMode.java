@@ -1,6 +1,5 @@
 package org.vexor.linux.bpf;
 
-
 /// The XDP attach modes (include/uapi/linux/if_link.h).
 public enum XdpMode {
   /// Native if the driver supports it, otherwise generic. [AttachedXdp] reports the result.

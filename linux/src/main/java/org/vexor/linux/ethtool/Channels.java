@@ -1,6 +1,5 @@
 package org.vexor.linux.ethtool;
 
-
 /// The queue counts of an interface (ETHTOOL_GCHANNELS). A combined queue both receives and
 /// transmits.
 ///

@@ -1,6 +1,5 @@
 package org.vexor.linux.ethtool;
 
-
 /// The driver of an interface (ETHTOOL_GDRVINFO).
 ///
 /// @param driver the driver's name, such as `ixgbe` or `veth`

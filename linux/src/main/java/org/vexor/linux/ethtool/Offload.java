@@ -1,6 +1,5 @@
 package org.vexor.linux.ethtool;
 
-
 /// A feature of an interface, as listed by `ethtool -k` (ETHTOOL_GFEATURES).
 ///
 /// @param name the kernel's name, such as `rx-vlan-hw-parse` or `tx-checksum-ipv4`

@@ -1,6 +1,5 @@
 package org.vexor.linux.ethtool;
 
-
 /// The descriptor ring sizes of each queue of a device, in packets (ETHTOOL_GRINGPARAM). They need
 /// not be powers of two.
 ///

@@ -1,6 +1,5 @@
 package org.vexor.linux.netlink;
 
-
 /// The kernel table that a netlink event concerns. Sets of these are `int` bit masks.
 public enum Change {
   LINKS,

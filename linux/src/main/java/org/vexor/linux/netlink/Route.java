@@ -1,6 +1,5 @@
 package org.vexor.linux.netlink;
 
-
 /// The result of a route lookup. Addresses are pairs of big-endian longs, with IPv4 mapped.
 ///
 /// @param kind a frame can be built from the other fields only if this is [RouteKind#UNICAST]

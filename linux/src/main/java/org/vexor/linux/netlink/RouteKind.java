@@ -1,6 +1,5 @@
 package org.vexor.linux.netlink;
 
-
 /// The type of a route. Only [#UNICAST] provides a next hop for building a frame; for all other
 /// types, send through a kernel socket.
 public enum RouteKind {

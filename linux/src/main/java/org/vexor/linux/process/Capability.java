@@ -1,6 +1,5 @@
 package org.vexor.linux.process;
 
-
 /// The Linux capabilities relevant to packet I/O (include/uapi/linux/capability.h).
 public enum Capability {
   CAP_NET_ADMIN(12),

@@ -1,6 +1,5 @@
 package org.vexor.linux.socket;
 
-
 /// The IPv4 and IPv6 socket address families.
 public enum AddressFamily {
   INET(2, 16),

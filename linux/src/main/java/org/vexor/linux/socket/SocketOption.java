@@ -1,6 +1,5 @@
 package org.vexor.linux.socket;
 
-
 /// The `int`-valued options of UDP sockets (asm-generic/socket.h, linux/in.h, linux/in6.h,
 /// linux/udp.h).
 public enum SocketOption {

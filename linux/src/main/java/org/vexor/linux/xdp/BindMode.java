@@ -1,6 +1,5 @@
 package org.vexor.linux.xdp;
 
-
 /// Whether an AF_XDP socket copies packets between the NIC and the UMEM.
 public enum BindMode {
   /// XDP_COPY, which works on any device.

@@ -1,6 +1,5 @@
 package org.vexor.linux.xdp;
 
-
 /// The byte offsets of a ring's fields in its mapping, as reported by XDP_MMAP_OFFSETS. They vary
 /// between kernels.
 ///

@@ -1,6 +1,5 @@
 package org.vexor.linux.xdp;
 
-
 /// The kernel's cumulative counters for one socket (XDP_STATISTICS).
 ///
 /// @param rxDropped packets dropped for reasons other than a full RX ring

@@ -1,6 +1,5 @@
 package org.vexor.localnet.chain;
 
-
 /// The outcome of a transaction that reached a leader.
 public enum IntakeCount {
   /// Included in a block.

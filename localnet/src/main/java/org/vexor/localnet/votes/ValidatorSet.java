@@ -35,7 +35,8 @@ public final class ValidatorSet {
   /// @param members the validators by node index
   /// @param genesis the initial root
   /// @param adaptiveTimeout provides the slot timeout
-  public ValidatorSet(List<Member> members, int shredVersion, BlockRef genesis, AdaptiveTimeout adaptiveTimeout) {
+  public ValidatorSet(
+      List<Member> members, int shredVersion, BlockRef genesis, AdaptiveTimeout adaptiveTimeout) {
     this.members = List.copyOf(members);
     this.shredVersion = shredVersion;
     this.genesis = genesis;

@@ -23,7 +23,9 @@ final class AdaptiveTimeoutTest {
   @Test
   void theTimeoutFollowsASlowHostAndReturnsToOneSlot() {
     finalizeBlocks(100, 1, 2 * SLOT_NS);
-    assertTrue(adaptiveTimeout.slotNs() > 5 * SLOT_NS && adaptiveTimeout.slotNs() < 8 * SLOT_NS, "" + adaptiveTimeout.slotNs());
+    assertTrue(
+        adaptiveTimeout.slotNs() > 5 * SLOT_NS && adaptiveTimeout.slotNs() < 8 * SLOT_NS,
+        "" + adaptiveTimeout.slotNs());
 
     finalizeBlocks(40, 1, SLOT_NS);
     assertEquals(SLOT_NS, adaptiveTimeout.slotNs());

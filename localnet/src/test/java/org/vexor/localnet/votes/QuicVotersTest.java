@@ -34,7 +34,8 @@ final class QuicVotersTest {
   void nonVotingListenerLearnsFinality() throws Exception {
     List<ValidatorSet.Member> voters =
         List.of(member(3_000_000), member(2_000_000), member(1_000_000));
-    var validatorSet = new ValidatorSet(voters, SHRED_VERSION, GENESIS, new AdaptiveTimeout(250_000_000));
+    var validatorSet =
+        new ValidatorSet(voters, SHRED_VERSION, GENESIS, new AdaptiveTimeout(250_000_000));
     Keypair external = Keypair.generate();
     BlockingQueue<Finality> finalizations = new LinkedBlockingQueue<>();
     VotorListener listener =
@@ -59,7 +60,8 @@ final class QuicVotersTest {
       var votingNodes =
           new QuicVoters(validatorSet, loops("voters"), ANY, _ -> VotorListener.NONE, _ -> {});
       try {
-        votingNodes.follow(links(votingNodes, Map.of(external.publicKey(), node.server().localAddress())));
+        votingNodes.follow(
+            links(votingNodes, Map.of(external.publicKey(), node.server().localAddress())));
         byte[] id = new byte[Hash.LENGTH];
         id[0] = 1;
         BlockRef block = new BlockRef(1, Hash.of(id));

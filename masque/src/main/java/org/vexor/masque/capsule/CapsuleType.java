@@ -1,6 +1,5 @@
 package org.vexor.masque.capsule;
 
-
 /// Capsule type codes.
 public final class CapsuleType {
   /// Carries an HTTP Datagram where QUIC DATAGRAM frames are unavailable (RFC 9297 §3.5).

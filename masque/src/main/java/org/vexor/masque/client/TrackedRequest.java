@@ -2,13 +2,13 @@ package org.vexor.masque.client;
 
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 
 /// A [MovableRequest] on one connection, from when it is sent until its stream closes. Thread-safe.
 final class TrackedRequest implements ResponseHandler {

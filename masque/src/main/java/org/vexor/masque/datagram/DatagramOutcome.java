@@ -1,6 +1,5 @@
 package org.vexor.masque.datagram;
 
-
 /// The outcome for a received HTTP Datagram.
 public enum DatagramOutcome {
   /// Delivered to its request.

@@ -35,7 +35,8 @@ public final class DatagramRegistry implements AutoCloseable {
   private final Deque<EarlyDatagram> earlyDatagrams = new ArrayDeque<>();
   private int earlyBytes;
   private final List<DatagramReceiver> batchReceivers = new ArrayList<>();
-  private final AtomicLongArray outcomeCounts = new AtomicLongArray(DatagramOutcome.values().length);
+  private final AtomicLongArray outcomeCounts =
+      new AtomicLongArray(DatagramOutcome.values().length);
 
   /// A datagram that arrived before its request.
   private record EarlyDatagram(long quarterId, ByteBuf payload, long expiresNs) {}

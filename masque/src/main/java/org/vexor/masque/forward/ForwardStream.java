@@ -8,12 +8,12 @@ import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 
 /// Forwards a plain HTTP request (a "page" request, for an `http` URL) to an origin server over a
 /// TCP tunnel. Confined to the event loop of the client's stream.

@@ -1,6 +1,5 @@
 package org.vexor.masque.http;
 
-
 /// Describes how a tunnel ended.
 ///
 /// @param kind the cause

@@ -1,6 +1,5 @@
 package org.vexor.masque.http;
 
-
 /// Handles incoming requests, on each stream's event loop.
 @FunctionalInterface
 public interface RequestHandler {

@@ -1,6 +1,5 @@
 package org.vexor.masque.http;
 
-
 /// The server side of a request stream. Confined to the stream's event loop.
 public interface ServerStream extends RequestStream {
   /// Sends the head of the final response. Call it once.

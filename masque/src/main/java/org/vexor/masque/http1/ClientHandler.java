@@ -8,13 +8,13 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
+import org.vexor.masque.channel.TlsErrorHandler;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseExpectation;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.channel.TlsErrorHandler;
 
 /// The client side of an HTTP/1.1 connection: sends one request and awaits its response.
 final class ClientHandler extends TunnelHandler {

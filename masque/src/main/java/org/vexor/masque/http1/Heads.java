@@ -12,10 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.vexor.masque.forward.AbsoluteUrl;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
-import org.vexor.masque.forward.AbsoluteUrl;
 
 /// Converts between Netty's HTTP/1.1 messages and the version-independent [RequestHead] and
 /// [ResponseHead]. An Upgrade request corresponds to Extended CONNECT, and status 101 corresponds

@@ -29,8 +29,8 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.quic.Application;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.StreamKind;
-import org.vexor.quic.message.AbandonedStream;
 import org.vexor.quic.liveness.SilenceTimes;
+import org.vexor.quic.message.AbandonedStream;
 
 /// An HTTP/3 connection, on either the client or the server side. Confined to its event loop unless
 /// noted.

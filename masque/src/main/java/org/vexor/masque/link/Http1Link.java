@@ -10,12 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.masque.channel.TcpKeepAlive;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http1.Http1Connection;
-import org.vexor.masque.channel.TcpKeepAlive;
 import org.vexor.quic.AsyncSemaphore;
 
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed

@@ -28,11 +28,11 @@ import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
+import org.vexor.masque.channel.TlsErrorHandler;
 import org.vexor.masque.dial.AddressRace;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
-import org.vexor.masque.channel.TlsErrorHandler;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 

@@ -9,21 +9,21 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.vexor.base.net.HttpProxy;
+import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
+import org.vexor.masque.forward.AbsoluteUrl;
+import org.vexor.masque.forward.ForwardStream;
+import org.vexor.masque.forward.OriginHead;
 import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http1.Http1Connection;
-import org.vexor.masque.channel.LoopTasks;
-import org.vexor.masque.forward.OriginHead;
-import org.vexor.masque.forward.ForwardStream;
-import org.vexor.masque.forward.AbsoluteUrl;
 import org.vexor.masque.relay.StreamRelay;
 
 /// Forwards one absolute-form HTTP request (RFC 9112 §3.2.2), which a local client sent to the port
@@ -142,7 +142,8 @@ final class HttpForwarding implements RequestHandler {
                     ? ProxyError.HTTP_REQUEST_DENIED
                     : ProxyError.DESTINATION_UNAVAILABLE,
                 HttpProxy.explainMasqueRefusal(status.code()));
-        var _ = reject(forwardStream, status, FieldLines.EMPTY.with(ProxyStatus.NAME, cause.format()));
+        var _ =
+            reject(forwardStream, status, FieldLines.EMPTY.with(ProxyStatus.NAME, cause.format()));
       }
     }
 

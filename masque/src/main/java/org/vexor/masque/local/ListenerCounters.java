@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.base.Metrics;
 
-/// The traffic and error counters of a local listener, such as [SocksServer]. "Out" is the direction
-/// from local applications to the proxy, and "in" is the reverse. Thread-safe.
+/// The traffic and error counters of a local listener, such as [SocksServer]. "Out" is the
+/// direction from local applications to the proxy, and "in" is the reverse. Thread-safe.
 public final class ListenerCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();

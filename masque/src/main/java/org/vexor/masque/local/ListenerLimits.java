@@ -11,7 +11,8 @@ import java.time.Duration;
 public record ListenerLimits(int tunnels, int connections, Duration idle) {
   /// The defaults: enough tunnels for the active peers of a Solana gossip node, and an idle timeout
   /// equal to the minimum NAT mapping timeout of RFC 4787 §4.3.
-  public static final ListenerLimits DEFAULT = new ListenerLimits(1_024, 1_024, Duration.ofMinutes(2));
+  public static final ListenerLimits DEFAULT =
+      new ListenerLimits(1_024, 1_024, Duration.ofMinutes(2));
 
   public ListenerLimits {
     if (tunnels < 1 || connections < 1 || idle.isNegative() || idle.isZero()) {

@@ -9,13 +9,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 

@@ -55,7 +55,9 @@ public final class TransparentProxy implements AutoCloseable {
     this.listener = listener;
     loops =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("masque-transparent", true), HalfCloseEpollHandler.newFactory());
+            1,
+            new DefaultThreadFactory("masque-transparent", true),
+            HalfCloseEpollHandler.newFactory());
   }
 
   /// Binds the ports and starts serving, also over IPv6 if the loopback interface has it.

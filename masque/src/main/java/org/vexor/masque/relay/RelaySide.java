@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.channel.LoopTasks;
 
 /// One of the two streams of a TCP tunnel. It passes its peer's bytes to the other side, and has
 /// the one rule for how a tunnel ends:

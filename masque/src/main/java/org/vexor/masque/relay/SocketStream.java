@@ -12,14 +12,14 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import org.vexor.linux.LibcMessages;
-import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.http.RequestStream;
-import org.vexor.masque.http.StreamError;
-import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.channel.HalfClosedSocket;
 import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.channel.ResetOnClose;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.NoopStreamListener;
+import org.vexor.masque.http.RequestStream;
+import org.vexor.masque.http.StreamError;
+import org.vexor.masque.http.StreamListener;
 
 /// Presents a TCP connection as a stream on another stream's event loop. The next batch is read
 /// only after that loop has taken the previous one. Until [#finish] has sent the FIN, closing the

@@ -56,7 +56,8 @@ final class ReceiveQueue {
     memory = ring.memory();
     drops = new TrafficCounters(engineCounters);
     frameBytes = options.maxPayloadBytes();
-    framePool = new ReceiveFramePool(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
+    framePool =
+        new ReceiveFramePool(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
     frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes);
     datagram = new FrameDatagram(frames, framePool);
   }

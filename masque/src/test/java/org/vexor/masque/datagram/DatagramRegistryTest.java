@@ -72,7 +72,8 @@ final class DatagramRegistryTest {
 
   @Test
   void anInvalidOrMissingIdIsAConnectionError() {
-    assertEquals(DatagramOutcome.MALFORMED, receive(datagram(DatagramHeader.MAX_QUARTER_ID + 1, 1)));
+    assertEquals(
+        DatagramOutcome.MALFORMED, receive(datagram(DatagramHeader.MAX_QUARTER_ID + 1, 1)));
     assertEquals(DatagramOutcome.MALFORMED, receive(Unpooled.buffer()));
     assertEquals(DatagramOutcome.MALFORMED, receive(Unpooled.wrappedBuffer(new byte[] {0x40})));
     assertEquals(3, registry.total(DatagramOutcome.MALFORMED));

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.RequestStream;
@@ -20,7 +21,6 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 
 final class ResetLimitTest {
   private final EmbeddedChannel clientChannel = new EmbeddedChannel();
@@ -53,7 +53,9 @@ final class ResetLimitTest {
 
   @Test
   void malformedRequestsCountToo() {
-    var _ = Http2Connection.server(serverChannel, Http2Options.SERVER, (_, _) -> NoopStreamListener.STREAM);
+    var _ =
+        Http2Connection.server(
+            serverChannel, Http2Options.SERVER, (_, _) -> NoopStreamListener.STREAM);
     ByteBuf frames = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());
     frames.writeMedium(0).writeByte(Http2FrameTypes.SETTINGS).writeByte(0).writeInt(0);
     for (int stream = 1; stream < 2 * 2_100; stream += 2) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Tests that a channel on [HalfCloseEpollHandler] can keep sending after the peer has half-closed the
-/// connection.
+/// Tests that a channel on [HalfCloseEpollHandler] can keep sending after the peer has half-closed
+/// the connection.
 @EnabledOnOs(OS.LINUX)
 final class HalfCloseEpollHandlerTest {
   /// The size of the response, which is chosen to exceed the socket's send buffer.

@@ -122,7 +122,8 @@ final class EndingsTest {
   @RequiresRoot
   void theTransparentFrontResetsAConnectionThatItDoesNotRelay() throws Exception {
     try (FrontLab lab = lab(HttpVersion.HTTP_2, false);
-        var front = TransparentProxy.start(lab.client, ListenerLimits.DEFAULT, TunnelObserver.NONE)) {
+        var front =
+            TransparentProxy.start(lab.client, ListenerLimits.DEFAULT, TunnelObserver.NONE)) {
       // The reset can arrive before `connect` returns.
       assertThrows(
           SocketException.class,

@@ -24,8 +24,8 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Tests [UdpForwarder], a local UDP port that forwards to one target, with a tunnel for each source
-/// address.
+/// Tests [UdpForwarder], a local UDP port that forwards to one target, with a tunnel for each
+/// source address.
 final class UdpForwarderTest {
   private final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();
 
@@ -114,7 +114,8 @@ final class UdpForwarderTest {
   @Test
   void closesAnIdleTunnelAndReopensItOnDemand() throws Exception {
     try (var lab = new FrontLab()) {
-      UdpForwarder front = front(lab, target(lab), ListenerLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
+      UdpForwarder front =
+          front(lab, target(lab), ListenerLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
       DatagramSocket application = lab.newSocket();
       assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);

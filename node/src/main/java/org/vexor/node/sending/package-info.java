@@ -1,7 +1,7 @@
 /// Support for the `send`, `transfer` and `vote send` commands, on top of the TPU library.
 ///
-/// [ClusterLink] joins gossip and optionally receives blocks, and [GossipOnlySender] sends without an RPC
-/// node.
+/// [ClusterLink] joins gossip and optionally receives blocks, and [GossipOnlySender] sends without
+/// an RPC node.
 @NullMarked
 package org.vexor.node.sending;
 

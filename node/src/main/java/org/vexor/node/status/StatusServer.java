@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
-import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.Shutdown;
+import org.vexor.base.host.FileDescriptors;
 
 /// Serves the status socket: writes the status document to each client of a Unix socket, and closes
 /// the connection. Only this process's user and root are served. A single thread serves one client

@@ -61,8 +61,8 @@ final class Receiver {
   /// The batch that all ports with UDP_GRO share. It is created on first use.
   private Optional<ReceiveBatch> groBatch = Optional.empty();
 
-  /// The frame that each message slot of the batch receives into, or [ReceiveFramePool#NONE] if the slot
-  /// has no frame.
+  /// The frame that each message slot of the batch receives into, or [ReceiveFramePool#NONE] if the
+  /// slot has no frame.
   private final int[] slotFrames;
 
   /// The number of leading slots that were given a frame. A slot whose datagram has been delivered

@@ -20,7 +20,11 @@ final class FirewallFindings {
             reason ->
                 firewall.failure().isEmpty()
                     ? Finding.of(
-                        TOPIC, State.WARN, reason.outcome(), MEANING, Remedy.advice(reason.remedy()))
+                        TOPIC,
+                        State.WARN,
+                        reason.outcome(),
+                        MEANING,
+                        Remedy.advice(reason.remedy()))
                     : Finding.of(TOPIC, State.UNKNOWN, reason.outcome(), MEANING))
         .orElseGet(() -> Finding.of(TOPIC, State.OK, "admits UDP port " + bind.port(), MEANING));
   }

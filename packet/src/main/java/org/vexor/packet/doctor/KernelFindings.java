@@ -11,8 +11,8 @@ import org.vexor.linux.host.Reading;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ProcessStatus;
 import org.vexor.packet.probe.Cause;
-import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.HostEnvironment;
+import org.vexor.packet.probe.Probe;
 
 /// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls. Each check yields a
 /// [Finding], which consists of a topic, a severity, an observation, its consequence and any fixes.

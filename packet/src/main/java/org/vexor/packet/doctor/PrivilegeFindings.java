@@ -11,9 +11,9 @@ import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ProcessStatus;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.CapabilityRemedy;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
-import org.vexor.packet.probe.HostEnvironment;
 
 /// Checks the process's capabilities, file capabilities on `java`, and container restrictions. Each
 /// check yields a [Finding], which consists of a topic, a severity, an observation, its consequence

@@ -1,6 +1,5 @@
 package org.vexor.packet.frame;
 
-
 /// Remembers the local address that each recent peer sent to, for a port that is bound to the
 /// wildcard address. Replies to the peer use it as their source address. An address is passed as
 /// its upper and lower 64 bits, as in [org.vexor.packet.Endpoint].

@@ -36,7 +36,10 @@ public abstract class RingPort implements PacketPort {
   /// @param replyAddresses the local address that each recent peer sent to. The subclass fills this
   ///   cache as it receives datagrams
   protected RingPort(
-      SendRing ring, TrafficCounters counters, int maxPayloadBytes, LocalAddressCache replyAddresses) {
+      SendRing ring,
+      TrafficCounters counters,
+      int maxPayloadBytes,
+      LocalAddressCache replyAddresses) {
     this.replyAddresses = replyAddresses;
     this.ring = ring;
     this.counters = counters;

@@ -1,6 +1,5 @@
 package org.vexor.packet.memory;
 
-
 /// The loss, duplication and delay of a simulated network.
 ///
 /// @param loss the probability that a datagram is dropped

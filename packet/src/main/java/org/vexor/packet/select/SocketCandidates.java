@@ -10,8 +10,8 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.probe.Cause;
-import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.HostEnvironment;
+import org.vexor.packet.probe.Probe;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.uring.UringEngine;
 

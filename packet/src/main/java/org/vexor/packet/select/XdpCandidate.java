@@ -18,18 +18,18 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
-import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.HostEnvironment;
-import org.vexor.packet.select.SocketCandidates.SocketCandidate;
+import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.XdpSizes;
+import org.vexor.packet.select.SocketCandidates.SocketCandidate;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.packet.xdp.device.NativeModeFix;
 import org.vexor.packet.xdp.device.NicLayout;
 import org.vexor.packet.xdp.link.BondMembers;
-import org.vexor.packet.xdp.device.NativeModeFix;
 
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on an [XdpTarget], layered on the
 /// best available socket engine, whose kernel sockets reserve the port numbers and carry the

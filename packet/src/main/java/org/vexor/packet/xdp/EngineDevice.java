@@ -6,10 +6,10 @@ import org.vexor.linux.KernelException;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.device.DeviceState;
+import org.vexor.packet.xdp.device.OverflowBalance;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.link.LinkReset;
-import org.vexor.packet.xdp.device.OverflowBalance;
 
 /// An engine's queues on one device: its interface, or one member of its bond. Confined to the
 /// engine's thread, except for the final fields.

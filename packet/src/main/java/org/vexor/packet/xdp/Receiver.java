@@ -2,15 +2,15 @@ package org.vexor.packet.xdp;
 
 import java.lang.foreign.MemorySegment;
 import org.vexor.packet.DropReason;
+import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
-import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueRings;
-import org.vexor.packet.xdp.header.FrameParser;
 import org.vexor.packet.xdp.header.CommonHeaders;
+import org.vexor.packet.xdp.header.FrameParser;
 import org.vexor.packet.xdp.header.InternetChecksum;
 
 /// Reads packets from the RX ring of an AF_XDP queue, and passes each datagram to the handler of

@@ -9,8 +9,8 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceState;
-import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.packet.xdp.device.OverflowBalance;
+import org.vexor.packet.xdp.header.HeaderWriter;
 
 /// Classifies the datagrams that an AF_XDP engine receives through its fallback kernel sockets, to
 /// distinguish expected ones from those that AF_XDP should have received. If most datagrams bypass

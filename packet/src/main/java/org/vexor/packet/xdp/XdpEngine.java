@@ -10,23 +10,23 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Note;
-import org.vexor.packet.PolledDevice;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.PolledDevice;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
-import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.SendOnly;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
+import org.vexor.packet.xdp.device.OverflowBalance;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.PortConflicts;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
-import org.vexor.packet.xdp.device.OverflowBalance;
 import org.vexor.packet.xdp.route.Destinations;
 
 /// An engine that uses AF_XDP on the queues of one interface, or of a bond's members. It is layered

@@ -6,12 +6,12 @@ import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.LocalAddressCache;
-import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 

@@ -21,9 +21,9 @@ import org.vexor.linux.process.ProcessStatus.Seccomp;
 import org.vexor.linux.process.ResourceLimit;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.AsRoot;
+import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
-import org.vexor.packet.probe.HostEnvironment;
 
 /// Tests the findings for simulated hosts and processes.
 final class HostFindingsTest {

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.process.EventFd;
-import org.vexor.packet.PolledDevice;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.DropReason;
@@ -21,6 +20,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.PolledDevice;
 import org.vexor.packet.PortOptions;
 import org.vexor.testkit.Await;
 

@@ -1,6 +1,5 @@
 package org.vexor.quic.cache;
 
-
 /// An event of a cache entry, counted by [ConnectionCache#count] and passed to the [CacheObserver].
 public enum CacheEvent {
   /// A lookup found an open connection.

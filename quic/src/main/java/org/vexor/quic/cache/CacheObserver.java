@@ -1,6 +1,5 @@
 package org.vexor.quic.cache;
 
-
 /// Receives the events of a [ConnectionCache]. It is called with the cache's lock held, and must
 /// not block.
 @FunctionalInterface

@@ -9,7 +9,8 @@
 /// port ◀─packets─── PacketOutlet ◀──────── quiche ◀─ datagrams
 /// ```
 ///
-/// Start with [PacketIntake] and [PacketOutlet]; [MigratedPeers] handles migration. Event loop only.
+/// Start with [PacketIntake] and [PacketOutlet]; [MigratedPeers] handles migration. Event loop
+/// only.
 ///
 /// Each packet reaches quiche exactly once. Packets with a long header or an unknown connection ID
 /// always go through Netty. Packets leave in the order in which quiche generates them. This package

@@ -22,7 +22,8 @@ public final class SilentPeer {
   /// This peer's index in the list of [DeadPeerDetector], or a negative value after its removal.
   int index;
 
-  /// The peer's connection ID, under which [DeadPeerDetector] finds it while a probe is outstanding.
+  /// The peer's connection ID, under which [DeadPeerDetector] finds it while a probe is
+  /// outstanding.
   Optional<QuicConnectionAddress> connectionId = Optional.empty();
 
   final Connection connection;

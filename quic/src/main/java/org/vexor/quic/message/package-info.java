@@ -4,8 +4,8 @@
 ///
 /// Netty creates a channel with a pipeline and promises for each stream, which costs several times
 /// as much as the work of quiche, the underlying QUIC library. These classes therefore call quiche
-/// directly. A [ReadBatchListener] runs them after a batch of packets is read and before the responses
-/// are sent.
+/// directly. A [ReadBatchListener] runs them after a batch of packets is read and before the
+/// responses are sent.
 ///
 /// A message is delivered whole or not at all. Incomplete messages are bounded in number by the
 /// stream limit and in size by the maximum message size, and [MessageReceiver#expire] discards

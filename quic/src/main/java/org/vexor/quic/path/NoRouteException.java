@@ -1,6 +1,5 @@
 package org.vexor.quic.path;
 
-
 /// Signals that the peer could not be reached over any route that the [RoutePolicy] allows.
 /// [#decision] lists the attempts, and their failures are the suppressed exceptions.
 public final class NoRouteException extends RuntimeException {

@@ -1,6 +1,5 @@
 package org.vexor.quic.path;
 
-
 /// Which routes a connection may take: the direct route to the peer, a tunnel through a proxy, or
 /// both.
 public enum RoutePolicy {

@@ -25,8 +25,8 @@ final class SilentPeerTest {
       new SilenceTimes(Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(10));
   private static final byte[] ID = {1, 2, 3, 4, 5, 6, 7, 8, 9};
 
-  /// The event loop that `DeadPeerDetector.add` requires. The tests do not depend on the polling that
-  /// is scheduled there; they advance a simulated clock and call `poll` themselves.
+  /// The event loop that `DeadPeerDetector.add` requires. The tests do not depend on the polling
+  /// that is scheduled there; they advance a simulated clock and call `poll` themselves.
   private final EventLoop loop = new DefaultEventLoop();
 
   private final FakeConnection connection = new FakeConnection();

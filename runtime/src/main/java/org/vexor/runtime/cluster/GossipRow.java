@@ -49,7 +49,8 @@ public final class GossipRow implements ComponentSource {
             : membership.node().peerCount() + " verified by ping";
     String performance = "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity);
     return List.of(
-        new ComponentStatus("Gossip", state, reason, performance, action, metrics(contacts, staked)));
+        new ComponentStatus(
+            "Gossip", state, reason, performance, action, metrics(contacts, staked)));
   }
 
   private Metrics metrics(List<KnownContact> contacts, long staked) {

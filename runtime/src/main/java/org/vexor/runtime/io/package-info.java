@@ -1,4 +1,4 @@
-/// Reads the text files that operators write, and explains file errors. Internal to the node.
+/// Reads the text files that operators write, and explains file errors.
 @NullMarked
 package org.vexor.runtime.io;
 

@@ -11,12 +11,12 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
-import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.leader.LeaderProblem;
-import org.vexor.tpu.send.TpuTarget;
-import org.vexor.tpu.send.TransactionSender;
+import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.send.Backlog;
 import org.vexor.tpu.send.LeaderLink;
+import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.send.TransactionSender;
 
 /// Whether a sender reaches the leaders: one of the current or next ones acknowledges transactions
 /// or, while there are none, the handshakes and keep-alives that the sender makes anyway.

@@ -9,8 +9,8 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
-import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.EndReason;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 
 /// The `TPU client` row of the node's status.

@@ -77,7 +77,8 @@ public final class FormatMonitor implements BlockListener, ComponentSource {
     boolean hasUnreadableBatch = false;
     for (BlockComponent component : block.content().components()) {
       if (component instanceof BlockComponent.Refused(EntryRefusal reason)) {
-        boolean isMarker = reason == EntryRefusal.MARKER_VERSION || reason == EntryRefusal.MARKER_PAYLOAD;
+        boolean isMarker =
+            reason == EntryRefusal.MARKER_VERSION || reason == EntryRefusal.MARKER_PAYLOAD;
         hasUnknownMarker |= isMarker;
         hasUnreadableBatch |= !isMarker;
       }

@@ -1,4 +1,4 @@
-/// Statistics of the votes that a node receives. Internal to the node.
+/// Statistics of the votes that a node receives.
 @NullMarked
 package org.vexor.runtime.votor;
 

@@ -219,7 +219,8 @@ final class FastRestartTest {
     assertTrue(advertises(node));
     String reason = node.sharedAddress().orElseThrow().reason();
     assertTrue(
-        reason.contains(key.publicKey() + " has") && reason.contains("stopped at 2027-01-15T08:00"), reason);
+        reason.contains(key.publicKey() + " has") && reason.contains("stopped at 2027-01-15T08:00"),
+        reason);
     assertEquals(1, log.stream().filter(line -> line.startsWith(reason)).count(), log::toString);
   }
 

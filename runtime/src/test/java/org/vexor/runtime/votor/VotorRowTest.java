@@ -36,7 +36,8 @@ final class VotorRowTest {
     Optional<RankMap> current = Optional.of(RankMap.ordered(1, List.of(ranked)));
     RankSource ranks = slot -> current.filter(_ -> slot >= 1_000);
     var monitor =
-        new VotorMonitor(new FinalityTracker(ranks, 9, ChainLimits.DEFAULT, -1, () -> 0, List.of()));
+        new VotorMonitor(
+            new FinalityTracker(ranks, 9, ChainLimits.DEFAULT, -1, () -> 0, List.of()));
     var setup = VotorSetup.listener(identity.publicKey(), 9, ranks, VotorSetup.UNKNOWN_ROOT);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (PortLoops loops =

@@ -169,7 +169,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
                 .forEach(
                     topic ->
                         readValueAsText(topic)
-                            .ifPresent(text -> client.send(TopicPublisher.event(topic.name(), text)))));
+                            .ifPresent(
+                                text -> client.send(TopicPublisher.event(topic.name(), text)))));
   }
 
   @Override

@@ -139,11 +139,20 @@ public final class NodeMetrics implements Supplier<String> {
   }
 
   private static void writeSourceStats(Exposition out, List<SourceStatistics> sourceStats) {
-    writeCounterBySource(out, "shreds", "Distinct shreds by source", sourceStats, SourceStatistics::shreds);
     writeCounterBySource(
-        out, "first", "Shreds that this source delivered first", sourceStats, SourceStatistics::first);
+        out, "shreds", "Distinct shreds by source", sourceStats, SourceStatistics::shreds);
     writeCounterBySource(
-        out, "lost", "Packets dropped because the queue was full", sourceStats, SourceStatistics::lost);
+        out,
+        "first",
+        "Shreds that this source delivered first",
+        sourceStats,
+        SourceStatistics::first);
+    writeCounterBySource(
+        out,
+        "lost",
+        "Packets dropped because the queue was full",
+        sourceStats,
+        SourceStatistics::lost);
     String leadMetric = "vexor_source_ahead_seconds";
     out.gauge(leadMetric, "Median lead over the next source");
     for (SourceStatistics source : sourceStats) {

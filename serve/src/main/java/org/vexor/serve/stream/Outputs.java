@@ -23,8 +23,8 @@ import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.geyser.GeyserService;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.StreamingCalls;
-import org.vexor.serve.stream.history.GapLog;
 import org.vexor.serve.stream.history.EventHistory;
+import org.vexor.serve.stream.history.GapLog;
 import org.vexor.serve.stream.history.StoredBlocks;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsFeed;
@@ -127,7 +127,8 @@ final class Outputs implements ComponentSource {
             stored.isPresent() ? stored.get()::usedBytes : () -> 0);
     // Outputs receive each event in the order of their creation, so the most latency-sensitive one
     // is created first.
-    shredstream = config.grpc().map(grpc -> new ShredstreamOutput(history, grpc.entriesIgnoreGaps()));
+    shredstream =
+        config.grpc().map(grpc -> new ShredstreamOutput(history, grpc.entriesIgnoreGaps()));
     geyser =
         config
             .grpc()

@@ -17,8 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.vexor.base.MemoryBudget;
 import org.vexor.base.DiskThreads;
+import org.vexor.base.MemoryBudget;
 import org.vexor.netty.EventLoops;
 import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.runtime.status.ComponentSource;
@@ -117,7 +117,10 @@ final class Streams implements ComponentSource, AutoCloseable {
     reloads.runPeriodically(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
     var _ =
         streamThread.scheduleWithFixedDelay(
-            () -> runReportingFailure(outputs::tick), 0, EventDispatcher.TICK_MS, TimeUnit.MILLISECONDS);
+            () -> runReportingFailure(outputs::tick),
+            0,
+            EventDispatcher.TICK_MS,
+            TimeUnit.MILLISECONDS);
     var _ =
         streamThread.scheduleWithFixedDelay(
             () -> runReportingFailure(outputs::everySecond), 1, 1, TimeUnit.SECONDS);

@@ -48,6 +48,7 @@ final class GossipObserver {
     pulledNs = cluster.nanoTime();
     String reason = new GossipRow(membership).status().getFirst().reason();
     assertEquals(cluster.clockOffsetMs > 0, reason.contains("clock stepped 540 s forward"), reason);
-    assertEquals(cluster.clockOffsetMs < 0, reason.contains("clock stepped 540 s backward"), reason);
+    assertEquals(
+        cluster.clockOffsetMs < 0, reason.contains("clock stepped 540 s backward"), reason);
   }
 }

@@ -50,12 +50,13 @@ import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
-import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.SlotClock;
+import org.vexor.tpu.send.LeaderLink;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SendListener;
@@ -63,7 +64,6 @@ import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
-import org.vexor.tpu.send.LeaderLink;
 
 /// One run of the sending simulation, determined by a seed. Transactions are sent to an
 /// [ExecutingChain] with forks and skipped leaders, under [SendingFaults], and checked by

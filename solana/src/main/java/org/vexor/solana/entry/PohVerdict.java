@@ -1,6 +1,5 @@
 package org.vexor.solana.entry;
 
-
 /// The result of verifying an entry's hash.
 public enum PohVerdict {
   /// The hash follows from the previous entry.

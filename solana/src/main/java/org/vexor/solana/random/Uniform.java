@@ -1,6 +1,5 @@
 package org.vexor.solana.random;
 
-
 /// Uniform sampling from `[0, n)` that matches Rust's rand 0.8, where `n` is unsigned and not 0.
 /// The crate's two methods have different rejection zones and so give different results; use the
 /// one that Agave uses for the same purpose.

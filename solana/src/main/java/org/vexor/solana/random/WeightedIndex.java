@@ -1,6 +1,5 @@
 package org.vexor.solana.random;
 
-
 /// Samples indexes with replacement, in proportion to their weights, like rand 0.8's integer
 /// `WeightedIndex`. Immutable.
 public final class WeightedIndex {

@@ -1,6 +1,5 @@
 package org.vexor.solana.transaction;
 
-
 /// Iterates over the instructions of a parsed [TransactionView], without allocating.
 ///
 /// ```

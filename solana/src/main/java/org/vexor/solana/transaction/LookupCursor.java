@@ -1,6 +1,5 @@
 package org.vexor.solana.transaction;
 
-
 /// Iterates over the address table lookups of a parsed [TransactionView], without allocating.
 /// Offsets index the view's array. Not thread-safe.
 public final class LookupCursor {

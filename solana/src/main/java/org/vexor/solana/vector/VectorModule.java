@@ -1,6 +1,5 @@
 package org.vexor.solana.vector;
 
-
 /// Detects and loads the incubating Vector API module.
 public final class VectorModule {
   private static final String NAME = "jdk.incubator.vector";

@@ -1,6 +1,5 @@
 package org.vexor.solana.vote;
 
-
 /// The reason why a vote program instruction could not be parsed as a vote.
 public enum VoteRefusal {
   /// An instruction other than TowerSync and TowerSyncSwitch.

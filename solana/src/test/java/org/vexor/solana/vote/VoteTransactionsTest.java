@@ -83,7 +83,8 @@ final class VoteTransactionsTest {
   void readsACapturedTowerSync(String name) {
     byte[] bytes = Fixtures.solanaBytes(name);
     TransactionView view = view(bytes);
-    VoteParseResult.Vote vote = assertInstanceOf(VoteParseResult.Vote.class, VoteTransactions.read(view));
+    VoteParseResult.Vote vote =
+        assertInstanceOf(VoteParseResult.Vote.class, VoteTransactions.read(view));
     TowerSync tower = vote.vote().tower();
     assertEquals(31, tower.lockouts().size());
     for (int i = 0; i < 31; i++) {
@@ -129,7 +130,8 @@ final class VoteTransactionsTest {
     assertEquals(1, view.signatureCount());
     assertTrue(view.verify(TestKey::verify));
     assertEquals(
-        new VoteParseResult.Vote(voteAccount, identity.pubkey(), vote), VoteTransactions.read(view));
+        new VoteParseResult.Vote(voteAccount, identity.pubkey(), vote),
+        VoteTransactions.read(view));
   }
 
   @Test
@@ -161,7 +163,8 @@ final class VoteTransactionsTest {
   void anyInputRoundTripsOrIsRejected(byte[] data) {
     switch (VoteInstruction.read(new WireReader(data))) {
       case VoteInstruction.Vote vote -> assertArrayEquals(data, VoteInstruction.serialize(vote));
-      case VoteInstruction.Refused(VoteRefusal reason) -> assertNotEquals(VoteRefusal.ACCOUNTS, reason);
+      case VoteInstruction.Refused(VoteRefusal reason) ->
+          assertNotEquals(VoteRefusal.ACCOUNTS, reason);
     }
   }
 }

@@ -15,12 +15,12 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderPlan;
+import org.vexor.tpu.leader.LeaderProblem;
+import org.vexor.tpu.leader.LeaderProblemLog;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.leader.LeaderProblem;
-import org.vexor.tpu.leader.LeaderProblemLog;
 
 /// Supplies a [SendTransactionService] with slots, blocks and RPC responses. It has two duty cycles
 /// and no threads. [#doWork] never blocks, so retries continue while [#pollRpc] waits for an RPC
@@ -61,7 +61,10 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   /// @param periodicTask the owner's own requests
   /// @param log receives a message when a problem begins and when it is resolved
   public record Rpc(
-      RpcFollower follower, LeaderContacts gossip, PeriodicTask periodicTask, LeaderProblemLog log) {
+      RpcFollower follower,
+      LeaderContacts gossip,
+      PeriodicTask periodicTask,
+      LeaderProblemLog log) {
     public Rpc(
         RpcFollower follower,
         LeaderContacts gossip,

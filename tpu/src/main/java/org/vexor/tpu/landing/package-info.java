@@ -11,7 +11,8 @@
 /// but only the RPC node reports its execution result. `ExpiryProof` states when a transaction is
 /// reported as expired.
 ///
-/// Entry types: [TransactionSubmitter], and [SendTransactionService] for a node that has its own cluster state.
+/// Entry types: [TransactionSubmitter], and [SendTransactionService] for a node that has its own
+/// cluster state.
 @NullMarked
 package org.vexor.tpu.landing;
 

@@ -119,7 +119,8 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
       reloadFailure = Optional.empty();
       log.accept(problem().map(reason -> "warning: " + reason).orElse("reloaded the " + this));
     } catch (IllegalArgumentException e) {
-      String reason = "cannot reload the " + name() + ", keeping the previous list: " + e.getMessage();
+      String reason =
+          "cannot reload the " + name() + ", keeping the previous list: " + e.getMessage();
       reloadFailures.increment();
       reloadFailure = Optional.of(reason);
       log.accept("warning: " + reason);

@@ -55,7 +55,8 @@ public final class LeaderProblemLog {
     return switch (trouble) {
       case LeaderProblem.NoSlot() -> "slot";
       case LeaderProblem.Coasting(long ageNs) -> "coasting";
-      case LeaderProblem.NoAnswer(String reason) -> "answer" + RPC_URL.matcher(reason).replaceFirst("$1");
+      case LeaderProblem.NoAnswer(String reason) ->
+          "answer" + RPC_URL.matcher(reason).replaceFirst("$1");
       case LeaderProblem.NoFeed(String reason) -> "feed";
       case LeaderProblem.NoSchedule(long slot) -> "schedule";
       case LeaderProblem.NoAddress(var leader, long slot) -> leader.toString();

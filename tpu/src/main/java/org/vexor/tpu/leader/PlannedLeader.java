@@ -1,6 +1,5 @@
 package org.vexor.tpu.leader;
 
-
 /// A leader to send to, or to connect to in advance.
 ///
 /// @param slot the slot for which it was selected

@@ -1,6 +1,5 @@
 package org.vexor.tpu.leader;
 
-
 /// An estimate of the current slot.
 ///
 /// @param slot the most likely value

@@ -1,6 +1,5 @@
 package org.vexor.tpu.leader;
 
-
 /// A source of the current slot.
 public enum SlotSource {
   /// Verified shreds, which show that the slot's leader is producing it.

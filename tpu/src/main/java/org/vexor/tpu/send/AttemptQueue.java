@@ -68,7 +68,8 @@ final class AttemptQueue {
   synchronized @Nullable PendingAttempt poll() {
     for (Lane lane : lanes) {
       if (!lane.isEmpty()) {
-        PendingAttempt next = remove(lane.select(turnsSinceRetry >= RETRY_SHARE_DIVISOR - 1).next());
+        PendingAttempt next =
+            remove(lane.select(turnsSinceRetry >= RETRY_SHARE_DIVISOR - 1).next());
         turnsSinceRetry = next.isRetry() || lane.retries.size() == 0 ? 0 : turnsSinceRetry + 1;
         return next;
       }

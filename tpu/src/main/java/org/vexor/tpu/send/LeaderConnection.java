@@ -312,7 +312,8 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     }
   }
 
-  private void requeueOrFail(PendingAttempt attempt, CloseReason reason, CloseCode code, long nowNs) {
+  private void requeueOrFail(
+      PendingAttempt attempt, CloseReason reason, CloseCode code, long nowNs) {
     if (!code.isRetryable()) {
       pendingTable.onLost(attempt, LossReason.INVALID, reason.toString());
     } else if (attempt.closedConnections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT

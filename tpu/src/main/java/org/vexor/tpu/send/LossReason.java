@@ -1,6 +1,5 @@
 package org.vexor.tpu.send;
 
-
 /// Why a delivery attempt failed. The transaction may still reach other targets, or be retried.
 public enum LossReason {
   /// The target's queue was full.

@@ -106,7 +106,8 @@ final class PendingTable {
     if (!transaction.end()) {
       return false;
     }
-    if (stopReason == StopReason.LANDED || (stopReason == StopReason.DELIVERED && !transaction.isOneShot())) {
+    if (stopReason == StopReason.LANDED
+        || (stopReason == StopReason.DELIVERED && !transaction.isOneShot())) {
       recentSignatures.add(transaction.signature());
     }
     boolean _ = pending.remove(transaction.signature(), transaction);
@@ -143,7 +144,9 @@ final class PendingTable {
     if (!transaction.hasEnded()) {
       listener.acknowledged(transaction.signature(), attempt.target(), elapsedNs);
     }
-    transaction.completeAttempt(attempt, true).ifPresent(stopReason -> end(transaction, stopReason));
+    transaction
+        .completeAttempt(attempt, true)
+        .ifPresent(stopReason -> end(transaction, stopReason));
   }
 
   void onLost(PendingAttempt attempt, LossReason reason, String detail) {
@@ -152,7 +155,9 @@ final class PendingTable {
     if (!transaction.isEndedOrPaused()) {
       listener.lost(transaction.signature(), attempt.target(), reason, detail);
     }
-    transaction.completeAttempt(attempt, false).ifPresent(stopReason -> end(transaction, stopReason));
+    transaction
+        .completeAttempt(attempt, false)
+        .ifPresent(stopReason -> end(transaction, stopReason));
   }
 
   /// Records that an attempt was queued again after its connection closed.

@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// The counters of a transaction sender. Thread-safe.
 ///
-/// Each accepted transaction is either pending or counted under one [StopReason]. Each queued attempt
-/// (one transaction to one leader) is in progress, acknowledged, or counted under one [LossReason].
+/// Each accepted transaction is either pending or counted under one [StopReason]. Each queued
+/// attempt (one transaction to one leader) is in progress, acknowledged, or counted under one
+/// [LossReason].
 public final class SenderCounters {
   private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
   private final Map<StopReason, LongAdder> endings = new EnumMap<>(StopReason.class);

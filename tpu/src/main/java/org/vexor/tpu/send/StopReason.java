@@ -1,6 +1,5 @@
 package org.vexor.tpu.send;
 
-
 /// Why a sender stopped sending a transaction. Each accepted transaction ends exactly once.
 public enum StopReason {
   /// The transaction was reported as included in a block, with [TransactionSender#landed].

@@ -1,6 +1,5 @@
 package org.vexor.tpu.send;
 
-
 /// The immediate result of a submission.
 public enum Submission {
   /// The transaction was accepted. The listener will receive its [StopReason].

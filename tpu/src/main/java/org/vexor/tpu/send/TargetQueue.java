@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Target;
 
-/// The queue of send attempts for one target leader, and the leader's connection (a [LeaderConnection]) if
-/// one is open. An attempt is one delivery of one transaction to this leader.
+/// The queue of send attempts for one target leader, and the leader's connection (a
+/// [LeaderConnection]) if one is open. An attempt is one delivery of one transaction to this
+/// leader.
 ///
 /// Any thread may enqueue. The connection's event loop dequeues. While there is no connection, the
 /// sender's timer calls [#expire] to drop the attempts that have waited too long.

@@ -58,7 +58,8 @@ final class TargetQueues {
             : Optional.of(Ed25519Key.of(target.identity().bytes())));
   }
 
-  /// Returns the QUIC application that creates a [LeaderConnection] for each new connection to `target`.
+  /// Returns the QUIC application that creates a [LeaderConnection] for each new connection to
+  /// `target`.
   Application application(Target target) {
     return new Application.Callbacks(_ -> new LeaderConnection(queueFor(target), isAllowed));
   }

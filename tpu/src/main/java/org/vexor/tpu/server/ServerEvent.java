@@ -1,6 +1,5 @@
 package org.vexor.tpu.server;
 
-
 /// An event that a TPU server counts.
 public enum ServerEvent {
   /// A staked connection was admitted.

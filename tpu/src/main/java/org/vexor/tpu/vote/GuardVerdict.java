@@ -1,6 +1,5 @@
 package org.vexor.tpu.vote;
 
-
 /// The result of the double-vote check.
 public enum GuardVerdict {
   /// The vote was recorded and may be sent.

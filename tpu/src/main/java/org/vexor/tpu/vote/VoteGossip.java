@@ -1,6 +1,5 @@
 package org.vexor.tpu.vote;
 
-
 /// Publishes votes in gossip. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
 public interface VoteGossip {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.HistoryListener.Step;
-import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LossReason;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.TpuTarget;
 
 final class TransactionHistoryTest {

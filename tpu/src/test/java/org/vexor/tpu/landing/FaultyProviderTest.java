@@ -82,7 +82,8 @@ final class FaultyProviderTest {
       while (!provider.hasInjectedEveryFault() || received.size() < 50) {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
-        assertEquals(Submission.ACCEPTED, submitter.submit(signature, transfer.toByteArray(), 9_999));
+        assertEquals(
+            Submission.ACCEPTED, submitter.submit(signature, transfer.toByteArray(), 9_999));
         Await.until("the transaction reaches the leader", () -> received.contains(signature));
         provider.markLanded(signature);
         LockSupport.parkNanos(20_000_000);

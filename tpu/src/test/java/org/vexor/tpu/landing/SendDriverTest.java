@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.leader.LeaderContact;
-import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.LeaderProblem;
+import org.vexor.tpu.leader.RpcFollower;
 
 final class SendDriverTest extends SendTransactionFixture {
   private final List<String> log = new ArrayList<>();

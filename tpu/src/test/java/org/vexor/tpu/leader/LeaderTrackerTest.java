@@ -127,7 +127,8 @@ final class LeaderTrackerTest {
 
   @Test
   void selectsLeadersAcrossAnEpochBoundary() {
-    ScheduleRefresher refresher = new ScheduleRefresher(scheduleCache, epoch -> Optional.of(schedule(epoch)));
+    ScheduleRefresher refresher =
+        new ScheduleRefresher(scheduleCache, epoch -> Optional.of(schedule(epoch)));
     assertEquals(1, refresher.doWork(10, 0));
     assertEquals(1, refresher.doWork(40, 0));
     LeaderPlan plan = planAtSlot(62);
@@ -310,7 +311,8 @@ final class LeaderTrackerTest {
     List<LeaderSchedule> responses = new ArrayList<>(List.of(partialSchedule, schedule(0)));
     ScheduleRefresher refresher =
         new ScheduleRefresher(
-            scheduleCache, epoch -> Optional.of(epoch == 0 ? responses.removeFirst() : schedule(1)));
+            scheduleCache,
+            epoch -> Optional.of(epoch == 0 ? responses.removeFirst() : schedule(1)));
     assertEquals(2, refresher.doWork(40, 0));
     assertTrue(refresher.failure().orElseThrow().contains("epoch 0 is incomplete"));
     assertEquals(0, refresher.doWork(40, 500_000_000L));

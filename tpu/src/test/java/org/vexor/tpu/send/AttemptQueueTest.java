@@ -42,7 +42,8 @@ final class AttemptQueueTest {
     byte[] bytes = new Transaction(List.of(signature), message).toByteArray();
     var request = SendRequest.of(signature, bytes, 1).withPriority(priority);
     nowNs++;
-    return new PendingAttempt(new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);
+    return new PendingAttempt(
+        new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);
   }
 
   private PendingAttempt first(Pubkey feePayer) {

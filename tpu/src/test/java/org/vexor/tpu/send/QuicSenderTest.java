@@ -213,7 +213,8 @@ final class QuicSenderTest {
     SendRequest request = lab.transfer(unreachableTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     TpuLab.await(
-        "the transaction to end as undelivered", () -> lab.events.endings(StopReason.UNDELIVERED) == 1);
+        "the transaction to end as undelivered",
+        () -> lab.events.endings(StopReason.UNDELIVERED) == 1);
     assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
     assertFalse(String.join("", lab.events.lossDetails).isEmpty());
     assertCountersBalance(sender);
@@ -295,7 +296,8 @@ final class QuicSenderTest {
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(originalServer))));
     TpuServer restartedServer = lab.server(address, ServerLimits.DEFAULT, true);
     TpuLab.await(
-        "the delivery to the restarted server", () -> lab.events.endings(StopReason.DELIVERED) == 2);
+        "the delivery to the restarted server",
+        () -> lab.events.endings(StopReason.DELIVERED) == 2);
     assertEquals(1, restartedServer.connections());
     assertEquals(2, lab.received.count.get());
     assertCountersBalance(sender);

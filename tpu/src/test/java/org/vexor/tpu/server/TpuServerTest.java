@@ -10,12 +10,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
-import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.Submission;
 
 final class TpuServerTest {

@@ -1,6 +1,5 @@
 package org.vexor.turbine.block;
 
-
 /// Receives reports of data shreds that should have arrived by now, so that they can be requested
 /// from other nodes.
 @FunctionalInterface

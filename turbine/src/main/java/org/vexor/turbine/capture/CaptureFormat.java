@@ -1,6 +1,5 @@
 package org.vexor.turbine.capture;
 
-
 /// The formats that [CaptureReader] supports, in the order in which it tries them.
 public enum CaptureFormat {
   /// Classic pcap in either byte order, or pcapng. UDP payloads are extracted, and a payload in

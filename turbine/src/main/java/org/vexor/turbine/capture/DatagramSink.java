@@ -1,6 +1,5 @@
 package org.vexor.turbine.capture;
 
-
 /// Receives the datagrams of a capture in order.
 @FunctionalInterface
 public interface DatagramSink {

@@ -3,7 +3,6 @@ package org.vexor.turbine.merkle;
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 
-
 /// A Merkle tree that holds all its nodes, for creating or recovering shreds. Write the leaves,
 /// call [#build], and then read the root and the proofs. Reusable; not thread-safe. Allocates only
 /// at construction.

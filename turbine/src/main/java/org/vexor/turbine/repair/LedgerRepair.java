@@ -20,9 +20,9 @@ import org.agrona.concurrent.Agent;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.IdentifiedBlock;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
-import org.vexor.turbine.store.IdentifiedBlock;
 
 /// Repairs damaged and unwritten blocks in the ledger. For each slot in [SuspectSlots], it checks
 /// that the stored shreds form the finalized block, and otherwise fetches that block from peers by
@@ -100,7 +100,8 @@ public final class LedgerRepair implements Agent {
   ///
   /// @param content the ledger to check
   /// @param store receives the shreds of repaired blocks
-  /// @param repairQueues the connection to the repair client; if empty, damage is only logged and counted
+  /// @param repairQueues the connection to the repair client; if empty, damage is only logged and
+  ///   counted
   /// @param clockNs a monotonic clock in nanoseconds
   public LedgerRepair(
       StoreContent content,

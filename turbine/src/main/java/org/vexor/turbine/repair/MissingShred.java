@@ -1,6 +1,5 @@
 package org.vexor.turbine.repair;
 
-
 /// A data shred to request from a repair peer.
 ///
 /// @param orLater if true, the slot's last index is unknown, and the request is for the highest

@@ -6,8 +6,8 @@
 /// ```
 ///
 /// Shreds received over Turbine and shreds recovered by erasure coding are retransmitted, within a
-/// rate limit. Shreds obtained through repair requests are not. [ForwardingPolicy] withholds shreds from
-/// sources that forbid forwarding. The thread that verifies shreds never blocks on the queue.
+/// rate limit. Shreds obtained through repair requests are not. [ForwardingPolicy] withholds shreds
+/// from sources that forbid forwarding. The thread that verifies shreds never blocks on the queue.
 @NullMarked
 package org.vexor.turbine.retransmit;
 

@@ -1,6 +1,5 @@
 package org.vexor.turbine.shred;
 
-
 /// The field offsets of each shred variant (Agave, `ledger/src/shred.rs` and
 /// `ledger/src/shred/merkle.rs`; Firedancer, `src/ballet/shred/fd_shred.h`).
 ///

@@ -1,6 +1,5 @@
 package org.vexor.turbine.shred;
 
-
 /// The size limits of a slot, which scale with its duration (Agave, `runtime/src/slot_params.rs`).
 ///
 /// @param shreds the maximum number of data shreds, and of coding shreds

@@ -1,6 +1,5 @@
 package org.vexor.turbine.shredder;
 
-
 /// Signs Merkle roots with the leader's key, for example `Ed25519Signer::sign`.
 @FunctionalInterface
 public interface RootSigner {

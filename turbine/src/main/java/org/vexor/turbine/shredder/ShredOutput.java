@@ -1,6 +1,5 @@
 package org.vexor.turbine.shredder;
 
-
 /// Receives shreds in order: the 32 data shreds of an FEC set, then its 32 coding shreds.
 @FunctionalInterface
 public interface ShredOutput {

@@ -1,6 +1,5 @@
 package org.vexor.turbine.store;
 
-
 /// Receives the shreds that are read from a store.
 @FunctionalInterface
 public interface StoredShreds {

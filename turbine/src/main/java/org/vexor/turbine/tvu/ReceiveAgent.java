@@ -1,9 +1,9 @@
 package org.vexor.turbine.tvu;
 
 import org.vexor.packet.Datagram;
+import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
-import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;

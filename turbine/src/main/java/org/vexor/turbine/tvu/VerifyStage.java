@@ -153,7 +153,9 @@ final class VerifyStage {
 
   private int repair(RepairQueues repairQueues) {
     int work = 0;
-    for (RepairedBlock block = repairQueues.nextBlock(); block != null; block = repairQueues.nextBlock()) {
+    for (RepairedBlock block = repairQueues.nextBlock();
+        block != null;
+        block = repairQueues.nextBlock()) {
       if (!assembler.hasFinished(block.block())) {
         assembler.reopen(block.block());
         block.shreds().forEach(this::onRepairedShred);
@@ -161,7 +163,9 @@ final class VerifyStage {
       }
       work++;
     }
-    for (byte[] bytes = repairQueues.nextRepaired(); bytes != null; bytes = repairQueues.nextRepaired()) {
+    for (byte[] bytes = repairQueues.nextRepaired();
+        bytes != null;
+        bytes = repairQueues.nextRepaired()) {
       onRepairedShred(bytes);
       if (++work >= MAX_REPAIRED_PER_POLL) {
         break;

@@ -1,6 +1,5 @@
 package org.vexor.turbine.verify;
 
-
 /// The result of verifying a shred.
 public enum VerifyOutcome {
   /// The shred hashes to a Merkle root that the leader signed.

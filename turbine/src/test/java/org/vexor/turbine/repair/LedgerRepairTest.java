@@ -194,7 +194,8 @@ final class LedgerRepairTest {
     var _ = content.currentShreds(103);
     assertFalse(content.isBeingRepaired(103), "nothing repairs this store");
     var repair =
-        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(repairQueues), () -> nowNs);
+        new LedgerRepair(
+            content, ShredSink.NONE, () -> true, Optional.of(repairQueues), () -> nowNs);
     for (int second = 0; second <= 60; second++, nowNs += 1_000_000_000) {
       assertTrue(content.isBeingRepaired(103));
       repair.doWork();
@@ -262,7 +263,8 @@ final class LedgerRepairTest {
     var disk = new FaultyFileSystem();
     StoreContent content = StoreContent.open(disk.wrap(directory));
     var repair =
-        new LedgerRepair(content, ShredSink.NONE, () -> true, Optional.of(repairQueues), () -> nowNs);
+        new LedgerRepair(
+            content, ShredSink.NONE, () -> true, Optional.of(repairQueues), () -> nowNs);
     disk.inject(
         (_, file) -> {
           if (file.toString().endsWith(".shreds")) {

@@ -1,6 +1,5 @@
 package org.vexor.votor.message;
 
-
 /// The result of decoding a datagram.
 public sealed interface VotorParseResult permits VotorMessage, VotorParseResult.Refused {
   /// The datagram is malformed.

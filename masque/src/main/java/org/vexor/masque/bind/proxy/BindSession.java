@@ -73,7 +73,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     this.bindAddress = boundUdpHandler.addressAllocator().acquire(session.owner());
     this.isBehindNat = !bindAddress.local().equals(bindAddress.advertised());
     this.flow =
-        new UdpFlow(stream, this, new FlowCounters(boundUdpHandler.sockets().flows(stream.eventLoop())));
+        new UdpFlow(
+            stream, this, new FlowCounters(boundUdpHandler.sockets().flows(stream.eventLoop())));
   }
 
   StreamListener listener() {
@@ -255,7 +256,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
     peerFilter.received(header.high(), header.low());
     // If the sender is another bound port of this proxy, report its public address.
-    Endpoint publicSender = isBehindNat ? boundUdpHandler.publicEndpointOf(header.endpoint()) : null;
+    Endpoint publicSender =
+        isBehindNat ? boundUdpHandler.publicEndpointOf(header.endpoint()) : null;
     Long context =
         contextsByPeer.isEmpty()
             ? null

@@ -8,8 +8,8 @@
 ///
 /// Access control applies to each datagram that a client sends. A peer reaches a client only if the
 /// client has registered the uncompressed context, or a compressed context for that peer. All ports
-/// of a client share one address. Users configure it with a [BindService]; the internal [BoundUdpHandler]
-/// serves the requests.
+/// of a client share one address. Users configure it with a [BindService]; [BoundUdpHandler] serves
+/// the requests.
 @NullMarked
 package org.vexor.masque.bind.proxy;
 

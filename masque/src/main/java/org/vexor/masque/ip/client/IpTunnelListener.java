@@ -1,6 +1,5 @@
 package org.vexor.masque.ip.client;
 
-
 /// Receives the state changes of an [IpTunnel]. The methods are called on event loops, and must not
 /// block.
 public interface IpTunnelListener {

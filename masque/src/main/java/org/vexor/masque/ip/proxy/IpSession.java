@@ -55,7 +55,11 @@ final class IpSession implements IpFlowHandler {
   private List<IpRange> routes = List.of();
   private boolean isClosed;
 
-  IpSession(ConnectIpHandler connectIpHandler, ServerStream stream, Session session, Optional<TunnelId> tunnelId) {
+  IpSession(
+      ConnectIpHandler connectIpHandler,
+      ServerStream stream,
+      Session session,
+      Optional<TunnelId> tunnelId) {
     this.tunnelId = tunnelId;
     this.connectIpHandler = connectIpHandler;
     this.stream = stream;
@@ -64,9 +68,11 @@ final class IpSession implements IpFlowHandler {
     flow = new IpFlow(stream, this, new FlowCounters());
     forwarder = new IpForwarder(connectIpHandler, flow, session);
     ipv6MtuTracker =
-        new Ipv6MtuCheck(flow.packets(), connectIpHandler.service().pathMtuTimeout(), this::onMtuChanged);
+        new Ipv6MtuCheck(
+            flow.packets(), connectIpHandler.service().pathMtuTimeout(), this::onMtuChanged);
     queueToClient =
-        new PacketQueue(stream.eventLoop(), forwarder, connectIpHandler.counters().drops(IpDrop.QUEUE_FULL));
+        new PacketQueue(
+            stream.eventLoop(), forwarder, connectIpHandler.counters().drops(IpDrop.QUEUE_FULL));
   }
 
   StreamListener listener() {

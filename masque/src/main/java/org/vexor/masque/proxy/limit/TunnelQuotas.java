@@ -26,7 +26,8 @@ public final class TunnelQuotas {
   /// The rate limit state of clients whose last tunnel has closed, oldest first. An entry is kept
   /// until its token buckets have refilled, so that a client cannot reset its rate limit by
   /// reconnecting. The map holds at most as many entries as the total tunnel limit.
-  private final SequencedMap<String, ClientRateLimiter> retainedRateLimiters = new LinkedHashMap<>();
+  private final SequencedMap<String, ClientRateLimiter> retainedRateLimiters =
+      new LinkedHashMap<>();
 
   private ProxyLimits limits;
   private int tunnels;
@@ -147,7 +148,8 @@ public final class TunnelQuotas {
   /// is one.
   private ClientRateLimiter rateLimiter(String client) {
     ClientRateLimiter rateLimiter =
-        Objects.requireNonNullElseGet(retainedRateLimiters.remove(client), () -> new ClientRateLimiter(0, 0));
+        Objects.requireNonNullElseGet(
+            retainedRateLimiters.remove(client), () -> new ClientRateLimiter(0, 0));
     rateLimiter.setRates(limits.datagramsPerSecond(), limits.bytesPerSecond());
     return rateLimiter;
   }

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.vexor.masque.forward.AbsoluteUrl;
+import org.vexor.masque.forward.OriginHead;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.forward.OriginHead;
-import org.vexor.masque.forward.AbsoluteUrl;
 import org.vexor.masque.proxy.access.AccessDecision;
 import org.vexor.masque.proxy.access.PresentedCredentials;
 import org.vexor.masque.proxy.limit.TunnelQuotas;
@@ -152,7 +152,8 @@ public final class ProxyAdmission {
     Optional<Refusal> refusal = refusal(head, access);
     return refusal.isPresent()
         ? new Decision.Refused(refusal.get())
-        : admit(head, client, name(access), new PresentedCredentials(fields, peer), currentSettings);
+        : admit(
+            head, client, name(access), new PresentedCredentials(fields, peer), currentSettings);
   }
 
   /// Admits or refuses a request that has no single target (CONNECT-IP or bound UDP), and reserves
@@ -172,7 +173,8 @@ public final class ProxyAdmission {
       return new IpDecision.Refused(refusal.get());
     }
     return switch (quotas.open(
-        TunnelQuotas.client(name(access), client.getAddress()), new PresentedCredentials(head.fields(), peer))) {
+        TunnelQuotas.client(name(access), client.getAddress()),
+        new PresentedCredentials(head.fields(), peer))) {
       case TunnelQuotas.Outcome.Full _ -> new IpDecision.Refused(TUNNEL_LIMIT_REACHED);
       case TunnelQuotas.Outcome.ClientFull _ -> new IpDecision.Refused(CLIENT_LIMIT_REACHED);
       case TunnelQuotas.Outcome.Admitted admitted ->

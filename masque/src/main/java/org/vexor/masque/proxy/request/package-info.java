@@ -1,5 +1,5 @@
-/// Admission control for requests. [ProxyAdmission] authenticates the client, validates the request and
-/// reserves quota; [TargetFinder] then resolves and checks the target. Both are thread-safe.
+/// Admission control for requests. [ProxyAdmission] authenticates the client, validates the request
+/// and reserves quota; [TargetFinder] then resolves and checks the target. Both are thread-safe.
 ///
 /// No name is resolved and no socket is opened before a request is admitted. Every [Refusal] has a
 /// reason, which is counted and determines the error in the `Proxy-Status` field (RFC 9209).

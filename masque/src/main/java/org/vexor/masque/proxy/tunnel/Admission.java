@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BiFunction;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.request.ProxyAdmission;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.TunnelRequest;
 
 /// The first step for every request that the proxy receives. It counts the request and passes it to
-/// admission control ([ProxyAdmission]). A refused request gets its error response and an access log
-/// record; an admitted request gets a [Session]. Thread-safe; each request is handled on its
+/// admission control ([ProxyAdmission]). A refused request gets its error response and an access
+/// log record; an admitted request gets a [Session]. Thread-safe; each request is handled on its
 /// stream's event loop.
 public final class Admission {
   private final ProxyAdmission proxyAdmission;

@@ -7,10 +7,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
-import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.proxy.outbound.TargetListener;
 import org.vexor.masque.proxy.request.ProxyAdmission;
 import org.vexor.masque.proxy.request.Refusal;
@@ -43,7 +43,9 @@ final class ProbeResponse implements TargetListener {
       return false;
     }
     var probe = new ProbeResponse(dispatcher, stream, head);
-    switch (dispatcher.proxyAdmission().admit(head, client.address().get(), client.identity().get())) {
+    switch (dispatcher
+        .proxyAdmission()
+        .admit(head, client.address().get(), client.identity().get())) {
       case ProxyAdmission.Decision.Refused(var refusal) -> {
         if (refusal.reason() == RefusalReason.CREDENTIALS_MISSING
             || refusal.reason() == RefusalReason.CREDENTIALS_WRONG) {

@@ -11,7 +11,8 @@ import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// Tests the limits on the number of tunnels, and the rate limit ([ClientRateLimiter]) of each client.
+/// Tests the limits on the number of tunnels, and the rate limit ([ClientRateLimiter]) of each
+/// client.
 final class TunnelQuotasTest {
   /// Allows three tunnels in total, and two per client.
   private static final ProxyLimits SMALL_LIMITS = ProxyLimits.DEFAULT.withTunnels(3, 2);
@@ -63,7 +64,8 @@ final class TunnelQuotasTest {
 
   @Test
   void isUnlimitedByDefault() {
-    ClientRateLimiter unlimited = assertAdmitted(new TunnelQuotas(SMALL_LIMITS).open("a")).rateLimiter();
+    ClientRateLimiter unlimited =
+        assertAdmitted(new TunnelQuotas(SMALL_LIMITS).open("a")).rateLimiter();
     assertFalse(unlimited.isLimited());
     assertTrue(unlimited.take(1 << 30, 0));
   }

@@ -60,7 +60,11 @@ public final class OpenFileLimit {
         .map(
             reason ->
                 new ComponentStatus(
-                    "open files", ComponentStatus.State.DEGRADED, reason, "", FileDescriptors.REMEDY))
+                    "open files",
+                    ComponentStatus.State.DEGRADED,
+                    reason,
+                    "",
+                    FileDescriptors.REMEDY))
         .toList();
   }
 }

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
-import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SignedRoots;
+import org.vexor.turbine.store.StoreContent;
 
 /// Checks that the shreds of an import are consistent with each other and with the ledger: they
 /// must have its shred version, and valid Merkle proofs. Not thread-safe.

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.vexor.localnet.TransactionTotals;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
@@ -15,6 +14,7 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredTotals;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
+import org.vexor.localnet.TransactionTotals;
 import org.vexor.node.cli.common.ClusterOption;
 
 /// Formats the human-readable output of `vexor localnet`. The arguments identify nodes by 0-based

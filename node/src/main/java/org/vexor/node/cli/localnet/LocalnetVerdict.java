@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.vexor.localnet.TransactionTotals;
 import org.vexor.localnet.LocalnetSummary;
+import org.vexor.localnet.TransactionTotals;
 
 /// Decides whether a localnet has succeeded.
 final class LocalnetVerdict {

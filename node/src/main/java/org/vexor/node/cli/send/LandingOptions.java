@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.node.sending.GossipOnlySender;
 import org.vexor.node.sending.ClusterLink;
+import org.vexor.node.sending.GossipOnlySender;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
@@ -26,8 +26,8 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.leader.LeaderList;
@@ -38,9 +38,9 @@ import picocli.CommandLine.Option;
 /// The options shared by the commands that send transactions or votes. This class also creates the
 /// RPC client, cluster link and sender of those commands.
 ///
-/// A cluster link joins gossip, and can also receive blocks from turbine. The sender is a [TransactionSubmitter]
-/// (named after "landing" a transaction in a block) if there is an RPC node, and otherwise a
-/// [GossipOnlySender]. A sender's targets are the nodes that it sends to.
+/// A cluster link joins gossip, and can also receive blocks from turbine. The sender is a
+/// [TransactionSubmitter] (named after "landing" a transaction in a block) if there is an RPC node,
+/// and otherwise a [GossipOnlySender]. A sender's targets are the nodes that it sends to.
 public final class LandingOptions {
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
@@ -281,7 +281,8 @@ public final class LandingOptions {
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    TransactionSubmitter sender = createSubmitter(clusterRpc, clusterLink, egress, identity, listener, warnings);
+    TransactionSubmitter sender =
+        createSubmitter(clusterRpc, clusterLink, egress, identity, listener, warnings);
     sender.subscribeSlots();
     try {
       sender.start();

@@ -18,8 +18,8 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.TransactionSubmitter;
 
 /// Prints the outcomes of sent transactions, as text or JSON. A [TransactionStory] is the delivery
 /// history of one transaction. A transaction has "landed" when it is included in a block; its stage
@@ -45,7 +45,8 @@ final class LandingReport {
 
   /// Creates a report for a sender with an RPC node. Success then requires an execution result at
   /// the commitment level that `sendOptions` specify.
-  LandingReport(TransactionSubmitter submitter, List<Signature> signatures, SendOptions sendOptions) {
+  LandingReport(
+      TransactionSubmitter submitter, List<Signature> signatures, SendOptions sendOptions) {
     this(
         submitter.history(),
         signatures,

@@ -26,8 +26,8 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.Submission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// `vexor send`: sends signed transactions to the leaders. A transaction has "landed" when it is
-/// included in a block. The sender is a [TransactionSubmitter] if there is an RPC node, and otherwise a
-/// [GossipOnlySender].
+/// included in a block. The sender is a [TransactionSubmitter] if there is an RPC node, and
+/// otherwise a [GossipOnlySender].
 @Command(
     name = "send",
     description = {
@@ -197,7 +197,10 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
   /// Sends the transactions that have not yet landed at the required commitment level, waits for
   /// their outcomes, and returns the exit code.
   private int sendWithRpc(
-      List<TransactionView> parsedTransactions, ClusterRpc rpc, TransactionSubmitter submitter, PrintWriter out)
+      List<TransactionView> parsedTransactions,
+      ClusterRpc rpc,
+      TransactionSubmitter submitter,
+      PrintWriter out)
       throws UserException, RpcException {
     List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);

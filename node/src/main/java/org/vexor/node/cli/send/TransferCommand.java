@@ -41,8 +41,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC. [TransactionSubmitter] is the
-/// sender, which tracks each transaction until it lands (is included in a block) or expires.
+/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC.
+/// [TransactionSubmitter] is the sender, which tracks each transaction until it lands (is included
+/// in a block) or expires.
 @Command(
     name = "transfer",
     description = {
@@ -205,7 +206,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   /// Signs and submits the transfers at the requested rate, and returns them by signature.
   private Map<Signature, byte[]> send(
-      TransactionSubmitter submitter, ClusterRpc rpc, Keypair payer, Pubkey recipient) throws UserException {
+      TransactionSubmitter submitter, ClusterRpc rpc, Keypair payer, Pubkey recipient)
+      throws UserException {
     TransactionSigner signer =
         TransactionSigner.of(
             transferCount <= MAX_JDK_SIGNATURES
@@ -271,7 +273,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
-  private int awaitAndReport(TransactionSubmitter submitter, Map<Signature, byte[]> transfers, PrintWriter out)
+  private int awaitAndReport(
+      TransactionSubmitter submitter, Map<Signature, byte[]> transfers, PrintWriter out)
       throws UserException {
     while (submitter.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);

@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
-import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SenderCounters;
+import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.Submission;
 
 /// The result of a `vexor tpu send` load test, as text or JSON.
 ///
 /// Each transaction has a [Submission], which states whether the sender accepted it. Each accepted
-/// transaction also has an [StopReason], which is its final outcome. An attempt is the sending of one
-/// transaction to one server; it is either acknowledged or lost.
+/// transaction also has an [StopReason], which is its final outcome. An attempt is the sending of
+/// one transaction to one server; it is either acknowledged or lost.
 ///
 /// @param counters the sender's final counters
 /// @param meter the measured queueing and acknowledgement times

@@ -103,7 +103,8 @@ final class AlpenglowVoteRunner {
   /// Prints the outcome and returns the exit code.
   private int report(Vote vote, AlpenglowVoteSender.Outcome outcome) {
     switch (outcome) {
-      case AlpenglowVoteSender.Outcome.Refused refused -> out.println("not sent: " + refused.reason());
+      case AlpenglowVoteSender.Outcome.Refused refused ->
+          out.println("not sent: " + refused.reason());
       case AlpenglowVoteSender.Outcome.Sent sent -> {
         out.println(
             "%s: sent to %d of %d validators, with %.0f %% of stake"

@@ -36,11 +36,11 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.IdentifiedBlock;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
-import org.vexor.turbine.store.IdentifiedBlock;
 
 final class LedgerCommandTest {
   @TempDir private Path directory;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.localnet.TransactionTotals;
 import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredTotals;
 import org.vexor.localnet.SlotReport;
+import org.vexor.localnet.TransactionTotals;
 
 final class LocalnetTextTest {
   private static String lastSummaryLine(long blocks, long skipped) {

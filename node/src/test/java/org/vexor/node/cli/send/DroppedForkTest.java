@@ -32,13 +32,13 @@ import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests [TransactionSubmitter], the transaction sender, against an RPC node that repeatedly follows a dead
-/// fork, which is a chain of blocks that the cluster abandons.
+/// Tests [TransactionSubmitter], the transaction sender, against an RPC node that repeatedly
+/// follows a dead fork, which is a chain of blocks that the cluster abandons.
 ///
 /// The first validator of the localnet serves RPC. Every two seconds during the first minute, a
 /// fault is injected that isolates this validator for its next leader window (its next run of
@@ -113,7 +113,8 @@ final class DroppedForkTest {
   /// Sends transfers until at least [#MIN_TRANSFERS] have been sent, and then until one of them has
   /// been in a dead fork or the timeout has expired. Half of the transfers use the blockhash at the
   /// processed commitment level, which may belong to a dead fork.
-  private static List<Signature> sendTransfers(TransactionSubmitter submitter, ClusterRpc rpc) throws Exception {
+  private static List<Signature> sendTransfers(TransactionSubmitter submitter, ClusterRpc rpc)
+      throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();

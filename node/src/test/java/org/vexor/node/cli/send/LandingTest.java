@@ -38,14 +38,14 @@ import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
-import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests [TransactionSubmitter], the transaction sender, when it gets its cluster data only from RPC and sends
-/// to a localnet over QUIC. A transaction has "landed" when it is included in a block, which its
-/// history records as the stage `SEEN`.
+/// Tests [TransactionSubmitter], the transaction sender, when it gets its cluster data only from
+/// RPC and sends to a localnet over QUIC. A transaction has "landed" when it is included in a
+/// block, which its history records as the stage `SEEN`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
   private static final InetSocketAddress ANY_PORT =
@@ -66,7 +66,8 @@ final class LandingTest {
     return startLanding(rpc, line -> {});
   }
 
-  private TransactionSubmitter startLanding(ClusterRpc senderRpc, Consumer<String> warnings) throws IOException {
+  private TransactionSubmitter startLanding(ClusterRpc senderRpc, Consumer<String> warnings)
+      throws IOException {
     cluster.awaitBlock();
     TransactionSubmitter submitter =
         new TransactionSubmitter(
@@ -151,7 +152,8 @@ final class LandingTest {
             new RpcClient(
                 URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
                 Duration.ofSeconds(10));
-        TransactionSubmitter submitter = startLanding(new ClusterRpc(senderClient), warnings::add)) {
+        TransactionSubmitter submitter =
+            startLanding(new ClusterRpc(senderClient), warnings::add)) {
       failingServer.close();
       Await.until(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
       Await.until(() -> warnings.stream().anyMatch(line -> line.contains("no new slot")));
@@ -172,7 +174,8 @@ final class LandingTest {
   }
 
   /// Submits 20 distinct transfers, each valid for the blockhash lifetime of 150 slots.
-  private static List<Signature> submitTransfers(TransactionSubmitter submitter, ClusterRpc rpc) throws Exception {
+  private static List<Signature> submitTransfers(TransactionSubmitter submitter, ClusterRpc rpc)
+      throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     var blockhash = rpc.latestBlockhash();

@@ -287,7 +287,9 @@ final class DeviceSupervisor implements AutoCloseable {
     return redirectRules
         .firewallRefusal()
         .filter(_ -> problem.kind() == DeviceProblem.Kind.NONE)
-        .map(reason -> new DeviceProblem(DeviceProblem.Kind.PAUSED, reason.outcome(), reason.remedy()))
+        .map(
+            reason ->
+                new DeviceProblem(DeviceProblem.Kind.PAUSED, reason.outcome(), reason.remedy()))
         .orElse(problem);
   }
 

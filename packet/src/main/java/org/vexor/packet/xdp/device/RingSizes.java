@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.device;
 
-
 /// The ring sizes of each AF_XDP queue of an engine, which are powers of two, and related settings.
 ///
 /// @param receive the RX ring size

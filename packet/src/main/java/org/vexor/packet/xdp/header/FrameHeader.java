@@ -1,6 +1,5 @@
 package org.vexor.packet.xdp.header;
 
-
 /// A precomputed template of the Ethernet and IP headers for one destination (the target), which
 /// [HeaderWriter] copies into each frame. Reusable. Not thread-safe.
 ///

@@ -183,7 +183,8 @@ final class BlockHeights {
             .map(Link::block);
   }
 
-  /// Starts the background task once a second. Call it every [EventDispatcher#TICK_MS] milliseconds.
+  /// Starts the background task once a second. Call it every [EventDispatcher#TICK_MS]
+  /// milliseconds.
   void tick() {
     if (source.isEmpty() || ticks++ % TICKS_PER_SECOND != 0 || isTaskRunning.getAndSet(true)) {
       return;

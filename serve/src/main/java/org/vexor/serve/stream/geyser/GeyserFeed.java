@@ -27,7 +27,8 @@ final class GeyserFeed extends SubscriberFeed {
   private final BlockUpdates updates;
   private final FinalitySource finality;
 
-  GeyserFeed(EventHistory history, FinalitySource finality, BlockHeights heights, GrpcConfig config) {
+  GeyserFeed(
+      EventHistory history, FinalitySource finality, BlockHeights heights, GrpcConfig config) {
     boolean withMeta = config.meta();
     var writer = new TransactionWriter();
     super(

@@ -99,7 +99,8 @@ final class GossipFeed {
     }
   }
 
-  /// Sends the changes of the table once a second. Call it every [EventDispatcher#TICK_MS] milliseconds.
+  /// Sends the changes of the table once a second. Call it every [EventDispatcher#TICK_MS]
+  /// milliseconds.
   void tick() {
     if (++ticks % POLL_TICKS == 0 && !subscribers.isEmpty()) {
       poll();

@@ -164,8 +164,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     };
   }
 
-  /// Retries the transactions that are waiting for lookup tables. Call it every [EventDispatcher#TICK_MS]
-  /// milliseconds.
+  /// Retries the transactions that are waiting for lookup tables. Call it every
+  /// [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
     router.tick();
   }

@@ -57,8 +57,8 @@ final class Cursor<S> {
   /// The lowest slot that is not settled. Negative to start at the beginning of the chain.
   long nextSlot;
 
-  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) for which the cursor has been
-  /// waiting for a missing block or for address lookup tables.
+  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) for which the cursor
+  /// has been waiting for a missing block or for address lookup tables.
   int waitedTicks;
 
   /// Whether `waitedTicks` is counting.

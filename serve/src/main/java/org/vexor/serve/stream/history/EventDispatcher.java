@@ -24,8 +24,8 @@ import org.vexor.turbine.store.ChainEntry;
 /// Replays have separate turns, which are paced so that live consumers come first. Consumers of
 /// [low priority][Output#isLowPriority] receive a new event last, and get only the spare turns.
 public final class EventDispatcher<S> {
-  /// The interval between two calls of [EventHistory#tick], in milliseconds. Timeouts are counted in
-  /// these ticks.
+  /// The interval between two calls of [EventHistory#tick], in milliseconds. Timeouts are counted
+  /// in these ticks.
   public static final int TICK_MS = 100;
 
   /// After a consumer has had no room for this many ticks, the batches that are kept in memory only

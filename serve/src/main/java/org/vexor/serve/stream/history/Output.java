@@ -2,8 +2,8 @@ package org.vexor.serve.stream.history;
 
 import java.util.List;
 
-/// A stream protocol, such as gRPC or NATS, that sends events to consumers of type `S`. A [EventDispatcher]
-/// calls its methods on the stream thread.
+/// A stream protocol, such as gRPC or NATS, that sends events to consumers of type `S`. A
+/// [EventDispatcher] calls its methods on the stream thread.
 public interface Output<S> {
   /// True if the entry batches of a block must be delivered in order; false if each is delivered as
   /// soon as it is complete.

@@ -58,8 +58,8 @@ final class Position<S> {
   /// The consumer's reads of the ledger, and the block that it holds. Null without a ledger.
   final LedgerReads.@Nullable Holder reads;
 
-  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) for which the consumer has had no
-  /// room for events.
+  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) for which the consumer
+  /// has had no room for events.
   int stalledTicks;
 
   /// The number of timer ticks spent waiting for the ledger to store a block.

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Replays stored blocks to the consumers of one [EventDispatcher]. Each replaying consumer has a [Cursor],
-/// which selects one block at a time for the consumer's backlog. Consumers at the same block share
-/// its events, so that each event is serialized only once.
+/// Replays stored blocks to the consumers of one [EventDispatcher]. Each replaying consumer has a
+/// [Cursor], which selects one block at a time for the consumer's backlog. Consumers at the same
+/// block share its events, so that each event is serialized only once.
 final class Replays<S> {
   /// How long to wait for a missing parent while the node verifies finality: five minutes. Normally
   /// the block or a gap is added to the chain sooner.
@@ -44,7 +44,8 @@ final class Replays<S> {
     stored.addListener(this::wake);
   }
 
-  /// Starts a replay; see [EventDispatcher#start(Object, OptionalLong, boolean)] for the parameters.
+  /// Starts a replay; see [EventDispatcher#start(Object, OptionalLong, boolean)] for the
+  /// parameters.
   void start(Position<S> position, long firstSlot, boolean isFinalizedOnly) {
     cursors.put(
         position.consumer, new Cursor<>(position, firstSlot, isFinalizedOnly, history, stored));
@@ -87,7 +88,8 @@ final class Replays<S> {
     }
   }
 
-  /// Advances the cursors' timeouts and retries them. Call it every [EventDispatcher#TICK_MS] milliseconds.
+  /// Advances the cursors' timeouts and retries them. Call it every [EventDispatcher#TICK_MS]
+  /// milliseconds.
   void tick() {
     for (Cursor<S> cursor : cursors.values()) {
       cursor.waitedTicks += cursor.isWaiting ? 1 : 0;

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.certificate.BlockRef;
-import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.entries.ChainReader;
+import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -31,8 +31,8 @@ public final class StoredBlocks implements EntryStream.Store {
   private record Refill(
       long slot, Optional<BlockRef> block, CompletableFuture<List<byte[]>> shreds) {}
 
-  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) that the ledger may take to store
-  /// a block that has arrived.
+  /// The number of timer ticks ([EventDispatcher#TICK_MS] milliseconds each) that the ledger may
+  /// take to store a block that has arrived.
   static final int LAG_TICKS = 2_000 / EventDispatcher.TICK_MS;
 
   private static final int MAX_REFILL_FAILURES = 8_192;

@@ -12,9 +12,9 @@ import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.turbine.entries.ChainReader;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.StoredEntries;
-import org.vexor.turbine.entries.ChainReader;
 
 /// The entry batches of one block. Batches may arrive out of order; a batch gets its position in
 /// the block, the index of its first entry and transaction, once all earlier batches are present.

@@ -65,7 +65,8 @@ public sealed interface StreamEvent {
     }
   }
 
-  /// A batch that is no longer in memory. A [EventDispatcher] reads it back before an output sees it.
+  /// A batch that is no longer in memory. A [EventDispatcher] reads it back before an output sees
+  /// it.
   ///
   /// @param header the batch without its contents
   /// @param checksum the CRC-32C of the contents, which identifies them when they are read back
@@ -102,8 +103,8 @@ public sealed interface StreamEvent {
   /// @param voidBefore the shred index before which an `UpdateParent` marker has retracted all
   ///   batches; 0 without such a marker
   /// @param isValid false if the block failed verification, for example of its proof of history
-  /// @param resumeSlot the upper bound of [EventDispatcher#resumeSlot]: `slot + 1`, or the lowest slot whose
-  ///   block was still arriving if that is lower; never far beyond the cluster's slot
+  /// @param resumeSlot the upper bound of [EventDispatcher#resumeSlot]: `slot + 1`, or the lowest
+  ///   slot whose block was still arriving if that is lower; never far beyond the cluster's slot
   record Completed(
       long slot,
       long bankId,

@@ -17,9 +17,9 @@ import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
 /// A bounded queue that passes events from the stream thread, which produces them, to the thread
-/// that publishes to NATS. The queue subscribes to the [EventDispatcher] twice, once for each [Lane], and the
-/// feed pauses both lanes while the queue is full. Confined to the stream thread, except where
-/// noted.
+/// that publishes to NATS. The queue subscribes to the [EventDispatcher] twice, once for each
+/// [Lane], and the feed pauses both lanes while the queue is full. Confined to the stream thread,
+/// except where noted.
 final class NatsQueue implements Output<NatsQueue.Lane> {
   /// The two sources of events.
   enum Lane {
@@ -96,7 +96,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
   }
 
-  /// Counts down to the restart of a failed lane. Call every [EventDispatcher#TICK_MS] milliseconds.
+  /// Counts down to the restart of a failed lane. Call every [EventDispatcher#TICK_MS]
+  /// milliseconds.
   void tick() {
     if (ticksUntilChainRetry > 0 && --ticksUntilChainRetry == 0) {
       startChain(nextChainSlot);

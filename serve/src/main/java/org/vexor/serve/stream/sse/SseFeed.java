@@ -32,7 +32,10 @@ public final class SseFeed implements Output<SseConnection> {
   /// @param streamThread runs tasks on the stream thread
   /// @param eventLoop the single event loop that handles all connections
   public SseFeed(
-      EventHistory history, AccessControl accessControl, Executor streamThread, Executor eventLoop) {
+      EventHistory history,
+      AccessControl accessControl,
+      Executor streamThread,
+      Executor eventLoop) {
     this.history = history;
     this.accessControl = accessControl;
     this.streamThread = streamThread;
