@@ -104,6 +104,7 @@ BENCHMARKS = {
     "quic": Benchmark(2, "rust/quinn-rates", [Run("bench/quic " + ROUNDS)]),
     "tpu-delivery": Benchmark(4, TPU, [Run("bench/tpu --only burst,paced " + ROUNDS)]),
     "tpu": Benchmark(5, TPU, [Run("bench/tpu --only server,connections,handshakes,client " + ROUNDS)]),
+    "fairness": Benchmark(7, "", [Run("bench/fairness " + ROUNDS)]),
     "rpc-proxy": Benchmark(2, "", [Run("bench/rpc-proxy --warm-up {40|1} --seconds {3|1} " + ROUNDS)]),
     "rpc-cost": Benchmark(3, "nginx", [Run("bench/rpc-proxy --nginx --warm-up {60|3} --seconds {3|1} " + ROUNDS)]),
 }
