@@ -53,10 +53,10 @@ final class ProxyRow implements ComponentSource {
   /// Why the proxy refuses new clients; empty if it accepts them.
   Optional<Problem> problem() {
     int maxTunnels = proxy.settings().limits().tunnels();
-    if (proxy.gate().isDraining()) {
+    if (proxy.admission().isDraining()) {
       return Optional.of(new Problem(JobHealth.DRAINING, ""));
     }
-    if (proxy.gate().quotas().tunnels() >= maxTunnels) {
+    if (proxy.admission().quotas().tunnels() >= maxTunnels) {
       return Optional.of(
           new Problem("tunnel limit reached", "raise proxy.limits.tunnels from " + maxTunnels));
     }
@@ -80,7 +80,7 @@ final class ProxyRow implements ComponentSource {
                     proxy.counters().open(TunnelKind.UDP),
                     proxy.counters().open(TunnelKind.TCP),
                     others == 0 ? "" : ", " + others + " IP tunnels or bound ports,",
-                    proxy.gate().quotas().clients()),
+                    proxy.admission().quotas().clients()),
             problem.map(Problem::action).orElse(""),
             metrics));
   }

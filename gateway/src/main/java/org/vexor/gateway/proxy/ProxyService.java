@@ -206,7 +206,7 @@ public final class ProxyService implements AutoCloseable {
   }
 
   private void drain() {
-    int tunnels = proxy.gate().quotas().tunnels();
+    int tunnels = proxy.admission().quotas().tunnels();
     if (tunnels > 0 && !config.drain().isZero()) {
       messages.accept(
           "draining; %d open tunnels may continue for %d s"

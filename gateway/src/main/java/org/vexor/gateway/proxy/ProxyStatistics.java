@@ -60,7 +60,8 @@ public final class ProxyStatistics {
     metrics.gauge("tunnels_tcp_now", "Open TCP tunnels", counters.open(TunnelKind.TCP));
     metrics.counter("tunnels_bind", "Bound UDP ports granted", counters.granted(TunnelKind.BIND));
     metrics.gauge("tunnels_bind_now", "Open bound UDP ports", counters.open(TunnelKind.BIND));
-    metrics.gauge("clients_now", "Clients with an open tunnel", proxy.gate().quotas().clients());
+    metrics.gauge(
+        "clients_now", "Clients with an open tunnel", proxy.admission().quotas().clients());
     metrics.gauge("connections_http3_now", "Open QUIC connections", proxy.connections());
     proxy
         .quic()

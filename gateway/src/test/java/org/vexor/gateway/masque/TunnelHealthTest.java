@@ -190,7 +190,7 @@ final class TunnelHealthTest {
         0, Arrays.stream(HttpVersion.values()).mapToLong(proxy.counters()::requests).sum());
     assertEquals(0, proxy.counters().granted(TunnelKind.UDP));
     assertEquals(0, proxy.counters().refused(RefusalReason.PROHIBITED));
-    assertEquals(0, proxy.gate().quotas().tunnels());
+    assertEquals(0, proxy.admission().quotas().tunnels());
     Await.until(() -> proxy.sockets().openSockets() == 0);
   }
 

@@ -93,7 +93,7 @@ final class ProxyHealthTest {
       assertEquals(State.READY, row(service, "certificate").state());
       ProxyStatistics.of(service.proxy())
           .forEach((name, value) -> assertEquals(0, value.longValue(), name));
-      service.proxy().gate().drain();
+      service.proxy().admission().drain();
       assertEquals(Optional.of("shutting down"), service.notReadyReason());
     }
   }

@@ -36,7 +36,7 @@ public final class LeaderPools {
   /// Blocks by slot, including abandoned forks, which may still be extended.
   private final TreeMap<Long, BlockSignatures> blocks = new TreeMap<>();
 
-  private final AtomicLongArray counts = new AtomicLongArray(IntakeCount.values().length);
+  private final AtomicLongArray counts = new AtomicLongArray(LeaderPoolCount.values().length);
   private final TransactionView view = new TransactionView();
   private final Ed25519Verifier verifier = new Ed25519Verifier();
   private BlockSignatures currentBlock = new BlockSignatures(0, 0);
@@ -69,7 +69,7 @@ public final class LeaderPools {
   public boolean offer(int leader, byte[] transaction) {
     boolean taken = pools.get(leader).offer(transaction);
     if (!taken) {
-      count(IntakeCount.POOL_FULL);
+      count(LeaderPoolCount.POOL_FULL);
     }
     return taken;
   }
@@ -111,15 +111,15 @@ public final class LeaderPools {
       if (bytes == null) {
         break;
       }
-      IntakeCount outcome = validate(bytes);
-      if (outcome == IntakeCount.INCLUDED) {
+      LeaderPoolCount outcome = validate(bytes);
+      if (outcome == LeaderPoolCount.INCLUDED) {
         Transaction transaction = Transaction.of(view);
         if (block.test(transaction)) {
           included.add(transaction.signatures().getFirst());
           currentBlock.signatures().add(transaction.signatures().getFirst());
           taken.add(transaction);
         } else {
-          outcome = IntakeCount.UNPAID;
+          outcome = LeaderPoolCount.UNPAID;
         }
       }
       count(outcome);
@@ -127,23 +127,23 @@ public final class LeaderPools {
     return taken;
   }
 
-  private IntakeCount validate(byte[] bytes) {
+  private LeaderPoolCount validate(byte[] bytes) {
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
         || view.sanitize() != TransactionRefusal.NONE) {
-      return IntakeCount.MALFORMED;
+      return LeaderPoolCount.MALFORMED;
     }
     if (included.contains(Signature.of(bytes, view.signatureOffset(0)))) {
-      return IntakeCount.DUPLICATE;
+      return LeaderPoolCount.DUPLICATE;
     }
     Hash blockhash = Hash.of(bytes, view.blockhashOffset());
     if (chain.withBlockhash(blockhash).filter(block -> block.slot() <= parent).isEmpty()) {
-      return IntakeCount.OLD_BLOCKHASH;
+      return LeaderPoolCount.OLD_BLOCKHASH;
     }
     boolean isSigned =
         view.verify(
             (all, key, signature, message, length) ->
                 verifier.verify(all, message, length, all, signature, all, key));
-    return isSigned ? IntakeCount.INCLUDED : IntakeCount.BAD_SIGNATURE;
+    return isSigned ? LeaderPoolCount.INCLUDED : LeaderPoolCount.BAD_SIGNATURE;
   }
 
   /// Completes the current block, and forgets signatures whose blockhash has expired.
@@ -156,14 +156,14 @@ public final class LeaderPools {
     }
   }
 
-  private void count(IntakeCount outcome) {
+  private void count(LeaderPoolCount outcome) {
     counts.getAndIncrement(outcome.ordinal());
   }
 
   /// Returns the number of transactions by outcome. Thread-safe.
-  public Map<IntakeCount, Long> counts() {
-    Map<IntakeCount, Long> all = new EnumMap<>(IntakeCount.class);
-    for (IntakeCount count : IntakeCount.values()) {
+  public Map<LeaderPoolCount, Long> counts() {
+    Map<LeaderPoolCount, Long> all = new EnumMap<>(LeaderPoolCount.class);
+    for (LeaderPoolCount count : LeaderPoolCount.values()) {
       all.put(count, counts.get(count.ordinal()));
     }
     return all;

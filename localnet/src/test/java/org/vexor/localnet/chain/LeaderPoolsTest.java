@@ -32,7 +32,7 @@ final class LeaderPoolsTest {
         List.of(payer));
   }
 
-  private long count(IntakeCount count) {
+  private long count(LeaderPoolCount count) {
     return leaderPools.counts().getOrDefault(count, -1L);
   }
 
@@ -42,7 +42,7 @@ final class LeaderPoolsTest {
     assertTrue(leaderPools.offer(1, transfer.toByteArray()));
     assertEquals(List.of(), leaderPools.take(0, 10));
     assertEquals(List.of(transfer), leaderPools.take(1, 10));
-    assertEquals(1, count(IntakeCount.INCLUDED));
+    assertEquals(1, count(LeaderPoolCount.INCLUDED));
   }
 
   @Test
@@ -53,7 +53,7 @@ final class LeaderPoolsTest {
     assertEquals(1, leaderPools.take(0, 10).size());
     leaderPools.made();
     assertEquals(0, leaderPools.take(1, 10).size());
-    assertEquals(1, count(IntakeCount.DUPLICATE));
+    assertEquals(1, count(LeaderPoolCount.DUPLICATE));
   }
 
   @Test
@@ -64,9 +64,9 @@ final class LeaderPoolsTest {
     leaderPools.offer(0, new byte[100]);
     leaderPools.offer(0, transfer(1, hash(9)).toByteArray());
     assertEquals(List.of(), leaderPools.take(0, 10));
-    assertEquals(1, count(IntakeCount.BAD_SIGNATURE));
-    assertEquals(1, count(IntakeCount.MALFORMED));
-    assertEquals(1, count(IntakeCount.OLD_BLOCKHASH));
+    assertEquals(1, count(LeaderPoolCount.BAD_SIGNATURE));
+    assertEquals(1, count(LeaderPoolCount.MALFORMED));
+    assertEquals(1, count(LeaderPoolCount.OLD_BLOCKHASH));
   }
 
   @Test
@@ -81,7 +81,7 @@ final class LeaderPoolsTest {
       assertEquals(0, leaderPools.take(0, 10).size());
       leaderPools.made();
     }
-    assertEquals(RecentBlocks.BLOCKHASH_LIFE - 1, count(IntakeCount.DUPLICATE));
+    assertEquals(RecentBlocks.BLOCKHASH_LIFE - 1, count(LeaderPoolCount.DUPLICATE));
     assertTrue(chain.withBlockhash(hash(0)).isPresent());
     chain.add(150, 149, hash(150));
     assertFalse(chain.withBlockhash(hash(0)).isPresent());
@@ -99,7 +99,7 @@ final class LeaderPoolsTest {
     leaderPools.offer(1, transfer.clone());
     leaderPools.offer(1, transfer(2, hash(1)).toByteArray());
     assertEquals(1, leaderPools.take(1, 10).size(), "its first block is on another fork");
-    assertEquals(1, count(IntakeCount.OLD_BLOCKHASH));
+    assertEquals(1, count(LeaderPoolCount.OLD_BLOCKHASH));
     leaderPools.made();
     leaderPools.begin(3, 2);
     leaderPools.offer(0, transfer.clone());
@@ -118,7 +118,7 @@ final class LeaderPoolsTest {
     leaderPools.begin(3, 1);
     leaderPools.offer(1, transfer.clone());
     assertEquals(0, leaderPools.take(1, 10).size());
-    assertEquals(1, count(IntakeCount.DUPLICATE));
+    assertEquals(1, count(LeaderPoolCount.DUPLICATE));
   }
 
   @Test
@@ -140,6 +140,6 @@ final class LeaderPoolsTest {
       taken++;
     }
     assertEquals(1 << 14, taken);
-    assertEquals(1, count(IntakeCount.POOL_FULL));
+    assertEquals(1, count(LeaderPoolCount.POOL_FULL));
   }
 }

@@ -15,8 +15,8 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// Forwards a plain HTTP request (a "page" request, for an `http` URL) to an origin server over a
-/// TCP tunnel. Confined to the event loop of the client's stream.
+/// Forwards a plain HTTP request for an `http` URL to an origin server over a TCP tunnel. Confined
+/// to the event loop of the client's stream.
 ///
 /// The tunnel is given this object in place of the client's stream. This object passes the request
 /// to the tunnel, encoded as HTTP/1.1. It parses the bytes that the tunnel writes as the origin

@@ -71,7 +71,7 @@ final class EndingsTest {
   })
   void aTunnelEndsLikeADirectConnection(HttpVersion version, boolean isChained) throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        FrontLab lab = lab(version, isChained)) {
+        ListenerLab lab = lab(version, isChained)) {
       SocksServer socks = TransferTest.front(lab);
       int transparentPort = startTransparent(lab);
       Map<String, Callable<Socket>> fronts =
@@ -104,7 +104,7 @@ final class EndingsTest {
   @ParameterizedTest
   @EnumSource
   void stoppingTheFrontOrTheProxyResetsBothEnds(HttpVersion version) throws Exception {
-    try (FrontLab lab = lab(version, false)) {
+    try (ListenerLab lab = lab(version, false)) {
       for (boolean stopsProxy : List.of(false, true)) {
         SocksServer front = TransferTest.front(lab);
         List<Socket> pair = accept(TransferTest.connect(front, target));
@@ -121,7 +121,7 @@ final class EndingsTest {
   @Test
   @RequiresRoot
   void theTransparentFrontResetsAConnectionThatItDoesNotRelay() throws Exception {
-    try (FrontLab lab = lab(HttpVersion.HTTP_2, false);
+    try (ListenerLab lab = lab(HttpVersion.HTTP_2, false);
         var front =
             TransparentProxy.start(lab.client, ListenerLimits.DEFAULT, TunnelObserver.NONE)) {
       // The reset can arrive before `connect` returns.
@@ -138,7 +138,7 @@ final class EndingsTest {
   /// By default, Netty closes a connection on which a server has reset 200 streams.
   @Test
   void manyResetsLeaveOtherTunnelsOpen() throws Exception {
-    try (FrontLab lab = lab(HttpVersion.HTTP_2, false)) {
+    try (ListenerLab lab = lab(HttpVersion.HTTP_2, false)) {
       SocksServer front = TransferTest.front(lab);
       List<Socket> other = accept(TransferTest.connect(front, target));
       List<Socket> applications = new ArrayList<>();
@@ -160,10 +160,10 @@ final class EndingsTest {
     }
   }
 
-  private static FrontLab lab(HttpVersion version, boolean isChained) throws IOException {
+  private static ListenerLab lab(HttpVersion version, boolean isChained) throws IOException {
     return isChained
         ? UpstreamTest.lab(version)
-        : new FrontLab(options -> options.withVersions(version));
+        : new ListenerLab(options -> options.withVersions(version));
   }
 
   private static String run(Ending ending, List<Socket> pair, ExecutorService threads)
@@ -209,7 +209,7 @@ final class EndingsTest {
   }
 
   /// Serves connections as the transparent front does, without the interception that needs root.
-  private int startTransparent(FrontLab lab) {
+  private int startTransparent(ListenerLab lab) {
     EventLoopGroup loop =
         lab.masqueLab.register(
             new MultiThreadIoEventLoopGroup(1, HalfCloseEpollHandler.newFactory()),

@@ -45,12 +45,12 @@ final class OutageTest {
   private @Nullable UdpRelay udpRelay;
   private @Nullable TcpRelay tcpRelay;
 
-  private FrontLab lab(HttpVersion version) throws IOException {
+  private ListenerLab lab(HttpVersion version) throws IOException {
     return lab(version, SHORT_TIMEOUTS);
   }
 
-  private FrontLab lab(HttpVersion version, ClientTimeouts timeouts) throws IOException {
-    return new FrontLab(
+  private ListenerLab lab(HttpVersion version, ClientTimeouts timeouts) throws IOException {
+    return new ListenerLab(
         options -> options.withVersions(version).withTimeouts(timeouts),
         (lab, port) -> {
           if (version == HttpVersion.HTTP_3) {
@@ -72,7 +72,7 @@ final class OutageTest {
     }
   }
 
-  private static void awaitPhase(FrontLab lab, Phase expectedPhase) {
+  private static void awaitPhase(ListenerLab lab, Phase expectedPhase) {
     MasqueLab.await(
         () -> "phase " + expectedPhase + "; current status: " + lab.client.status(),
         () -> lab.client.status().phase() == expectedPhase);
@@ -81,7 +81,7 @@ final class OutageTest {
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void openTunnelsSurviveAnOutage(HttpVersion version) throws Exception {
-    try (FrontLab lab = lab(version);
+    try (ListenerLab lab = lab(version);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksServer front = TransferTest.front(lab);
       UdpTunnel tunnel =
@@ -117,7 +117,7 @@ final class OutageTest {
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void closingTheClientResetsAnUploadAtTheTarget(HttpVersion version) throws Exception {
-    try (FrontLab lab = lab(version);
+    try (ListenerLab lab = lab(version);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksServer front = TransferTest.front(lab);
       try (Socket applicationSocket = TransferTest.connect(front, target);
@@ -144,7 +144,7 @@ final class OutageTest {
   @Test
   void aDownloadSurvivesNatRebinding() throws Exception {
     int downloadBytes = 8_000_000;
-    try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimeouts.DEFAULT);
+    try (ListenerLab lab = lab(HttpVersion.HTTP_3, ClientTimeouts.DEFAULT);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksServer front = TransferTest.front(lab);
       try (Socket applicationSocket = TransferTest.connect(front, target);
@@ -174,7 +174,7 @@ final class OutageTest {
   /// detected (black hole detection, RFC 8899 §4.3).
   @Test
   void recoversWhenThePathMtuShrinks() throws Exception {
-    try (FrontLab lab = lab(HttpVersion.HTTP_3);
+    try (ListenerLab lab = lab(HttpVersion.HTTP_3);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksServer front = TransferTest.front(lab);
       assertEquals(

@@ -25,12 +25,13 @@ import org.vexor.masque.uri.UdpTarget;
 /// Tests that revoking credentials closes the tunnels that were opened with them.
 final class RevokedCredentialsTest {
   /// Replaces the proxy's credentials, and asserts that this closes no tunnel.
-  private static void setCredentials(FrontLab lab, String... credentialLines) {
+  private static void setCredentials(ListenerLab lab, String... credentialLines) {
     assertEquals(Map.of(), replaceCredentials(lab, credentialLines));
   }
 
   /// Replaces the proxy's credentials, and returns the number of tunnels closed for each client.
-  private static Map<String, Integer> replaceCredentials(FrontLab lab, String... credentialLines) {
+  private static Map<String, Integer> replaceCredentials(
+      ListenerLab lab, String... credentialLines) {
     ProxySettings settings = lab.proxy.settings();
     return lab.proxy.reload(
         ProxySettings.of(
@@ -46,7 +47,7 @@ final class RevokedCredentialsTest {
   @EnumSource
   void closesTheTunnelsAndReportsTheReason(HttpVersion version) throws IOException {
     try (var lab =
-            new FrontLab(
+            new ListenerLab(
                 options ->
                     options
                         .withVersions(version)
@@ -81,7 +82,7 @@ final class RevokedCredentialsTest {
                   && refused.reason().contains("407")
                   && refused.reason().contains("revoked"));
       MasqueLab.await(
-          "the proxy to close all tunnels", () -> lab.proxy.gate().quotas().tunnels() == 0);
+          "the proxy to close all tunnels", () -> lab.proxy.admission().quotas().tunnels() == 0);
     }
   }
 }

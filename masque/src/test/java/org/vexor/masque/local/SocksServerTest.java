@@ -35,12 +35,12 @@ final class SocksServerTest {
   private static final byte[] NO_AUTH_GREETING = HexFormat.of().parseHex("050100");
   private static final byte[] PASSWORD_GREETING = HexFormat.of().parseHex("05020002");
 
-  private static SocksServer front(FrontLab lab, Optional<SocksLogin> login) {
+  private static SocksServer front(ListenerLab lab, Optional<SocksLogin> login) {
     return front(lab, login, TunnelObserver.NONE);
   }
 
   private static SocksServer front(
-      FrontLab lab, Optional<SocksLogin> login, TunnelObserver listener) {
+      ListenerLab lab, Optional<SocksLogin> login, TunnelObserver listener) {
     MasqueLab.await(
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.masqueLab.register(
@@ -55,7 +55,7 @@ final class SocksServerTest {
         SocksServer::close);
   }
 
-  private static Socket connect(FrontLab lab, SocksServer front) throws IOException {
+  private static Socket connect(ListenerLab lab, SocksServer front) throws IOException {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
     socket.setSoTimeout(TIMEOUT_MS);
     return lab.masqueLab.register(
@@ -97,7 +97,7 @@ final class SocksServerTest {
   }
 
   /// Starts a TCP echo server.
-  private static ServerSocket echo(FrontLab lab) throws IOException {
+  private static ServerSocket echo(ListenerLab lab) throws IOException {
     var server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     Thread.ofVirtual()
         .start(
@@ -150,7 +150,7 @@ final class SocksServerTest {
             reads.incrementAndGet();
           }
         };
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       Socket socket = connect(lab, front(lab, Optional.empty(), listener));
       String target = "localhost:" + echo(lab).getLocalPort();
       assertResponse(
@@ -165,7 +165,7 @@ final class SocksServerTest {
 
   @Test
   void servesHttpConnect() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       SocksServer front = front(lab, Optional.empty());
       String target = "localhost:" + echo(lab).getLocalPort();
       assertResponse(
@@ -180,7 +180,7 @@ final class SocksServerTest {
   @ParameterizedTest
   @EnumSource
   void forwardsExactlyOneHttpRequestWithoutProxyCredentials(HttpVersion version) throws Exception {
-    try (var lab = new FrontLab(options -> options.withVersions(version));
+    try (var lab = new ListenerLab(options -> options.withVersions(version));
         var origin = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       SocksServer front = front(lab, Optional.of(new SocksLogin("me", "pw")));
       String host = "localhost:" + origin.getLocalPort();
@@ -217,7 +217,7 @@ final class SocksServerTest {
 
   @Test
   void rejectsHttpRequestsWithTheMatchingStatus() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       SocksServer front = front(lab, Optional.of(new SocksLogin("me", "pw")));
       String requestLineStart = "GET http://localhost:1/";
       String requestLineEnd = " HTTP/1.1\r\nHost: localhost:1\r\n";
@@ -240,7 +240,7 @@ final class SocksServerTest {
 
   @Test
   void authenticatesHttpClients() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       SocksServer front = front(lab, Optional.of(new SocksLogin("me", "pass:word")));
       String connect = "CONNECT localhost:" + echo(lab).getLocalPort() + " HTTP/1.1\r\n";
       assertResponse(
@@ -259,7 +259,7 @@ final class SocksServerTest {
   @ParameterizedTest
   @EnumSource
   void relaysTcpUntilBothDirectionsClose(HttpVersion version) throws Exception {
-    try (var lab = new FrontLab(options -> options.withVersions(version))) {
+    try (var lab = new ListenerLab(options -> options.withVersions(version))) {
       SocksServer front = front(lab, Optional.empty());
       UdpTarget target = UdpTarget.of("localhost:" + echo(lab).getLocalPort());
       Socket client = connect(lab, front);
@@ -290,7 +290,7 @@ final class SocksServerTest {
 
   @Test
   void carriesUdpByAddressAndByName() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       SocksServer front = front(lab, Optional.empty());
       Socket control = connect(lab, front);
       send(control, NO_AUTH_GREETING, request(3, UdpTarget.of("192.0.2.1:1")));
@@ -303,7 +303,7 @@ final class SocksServerTest {
       byte[] emptyDatagram =
           SocksDatagram.header(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()));
       assertArrayEquals(
-          emptyDatagram, FrontLab.exchange(lab.newSocket(), firstRelay, emptyDatagram));
+          emptyDatagram, ListenerLab.exchange(lab.newSocket(), firstRelay, emptyDatagram));
       control.close();
       MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
 
@@ -319,7 +319,7 @@ final class SocksServerTest {
         byte[] header = SocksDatagram.header(UdpTarget.of(host + ":" + lab.echo.getLocalPort()));
         for (int length : new int[] {0, 1, 1_100}) {
           byte[] datagram = Arrays.copyOf(header, header.length + length);
-          assertArrayEquals(datagram, FrontLab.exchange(application, relay, datagram));
+          assertArrayEquals(datagram, ListenerLab.exchange(application, relay, datagram));
         }
       }
       // The front must drop a fragmented datagram and two with invalid headers.
@@ -338,7 +338,7 @@ final class SocksServerTest {
 
   @Test
   void authenticatesSocksClients() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       SocksServer front = front(lab, Optional.of(new SocksLogin("bob", "right")));
       UdpTarget target = UdpTarget.of("127.0.0.1:" + echo(lab).getLocalPort());
       Socket anonymous = connect(lab, front);
@@ -364,7 +364,7 @@ final class SocksServerTest {
 
   @Test
   void mapsFailuresToReplyCodes() throws Exception {
-    try (var lab = new FrontLab();
+    try (var lab = new ListenerLab();
         var notListening = new Socket()) {
       SocksServer front = front(lab, Optional.empty());
       notListening.bind(MasqueLab.anyPort());
@@ -391,7 +391,7 @@ final class SocksServerTest {
 
   @Test
   void closesConnectionsWithAnUnknownProtocol() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       SocksServer front = front(lab, Optional.empty());
       Socket client = connect(lab, front);
       // Send the start of a TLS ClientHello.

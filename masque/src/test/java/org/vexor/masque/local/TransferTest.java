@@ -93,9 +93,9 @@ final class TransferTest {
   }
 
   /// Creates a lab whose client reaches the proxy over the given path.
-  private static FrontLab lab(PathProfile path) throws IOException {
+  private static ListenerLab lab(PathProfile path) throws IOException {
     Duration delay = Duration.ofMillis(path.roundTripMs / 2);
-    return new FrontLab(
+    return new ListenerLab(
         options -> options.withVersions(path.version),
         (lab, proxyPort) -> {
           if (path.version == HttpVersion.HTTP_3) {
@@ -111,7 +111,7 @@ final class TransferTest {
   }
 
   /// Starts a local SOCKS5 listener that forwards through the lab's client.
-  static SocksServer front(FrontLab lab) {
+  static SocksServer front(ListenerLab lab) {
     MasqueLab.await(
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.masqueLab.register(
@@ -212,7 +212,7 @@ final class TransferTest {
   @ParameterizedTest
   @MethodSource("paths")
   void everyByteArrives(PathProfile path) throws Exception {
-    try (FrontLab lab = lab(path)) {
+    try (ListenerLab lab = lab(path)) {
       SocksServer front = front(lab);
       List<Transfer> transfers =
           IntStream.range(0, path.rounds())
@@ -237,7 +237,7 @@ final class TransferTest {
 
   @Test
   void pausedDownloadsBlockNoOtherTunnel() throws Exception {
-    try (FrontLab lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_2));
+    try (ListenerLab lab = new ListenerLab(options -> options.withVersions(HttpVersion.HTTP_2));
         var server = ServerSocketChannel.open().bind(MasqueLab.anyPort())) {
       SocksServer front = front(lab);
       List<Closeable> sockets = new ArrayList<>();
@@ -277,7 +277,7 @@ final class TransferTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLateReaderThatWritesGetsTheLastBytes(boolean isUpload) throws Exception {
-    try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));
+    try (ListenerLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));
         ServerSocket target = listen();
         Socket client = connect(front(lab), target);
         Socket accepted = target.accept()) {
@@ -299,7 +299,7 @@ final class TransferTest {
   /// A target that is blocked in a write would not read the rest of the upload.
   @Test
   void aBlockedWriterContinuesWhenItsReaderCloses() throws Exception {
-    try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_2, 0, 0, 0));
+    try (ListenerLab lab = lab(new PathProfile(HttpVersion.HTTP_2, 0, 0, 0));
         ServerSocket target = listen();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         Socket client = connect(front(lab), target);

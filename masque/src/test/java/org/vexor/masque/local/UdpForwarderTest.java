@@ -29,7 +29,7 @@ import org.vexor.masque.uri.UdpTarget;
 final class UdpForwarderTest {
   private final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();
 
-  private UdpForwarder front(FrontLab lab, UdpTarget target, ListenerLimits limits) {
+  private UdpForwarder front(ListenerLab lab, UdpTarget target, ListenerLimits limits) {
     return lab.masqueLab.register(
         UdpForwarder.start(
             lab.portLoops.transport(),
@@ -41,20 +41,20 @@ final class UdpForwarderTest {
         UdpForwarder::close);
   }
 
-  private static UdpTarget target(FrontLab lab) {
+  private static UdpTarget target(ListenerLab lab) {
     return UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort());
   }
 
   @ParameterizedTest
   @EnumSource
   void routesRepliesToEachSource(HttpVersion version) throws Exception {
-    try (var lab = new FrontLab(options -> options.withVersions(version))) {
+    try (var lab = new ListenerLab(options -> options.withVersions(version))) {
       UdpForwarder front = front(lab, target(lab), ListenerLimits.DEFAULT);
       DatagramSocket[] applications = {lab.newSocket(), lab.newSocket(), lab.newSocket()};
       for (int length : new int[] {0, 1, 64, 1_200}) {
         for (DatagramSocket application : applications) {
           byte[] payload = RecordedTunnel.bytes(length);
-          assertArrayEquals(payload, FrontLab.exchange(application, front.address(), payload));
+          assertArrayEquals(payload, ListenerLab.exchange(application, front.address(), payload));
         }
       }
       assertEquals(3, front.counters().tunnels());
@@ -65,17 +65,18 @@ final class UdpForwarderTest {
 
   @Test
   void aFullTableEvictsTheLeastRecentlyUsedTunnel() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       UdpForwarder front = front(lab, target(lab), ListenerLimits.DEFAULT.withTunnels(2));
       DatagramSocket activeSocket = lab.newSocket();
       for (int i = 0; i < 10; i++) {
-        assertEquals(3, FrontLab.exchange(activeSocket, front.address(), new byte[3]).length);
-        assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
+        assertEquals(3, ListenerLab.exchange(activeSocket, front.address(), new byte[3]).length);
+        assertEquals(4, ListenerLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
       }
       assertEquals(
           11L, front.counters().metrics().get("tunnels_opened"), "one for the steady flow");
       assertEquals(9L, front.counters().metrics().get("tunnels_evicted"));
-      MasqueLab.await("evicted tunnels to close", () -> lab.proxy.gate().quotas().tunnels() == 2);
+      MasqueLab.await(
+          "evicted tunnels to close", () -> lab.proxy.admission().quotas().tunnels() == 2);
     }
   }
 
@@ -83,7 +84,7 @@ final class UdpForwarderTest {
   void queuesNewFlowsWhileAllTunnelsAreOpeningAndDropsTheExcess() throws Exception {
     var relay = new AtomicReference<UdpRelay>();
     try (var lab =
-        new FrontLab(
+        new ListenerLab(
             options -> options.withVersions(HttpVersion.HTTP_3),
             (resources, port) -> {
               relay.set(resources.register(UdpRelay.start(0, port), UdpRelay::close));
@@ -104,23 +105,23 @@ final class UdpForwarderTest {
       Thread.sleep(Duration.ofNanos(2 * TunnelTable.SLOW_OPENING_NS));
       Objects.requireNonNull(relay.get()).outage(false);
       for (DatagramSocket sender : senders.subList(0, 10)) {
-        assertEquals(3, FrontLab.receive(sender).length);
+        assertEquals(3, ListenerLab.receive(sender).length);
       }
       assertEquals(3, front.counters().droppedAtTunnelLimit());
-      assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
+      assertEquals(4, ListenerLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
     }
   }
 
   @Test
   void closesAnIdleTunnelAndReopensItOnDemand() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       UdpForwarder front =
           front(lab, target(lab), ListenerLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
       DatagramSocket application = lab.newSocket();
-      assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
+      assertEquals(3, ListenerLab.exchange(application, front.address(), new byte[3]).length);
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
-      MasqueLab.await("the proxy to see it", () -> lab.proxy.gate().quotas().tunnels() == 0);
-      assertEquals(4, FrontLab.exchange(application, front.address(), new byte[4]).length);
+      MasqueLab.await("the proxy to see it", () -> lab.proxy.admission().quotas().tunnels() == 0);
+      assertEquals(4, ListenerLab.exchange(application, front.address(), new byte[4]).length);
       assertEquals(2L, front.counters().metrics().get("tunnels_opened"), "opened again");
     }
   }
@@ -139,7 +140,7 @@ final class UdpForwarderTest {
             dropped.add(new Dropped(bytes, largestBytes));
           }
         };
-    try (var lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_3))) {
+    try (var lab = new ListenerLab(options -> options.withVersions(HttpVersion.HTTP_3))) {
       UdpForwarder front =
           lab.masqueLab.register(
               UdpForwarder.start(
@@ -151,7 +152,7 @@ final class UdpForwarderTest {
                   listener),
               UdpForwarder::close);
       DatagramSocket application = lab.newSocket();
-      assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
+      assertEquals(3, ListenerLab.exchange(application, front.address(), new byte[3]).length);
       application.send(new DatagramPacket(new byte[2_000], 2_000, front.address()));
       MasqueLab.await("the drop report", () -> !dropped.isEmpty());
       Dropped first = dropped.remove();
@@ -160,13 +161,13 @@ final class UdpForwarderTest {
       // Path MTU discovery may have raised the limit since the drop was reported.
       assertTrue(first.largest() >= 1_000 && first.largest() <= lab.client.maxPayloadBytes());
       byte[] largest = RecordedTunnel.bytes(first.largest());
-      assertArrayEquals(largest, FrontLab.exchange(application, front.address(), largest));
+      assertArrayEquals(largest, ListenerLab.exchange(application, front.address(), largest));
     }
   }
 
   @Test
   void reportsARefusedTarget() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       UdpForwarder front = front(lab, UdpTarget.of("10.0.0.1:53"), ListenerLimits.DEFAULT);
       lab.newSocket().send(new DatagramPacket(new byte[1], 1, front.address()));
       MasqueLab.await(
@@ -178,7 +179,7 @@ final class UdpForwarderTest {
 
   @Test
   void reportsAPortInUse() throws Exception {
-    try (var lab = new FrontLab()) {
+    try (var lab = new ListenerLab()) {
       var addressInUse = (InetSocketAddress) lab.echo.getLocalSocketAddress();
       var bindError =
           assertThrows(

@@ -39,8 +39,8 @@ final class UpstreamTest {
   /// proxy, which uses the fixture's own proxy as its upstream proxy.
   ///
   /// @param upstreamVersion the HTTP version between the two proxies
-  static FrontLab lab(HttpVersion upstreamVersion) throws IOException {
-    return new FrontLab(
+  static ListenerLab lab(HttpVersion upstreamVersion) throws IOException {
+    return new ListenerLab(
         options -> options,
         (lab, port) -> {
           MasqueClient upstreamClient =
@@ -56,7 +56,7 @@ final class UpstreamTest {
           MasqueLab.await(
               "a connection to the upstream proxy",
               () -> upstreamClient.status().version().isPresent());
-          return FrontLab.proxy(lab, Optional.of(new Upstream(upstreamClient)))
+          return ListenerLab.proxy(lab, Optional.of(new Upstream(upstreamClient)))
               .localAddress()
               .getPort();
         });
@@ -65,7 +65,7 @@ final class UpstreamTest {
   @ParameterizedTest
   @EnumSource
   void relaysDataAndHalfCloses(HttpVersion upstreamVersion) throws Exception {
-    try (FrontLab lab = lab(upstreamVersion);
+    try (ListenerLab lab = lab(upstreamVersion);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       SocksServer front = TransferTest.front(lab);
       for (TransferTest.Transfer transfer : TransferTest.Transfer.values()) {
@@ -79,7 +79,7 @@ final class UpstreamTest {
   @ParameterizedTest
   @EnumSource
   void forwardsHttpRequests(HttpVersion upstreamVersion) throws Exception {
-    try (FrontLab lab = lab(upstreamVersion);
+    try (ListenerLab lab = lab(upstreamVersion);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var response = new RecordedResponse();
       String authority = "localhost:" + target.getLocalPort();
@@ -94,14 +94,14 @@ final class UpstreamTest {
       }
       assertEquals(203, MasqueLab.await(response.head).status());
       assertEquals("page", MasqueLab.await(response.body));
-      MasqueLab.await("all tunnels to close", () -> lab.proxy.gate().quotas().tunnels() == 0);
+      MasqueLab.await("all tunnels to close", () -> lab.proxy.admission().quotas().tunnels() == 0);
     }
   }
 
   @ParameterizedTest
   @EnumSource
   void relaysDatagramsAndRefusals(HttpVersion upstreamVersion) throws Exception {
-    try (FrontLab lab = lab(upstreamVersion)) {
+    try (ListenerLab lab = lab(upstreamVersion)) {
       List<String> received = new CopyOnWriteArrayList<>();
       UdpTunnel tunnel =
           lab.client.open(

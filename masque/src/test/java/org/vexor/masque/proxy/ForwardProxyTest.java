@@ -96,7 +96,7 @@ final class ForwardProxyTest {
     assertEquals("tcp", record.kind());
     assertEquals(200, record.status());
     assertEquals("finished", record.end());
-    assertEquals(0, proxy.gate().quotas().tunnels());
+    assertEquals(0, proxy.admission().quotas().tunnels());
   }
 
   @Test

@@ -49,10 +49,10 @@ final class HalfClosedTunnelTest {
       target.setSoTimeout(30_000);
       tunnel.onStream(RequestStream::finish);
       assertEquals(-1, target.getInputStream().read());
-      assertEquals(1, proxy.gate().quotas().tunnels());
+      assertEquals(1, proxy.admission().quotas().tunnels());
 
       tunnel.onStream(stream -> stream.abort(StreamError.CANCELLED));
-      MasqueLab.await("the end of the tunnel", () -> proxy.gate().quotas().tunnels() == 0);
+      MasqueLab.await("the end of the tunnel", () -> proxy.admission().quotas().tunnels() == 0);
     }
   }
 
@@ -70,7 +70,7 @@ final class HalfClosedTunnelTest {
                 stream.write(Unpooled.wrappedBuffer(new byte[100]));
                 stream.flush();
               });
-          return proxy.gate().quotas().tunnels() == 0;
+          return proxy.admission().quotas().tunnels() == 0;
         });
   }
 }

@@ -91,7 +91,7 @@ final class ManyRequestsTest {
       assertTrue(
           grantedCount <= MAX_STREAMS,
           "more tunnels than the stream limit: " + grantedCount + " in burst " + burst);
-      MasqueLab.await("all tunnels to close", () -> proxy.gate().quotas().tunnels() == 0);
+      MasqueLab.await("all tunnels to close", () -> proxy.admission().quotas().tunnels() == 0);
       MasqueLab.await("new stream credit", () -> canOpenTunnel(client, target));
     }
   }

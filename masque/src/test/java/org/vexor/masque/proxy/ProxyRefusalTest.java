@@ -167,7 +167,7 @@ final class ProxyRefusalTest {
       Optional<String> rcode = tunnel.head.join().proxyStatus().getFirst().rcode();
       assertEquals(each.resolution() instanceof Resolution.NotFound, rcode.isPresent());
     }
-    assertEquals(0, proxy.gate().quotas().tunnels());
+    assertEquals(0, proxy.admission().quotas().tunnels());
   }
 
   @ParameterizedTest
@@ -211,7 +211,8 @@ final class ProxyRefusalTest {
     assertRefused(client.connectUdp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
     MasqueLab.await(
-        "the closed tunnel's quota to be released", () -> proxy.gate().quotas().tunnels() == 1);
+        "the closed tunnel's quota to be released",
+        () -> proxy.admission().quotas().tunnels() == 1);
     client.connectUdp(target).assertEchoes(1);
   }
 

@@ -153,7 +153,7 @@ final class ProxyTunnelTest {
     MasqueLab.await("all target sockets to close", () -> proxy.sockets().openSockets() == 0);
 
     MasqueLab.await(
-        "the tunnels' quota to be released", () -> proxy.gate().quotas().tunnels() == 0);
+        "the tunnels' quota to be released", () -> proxy.admission().quotas().tunnels() == 0);
     MasqueLab.await("one access log record per tunnel", () -> lab.accessLog.size() == tunnelCount);
     assertTrue(lab.accessLog.peek().target().isEmpty(), "targets are not logged by default");
   }

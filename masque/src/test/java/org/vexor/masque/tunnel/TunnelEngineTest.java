@@ -174,7 +174,7 @@ final class TunnelEngineTest {
     Endpoint target = openEchoPort().localEndpoint();
     assertEchoes(port, target, 10);
     pollUntil(() -> tunnelEngine.tunnels() == 0);
-    pollUntil(() -> proxy.gate().quotas().tunnels() == 0);
+    pollUntil(() -> proxy.admission().quotas().tunnels() == 0);
     assertEchoes(port, target, 20);
   }
 
@@ -202,7 +202,7 @@ final class TunnelEngineTest {
     assertFalse(port.isOpen());
     assertEquals(0, tunnelEngine.tunnels());
     assertEquals(PacketPort.CLOSED, port.reserve(1));
-    pollUntil(() -> proxy.gate().quotas().tunnels() == 0);
+    pollUntil(() -> proxy.admission().quotas().tunnels() == 0);
     assertEquals(
         local, tunnelEngine.open(PortOptions.bind(local), this::recordDatagram).localEndpoint());
   }

@@ -83,7 +83,7 @@ final class KilledClientTest {
                 "none")) {
       awaitEcho(awaitListenPort(client), target);
       // The proxy's admission control counts the open tunnels, and briefly a readiness probe.
-      Await.until(() -> proxy.gate().quotas().tunnels() == 1);
+      Await.until(() -> proxy.admission().quotas().tunnels() == 1);
       // The dashboard's totals count open tunnels, and the datagrams in both directions.
       Await.until(() -> ProxyStatistics.totals(proxy).tunnels() == 1);
       Await.until(
@@ -92,7 +92,7 @@ final class KilledClientTest {
                   && ProxyStatistics.totals(proxy).bytesOut() > 0);
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());
-      Await.until(() -> proxy.gate().quotas().tunnels() == 0);
+      Await.until(() -> proxy.admission().quotas().tunnels() == 0);
       Await.until(
           () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       Await.until("the removal of the connection", () -> proxy.connections() == 0);

@@ -220,7 +220,7 @@ final class Receiver {
   }
 
   /// Copies the current datagram from its UDP_GRO buffer into a frame, and returns that frame. The
-  /// frame is taken from the last filled slot. A filled slot always exists, because the ledger
+  /// frame is taken from the last filled slot. A filled slot always exists, because the pool
   /// reserves some frames that handlers cannot retain.
   private int copyToFrame() {
     filledSlots = refillSlots() - 1;
@@ -236,7 +236,7 @@ final class Receiver {
   }
 
   /// Closes the gaps that deliveries have left in [#slotFrames], and then fills the trailing slots
-  /// with free frames from the ledger.
+  /// with free frames from the pool.
   ///
   /// @return the number of slots that have a frame
   private int refillSlots() {

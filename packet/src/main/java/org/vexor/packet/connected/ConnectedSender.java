@@ -179,7 +179,7 @@ final class ConnectedSender {
     for (int i = from; i < from + count; i++) {
       int bytes = staging.length(slots[i]);
       counters.sent(bytes);
-      socket.countSent(bytes);
+      socket.countSent();
     }
     if (count > 1) {
       gsoFailures = 0;

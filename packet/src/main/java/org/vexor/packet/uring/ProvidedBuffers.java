@@ -98,7 +98,7 @@ final class ProvidedBuffers {
   }
 
   /// Records that the kernel has returned a frame in a completion. The caller must give the frame
-  /// back to the ledger.
+  /// back to the frame pool.
   void onCompletion(int frame) {
     isProvided[frame] = false;
     providedCount--;

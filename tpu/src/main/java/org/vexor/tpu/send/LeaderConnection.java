@@ -59,7 +59,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   private boolean isPacingTimerSet;
   private boolean onProbation = true;
 
-  /// The start of the acknowledgement timeout: when a packet last arrived, or when the session
+  /// The start of the acknowledgement timeout: when a packet last arrived, or when the connection
   /// began to wait for an acknowledgement, whichever is later.
   private volatile long lastReceivedNs;
 
@@ -71,10 +71,10 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
 
   private record ProvisionalAck(PendingAttempt attempt, long elapsedNs) {}
 
-  /// Creates a session.
+  /// Creates a connection.
   ///
   /// @param isAllowed selects the targets that may receive transactions. Every transaction is
-  ///   written by a session, so this is where leader filters are enforced.
+  ///   written by a connection, so this is where leader filters are enforced.
   LeaderConnection(TargetQueue queue, Predicate<TpuTarget> isAllowed) {
     this.isAllowed = isAllowed;
     this.queue = queue;
@@ -116,7 +116,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
 
   /// Closes the connection if acknowledgements are outstanding and no packet has arrived within
   /// `timeout`. Otherwise an unresponsive leader would be noticed only at QUIC's idle timeout.
-  /// Thread-safe once the session is registered with its queue.
+  /// Thread-safe once the connection is registered with its queue.
   void closeOnAckTimeout(long nowNs, Duration timeout) {
     if (awaitsAck && nowNs - lastReceivedNs > timeout.toNanos()) {
       connection.orElseThrow().close(0, "no acknowledgement for " + timeout.toSeconds() + " s");
@@ -124,7 +124,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   }
 
   /// The leader's latest responses; none while it may still reject the connection. Thread-safe once
-  /// the session is registered with its queue.
+  /// the connection is registered with its queue.
   LeaderLink link() {
     boolean isAdmitted = System.nanoTime() - openedNs >= ADMISSION_NS;
     long receivedNs = lastReceivedNs;
@@ -134,7 +134,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
         isAdmitted ? "connected, but nothing is acknowledged" : "connecting");
   }
 
-  /// Schedules sending on the event loop. Thread-safe once the session is registered with its
+  /// Schedules sending on the event loop. Thread-safe once the connection is registered with its
   /// queue.
   void wake() {
     if (!isWakeupPending.get() && isWakeupPending.compareAndSet(false, true)) {
@@ -303,7 +303,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     }
   }
 
-  /// Returns [#heldAttempt], if any, to the queue, for the next active session.
+  /// Returns [#heldAttempt], if any, to the queue, for the next active connection.
   private void requeueHeld() {
     PendingAttempt unsent = heldAttempt;
     heldAttempt = null;

@@ -27,7 +27,7 @@ final class TargetQueue {
 
   /// The open connections; the last one is the active one, which sends the queued attempts. There
   /// are two while the connection is moving to a better route.
-  private final List<LeaderConnection> sessions = new ArrayList<>();
+  private final List<LeaderConnection> connections = new ArrayList<>();
 
   private volatile @Nullable LeaderConnection active;
   private volatile long touchedNs;
@@ -89,20 +89,20 @@ final class TargetQueue {
     lastFailure = HANDSHAKE_PENDING;
   }
 
-  /// Makes the active session drain the queue.
+  /// Makes the active connection drain the queue.
   private void wake() {
-    LeaderConnection session = active;
-    if (session != null) {
-      session.wake();
+    LeaderConnection connection = active;
+    if (connection != null) {
+      connection.wake();
     }
   }
 
   /// Makes a new connection the active one.
-  void opened(LeaderConnection session) {
-    synchronized (sessions) {
+  void opened(LeaderConnection connection) {
+    synchronized (connections) {
       clearFailure();
-      sessions.add(session);
-      active = session;
+      connections.add(connection);
+      active = connection;
     }
   }
 
@@ -111,27 +111,28 @@ final class TargetQueue {
   }
 
   LeaderLink link() {
-    LeaderConnection session = active;
-    return session == null
+    LeaderConnection connection = active;
+    return connection == null
         ? new LeaderLink(OptionalLong.empty(), OptionalLong.empty(), lastFailure)
-        : session.link();
+        : connection.link();
   }
 
-  /// Returns whether a session is the active one. A session on a better route may have replaced it.
-  boolean isActive(LeaderConnection session) {
-    return active == session;
+  /// Returns whether a connection is the active one. A connection on a better route may have
+  /// replaced it.
+  boolean isActive(LeaderConnection connection) {
+    return active == connection;
   }
 
   /// Removes a closed connection. If it had replaced a connection that is still open, the older
   /// connection becomes active again.
-  void closed(LeaderConnection session, String reason) {
-    synchronized (sessions) {
-      sessions.remove(session);
-      if (sessions.isEmpty()) {
+  void closed(LeaderConnection connection, String reason) {
+    synchronized (connections) {
+      connections.remove(connection);
+      if (connections.isEmpty()) {
         lastFailure = reason;
         active = null;
       } else {
-        active = sessions.getLast();
+        active = connections.getLast();
       }
     }
     wake();
@@ -140,11 +141,11 @@ final class TargetQueue {
   /// Closes the connection if its acknowledgement timeout has passed. Without a connection, drops
   /// the attempts that have timed out.
   void expire(ConnectionCache cache, long nowNs) {
-    LeaderConnection session = active;
-    if (session != null) {
-      session.closeOnAckTimeout(nowNs, options.silence());
+    LeaderConnection connection = active;
+    if (connection != null) {
+      connection.closeOnAckTimeout(nowNs, options.silence());
     }
-    if (waiting.isEmpty() || session != null) {
+    if (waiting.isEmpty() || connection != null) {
       return;
     }
     touch(cache, nowNs);

@@ -16,7 +16,6 @@ import org.vexor.masque.http.TunnelId;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.packet.IpHeader;
 import org.vexor.masque.proxy.policy.Network;
-import org.vexor.masque.proxy.request.ProxyAdmission;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.resolve.HostResolver;
@@ -30,7 +29,6 @@ import org.vexor.packet.EngineThread;
 /// The proxy's CONNECT-IP service. It accepts requests, leases addresses to clients, and routes
 /// each inbound packet to the tunnel that holds its destination address. Thread-safe.
 public final class ConnectIpHandler implements TunnelService, AutoCloseable {
-  private final ProxyAdmission proxyAdmission;
   private final IpService service;
   private final HostResolver resolver;
   private final IpCounters counters = new IpCounters();
@@ -43,8 +41,7 @@ public final class ConnectIpHandler implements TunnelService, AutoCloseable {
   /// Creates the service. Call [#start] before it handles requests.
   ///
   /// @param resolver resolves the target of a request whose scope is a host name
-  public ConnectIpHandler(ProxyAdmission proxyAdmission, IpService service, HostResolver resolver) {
-    this.proxyAdmission = proxyAdmission;
+  public ConnectIpHandler(IpService service, HostResolver resolver) {
     this.service = service;
     this.resolver = resolver;
     sessions = new AtomicReferenceArray<>(service.pool().tableSize());

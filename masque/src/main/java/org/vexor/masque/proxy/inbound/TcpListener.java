@@ -224,7 +224,13 @@ public final class TcpListener implements AutoCloseable {
     private void serve(Channel channel, PeerIdentity peer) {
       var address = (InetSocketAddress) channel.remoteAddress();
       RequestHandler handler =
-          handlerFactory.apply(new Client(() -> address, () -> peer, channel::close));
+          handlerFactory.apply(
+              new Client(
+                  () -> address,
+                  () -> peer,
+                  () -> {
+                    var _ = channel.close();
+                  }));
       if (HttpVersion.HTTP_2.alpn().equals(sslHandler.applicationProtocol())) {
         channel
             .pipeline()

@@ -58,8 +58,8 @@ public final class ProxyAdmission {
   public sealed interface Decision {
     /// The request is admitted.
     ///
-    /// @param wanted the parsed request, with its quota permit
-    record Admitted(TunnelRequest wanted) implements Decision {}
+    /// @param request the parsed request, with its quota permit
+    record Admitted(TunnelRequest request) implements Decision {}
 
     /// The request is refused.
     record Refused(Refusal refusal) implements Decision {}
@@ -90,7 +90,7 @@ public final class ProxyAdmission {
     return hops;
   }
 
-  /// Returns the ledger that counts tunnels against the quotas.
+  /// Returns the quotas, which count the open tunnels.
   public TunnelQuotas quotas() {
     return quotas;
   }

@@ -256,7 +256,7 @@ public final class ProxyCommand
         .put("inBytes", totals.bytesIn())
         .put("out", totals.datagramsOut())
         .put("outBytes", totals.bytesOut())
-        .put("clients", proxy.gate().quotas().clients())
+        .put("clients", proxy.admission().quotas().clients())
         .put("tunnels", totals.tunnels());
   }
 

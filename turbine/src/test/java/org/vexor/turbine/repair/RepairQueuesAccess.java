@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 
 /// The client's side of a [RepairQueues], for tests in other packages.
-public final class RepairDesks {
-  private RepairDesks() {}
+public final class RepairQueuesAccess {
+  private RepairQueuesAccess() {}
 
   public static RepairPlan takePlan(RepairQueues repairQueues) {
     return Objects.requireNonNull(repairQueues.nextPlan());

@@ -36,7 +36,7 @@ import org.vexor.quic.PortLoops;
 /// The fixture for testing fronts, the local listeners that forward an application's traffic
 /// through a tunnel. It has a proxy that allows loopback targets, a client of that proxy, and a UDP
 /// echo target.
-final class FrontLab implements AutoCloseable {
+final class ListenerLab implements AutoCloseable {
   private static final int TIMEOUT_MS = 20_000;
 
   /// Timeouts with which TCP cannot overtake a slow HTTP/3 handshake. Tunnels would then migrate to
@@ -59,11 +59,11 @@ final class FrontLab implements AutoCloseable {
   final MasqueClient client;
   final DatagramSocket echo;
 
-  FrontLab() throws IOException {
+  ListenerLab() throws IOException {
     this(options -> options);
   }
 
-  FrontLab(UnaryOperator<ClientOptions> customizer) throws IOException {
+  ListenerLab(UnaryOperator<ClientOptions> customizer) throws IOException {
     this(customizer, (masqueLab, port) -> port);
   }
 
@@ -74,7 +74,7 @@ final class FrontLab implements AutoCloseable {
     int to(MasqueLab masqueLab, int proxyPort) throws IOException;
   }
 
-  FrontLab(UnaryOperator<ClientOptions> customizer, NetworkPath path) throws IOException {
+  ListenerLab(UnaryOperator<ClientOptions> customizer, NetworkPath path) throws IOException {
     proxy = proxy(masqueLab, Optional.empty());
     String url = "https://127.0.0.1:" + path.to(masqueLab, proxy.localAddress().getPort());
     client =

@@ -1,7 +1,7 @@
 package org.vexor.localnet.chain;
 
 /// The outcome of a transaction that reached a leader.
-public enum IntakeCount {
+public enum LeaderPoolCount {
   /// Included in a block.
   INCLUDED,
   /// Already included; it was sent to two leaders, or resent.
