@@ -1,10 +1,12 @@
 package org.vexor.packet;
 
+import org.apiguardian.api.API;
 import org.vexor.linux.KernelException;
 
 /// Thrown when a [PacketPort] or a [PacketEngine] cannot be opened, or an operation on it fails.
 /// The message consists of a description of the failure ([#outcome]), followed by a suggested fix
 /// ([#remedy]) if there is one.
+@API(status = API.Status.STABLE)
 public final class PortException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -44,6 +46,8 @@ public final class PortException extends RuntimeException {
   /// Wraps the failure of a system call, and keeps the fix that `kernelError` suggests.
   ///
   /// @param what the resource that could not be opened, such as `AF_XDP on eth0`
+  ///
+  /// @hidden
   public static PortException of(String what, KernelException kernelError) {
     return new PortException(
         what + " not opened: " + kernelError.failure(), kernelError.remedy(), kernelError);

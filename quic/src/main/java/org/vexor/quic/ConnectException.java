@@ -1,8 +1,10 @@
 package org.vexor.quic;
 
 import java.net.InetSocketAddress;
+import org.apiguardian.api.API;
 
 /// Signals that a connection attempt failed.
+@API(status = API.Status.STABLE)
 public final class ConnectException extends RuntimeException {
   private final transient CloseReason reason;
 

@@ -39,9 +39,8 @@ import org.vexor.tpu.send.Submission;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. An instance runs on the daemon threads of a [TransactionSubmitter] and of
-/// the JDK's `HttpClient`. Thread-safe. Use [TransactionSubmitter] directly to supply your own
-/// leader addresses, blocks or retry rules.
+/// signature statuses. An instance runs on its own daemon threads, and on those of the JDK's
+/// `HttpClient`. Thread-safe.
 @API(status = API.Status.STABLE)
 public final class ClusterSender implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ClusterSender.class.getName());

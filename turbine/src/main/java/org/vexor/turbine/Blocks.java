@@ -35,8 +35,6 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// ```java
 /// Blocks.of(Path.of("capture.pcap")).forEach(block -> System.out.println(block.slot()));
 /// ```
-///
-/// For more control, use [BlockAssembler] or [TvuReceiver] directly.
 @API(status = API.Status.STABLE)
 public final class Blocks {
   private Blocks() {}

@@ -30,5 +30,7 @@ public interface SocketEngine extends PacketEngine {
   /// Replaces the list of additional descriptors that end [#await] when they are readable. The
   /// caller keeps ownership of the descriptors. Before it closes one, it must call this method
   /// again with a list that omits that descriptor. Not thread-safe, and allocates memory.
+  ///
+  /// @hidden
   void alsoAwait(List<FileDescriptor> descriptors);
 }

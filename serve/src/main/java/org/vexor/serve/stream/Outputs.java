@@ -223,8 +223,8 @@ final class Outputs implements ComponentSource {
     }
   }
 
-  /// Advances the outputs' timeouts and retries. Call it every `Feed.TICK_MS` milliseconds on the
-  /// stream thread.
+  /// Advances the outputs' timeouts and retries. Call it every `EventDispatcher.TICK_MS`
+  /// milliseconds on the stream thread.
   void tick() {
     geyser.ifPresent(GeyserService::tick);
     nats.ifPresent(NatsFeed::tick);

@@ -1,5 +1,7 @@
 package org.vexor.solana.transaction;
 
+import org.apiguardian.api.API;
+
 /// Iterates over the instructions of a parsed [TransactionView], without allocating.
 ///
 /// ```
@@ -7,6 +9,7 @@ package org.vexor.solana.transaction;
 /// ```
 ///
 /// Offsets index the view's array. Not thread-safe.
+@API(status = API.Status.STABLE)
 public final class InstructionCursor {
   private TransactionView view = new TransactionView();
   private int remaining;

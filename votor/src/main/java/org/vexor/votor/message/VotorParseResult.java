@@ -1,6 +1,9 @@
 package org.vexor.votor.message;
 
+import org.apiguardian.api.API;
+
 /// The result of decoding a datagram.
+@API(status = API.Status.STABLE)
 public sealed interface VotorParseResult permits VotorMessage, VotorParseResult.Refused {
   /// The datagram is malformed.
   record Refused(Reason reason) implements VotorParseResult {}

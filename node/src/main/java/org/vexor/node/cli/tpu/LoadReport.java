@@ -13,7 +13,7 @@ import org.vexor.tpu.send.Submission;
 /// The result of a `vexor tpu send` load test, as text or JSON.
 ///
 /// Each transaction has a [Submission], which states whether the sender accepted it. Each accepted
-/// transaction also has an [StopReason], which is its final outcome. An attempt is the sending of
+/// transaction also has a [StopReason], which is its final outcome. An attempt is the sending of
 /// one transaction to one server; it is either acknowledged or lost.
 ///
 /// @param counters the sender's final counters

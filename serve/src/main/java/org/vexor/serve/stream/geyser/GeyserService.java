@@ -57,7 +57,8 @@ public final class GeyserService {
         service, GeyserGrpc.getSubscribeGossipMethod(), (outbox, _) -> gossipFeed.open(outbox));
   }
 
-  /// Advances timeouts and retries. Call it every `Feed.TICK_MS` milliseconds on the stream thread.
+  /// Advances timeouts and retries. Call it every `EventDispatcher.TICK_MS` milliseconds on the
+  /// stream thread.
   public void tick() {
     subscribeFeed.tick();
     deshredFeed.tick();

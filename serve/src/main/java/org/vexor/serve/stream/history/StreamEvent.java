@@ -65,7 +65,7 @@ public sealed interface StreamEvent {
     }
   }
 
-  /// A batch that is no longer in memory. A [EventDispatcher] reads it back before an output sees
+  /// A batch that is no longer in memory. An [EventDispatcher] reads it back before an output sees
   /// it.
   ///
   /// @param header the batch without its contents

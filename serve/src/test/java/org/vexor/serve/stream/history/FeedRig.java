@@ -19,7 +19,7 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
 
-/// A [EventDispatcher] and a ledger on one thread. It fails the test if the stream thread's work
+/// An [EventDispatcher] and a ledger on one thread. It fails the test if the stream thread's work
 /// reads from the disk.
 public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   /// Records its events: `C` and the slot for a complete block, `F` for a finalized one, `D` for a
