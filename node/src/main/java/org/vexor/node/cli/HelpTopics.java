@@ -38,7 +38,7 @@ final class HelpTopics {
           Map.entry("CheckOptions", "Verification and finality"),
           Map.entry("FinalityOptions", "Verification and finality"),
           Map.entry("SourceOptions", "Shred sources"),
-          Map.entry("SenderOptions", "Shred sources"),
+          Map.entry("TvuAllowOptions", "Shred sources"),
           Map.entry("BackendOptions", "Packet I/O"),
           Map.entry("ThreadOptions", "Packet I/O"),
           Map.entry("UserOption", "Packet I/O"),

@@ -48,7 +48,7 @@ public final class LocalnetRpc implements RpcMethods {
     sendTransaction =
         new SendTransactionMethod(
             (method, params) -> result(method, new RpcParams(params, NullNode.instance)),
-            (signature, transaction, _) ->
+            (signature, transaction, _, _) ->
                 localnet.submit(signature, transaction)
                     ? new SubmitResult.Accepted()
                     : new SubmitResult.Refused(

@@ -107,10 +107,12 @@ final class LeaderHealth {
 
   private static Problem describe(TpuTarget target, Backlog backlog) {
     return new Problem(
-        "new transactions wait longer than two slots: leader %s takes them too slowly, and %d of the %d that wait have the fee payer %s"
+        "new transactions wait longer than two slots: leader %s takes them too slowly, and %d wait%s"
             .formatted(
-                target.identity(), backlog.feePayerCount(), backlog.count(), backlog.feePayer()),
-        "slow down that client, or use a staked identity (--tpu-identity)");
+                target.identity(),
+                backlog.count(),
+                backlog.mainClient().map(client -> ", mostly from " + client).orElse("")),
+        "slow down the busiest client, or use a staked identity (--tpu-identity)");
   }
 
   private Problem cause() {

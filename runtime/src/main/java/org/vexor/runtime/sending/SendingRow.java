@@ -41,6 +41,10 @@ final class SendingRow {
         "cancelled_attempts",
         "Queued attempts that were not sent: the transaction ended or paused, or the leader was excluded",
         service.history().cancelledAttempts());
+    metrics.counter(
+        "dropped_attempts",
+        "Attempts dropped at a leader's full queue",
+        service.history().droppedAttempts());
     metrics.counter("dropped_block_events", "Block events dropped at a full queue", droppedEvents);
     return new ComponentStatus(
         "TPU client",

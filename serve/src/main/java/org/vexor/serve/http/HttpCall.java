@@ -59,6 +59,11 @@ public final class HttpCall {
     return Optional.ofNullable(headers.get(name));
   }
 
+  /// The remote address of the connection, which may be that of a reverse proxy.
+  public Optional<InetSocketAddress> peer() {
+    return peer instanceof InetSocketAddress address ? Optional.of(address) : Optional.empty();
+  }
+
   /// Whether the request comes from a loopback address, has a loopback `Host`, which rules out DNS
   /// rebinding, and shows no sign of a reverse proxy. HTTP/1.0 is such a sign: nginx has long
   /// forwarded with it by default, and adds no header.

@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ final class RpcDispatcher {
   /// Executes a request and returns the whole response as one WebSocket message; empty if the
   /// request needs no response.
   Optional<String> executeToString(byte[] request, RpcMethods methods) {
-    Reply reply = reply(request, methods);
+    Reply reply = reply(request, methods, Optional.empty());
     return reply.rest().isPresent()
         ? Optional.of(collect(reply.start(), reply.rest().get()))
         : Optional.of(new String(reply.start(), StandardCharsets.UTF_8))
@@ -121,7 +122,7 @@ final class RpcDispatcher {
   }
 
   /// Executes a request or batch and returns its response, which may be streamed.
-  Reply reply(byte[] request, RpcMethods methods) {
+  Reply reply(byte[] request, RpcMethods methods, Optional<InetSocketAddress> connection) {
     int cost = MessageBudget.costOf(request);
     if (cost > budget.maxBytes()) {
       refusals.add(Refusals.Limit.MESSAGE_SIZE);
@@ -137,7 +138,7 @@ final class RpcDispatcher {
     }
     boolean isStreamed = false;
     try {
-      Reply reply = execute(request, methods, memory::close);
+      Reply reply = execute(request, methods, connection, memory::close);
       isStreamed = reply.rest().isPresent();
       return reply;
     } finally {
@@ -147,7 +148,11 @@ final class RpcDispatcher {
     }
   }
 
-  private Reply execute(byte[] request, RpcMethods methods, Runnable onClose) {
+  private Reply execute(
+      byte[] request,
+      RpcMethods methods,
+      Optional<InetSocketAddress> connection,
+      Runnable onClose) {
     JsonNode root;
     try {
       root = mapper.readTree(request);
@@ -167,7 +172,7 @@ final class RpcDispatcher {
     }
     List<BatchResponse.Call> batch = new ArrayList<>();
     for (JsonNode callNode : root.isArray() ? root : List.of(root)) {
-      parse(callNode, methods).ifPresent(batch::add);
+      parse(callNode, methods, connection).ifPresent(batch::add);
     }
     if (batch.isEmpty()) {
       return new Reply(new byte[0], Optional.empty(), OptionalLong.empty());
@@ -196,7 +201,8 @@ final class RpcDispatcher {
 
   /// Parses one call. Returns empty for a notification (JSON-RPC 2.0 §4.1), which is a call without
   /// an ID; it is not executed and gets no response.
-  private Optional<BatchResponse.Call> parse(JsonNode call, RpcMethods methods) {
+  private Optional<BatchResponse.Call> parse(
+      JsonNode call, RpcMethods methods, Optional<InetSocketAddress> connection) {
     JsonNode id = call.path("id");
     boolean hasId = id.isTextual() || id.isNumber() || id.isNull();
     if (!call.path("method").isTextual()) {
@@ -208,7 +214,7 @@ final class RpcDispatcher {
               () -> finished(RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request"))));
     }
     String method = call.path("method").textValue();
-    var params = new RpcParams(call.path("params"), id);
+    var params = new RpcParams(call.path("params"), id, connection);
     return hasId
         ? Optional.of(
             new BatchResponse.Call(

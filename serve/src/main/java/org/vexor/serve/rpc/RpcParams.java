@@ -1,6 +1,7 @@
 package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -9,7 +10,12 @@ import java.util.OptionalLong;
 ///
 /// @param list the request's `params` member
 /// @param id the request's `id` member
-public record RpcParams(JsonNode list, JsonNode id) {
+/// @param connection the remote address of an HTTP client
+public record RpcParams(JsonNode list, JsonNode id, Optional<InetSocketAddress> connection) {
+  public RpcParams(JsonNode list, JsonNode id) {
+    this(list, id, Optional.empty());
+  }
+
   /// Thrown if the parameters of a call are invalid or cannot be satisfied. It carries the error
   /// for the client.
   public static class Invalid extends Exception {

@@ -91,7 +91,7 @@ public final class RpcServer implements AutoCloseable {
   }
 
   private ServerResponse handlePost(HttpCall call) {
-    RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods);
+    RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods, call.peer());
     if (reply.rest().isPresent()) {
       var start = new ByteArrayInputStream(reply.start());
       return withCors(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -44,7 +45,12 @@ public final class SendTransactionMethod {
     /// Submits a transaction.
     ///
     /// @param retries the maximum number of retries; empty to retry until the transaction expires
-    SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries);
+    /// @param connection the remote address of the client, if it is known
+    SubmitResult submit(
+        Signature signature,
+        byte[] transaction,
+        OptionalInt retries,
+        Optional<InetSocketAddress> connection);
   }
 
   public SendTransactionMethod(Bank bank, Sender sender) {
@@ -96,7 +102,7 @@ public final class SendTransactionMethod {
             ? OptionalInt.of((int) maxRetries.getAsLong())
             : OptionalInt.empty();
     return () ->
-        switch (sender.submit(signature, view.bytes(), retries)) {
+        switch (sender.submit(signature, view.bytes(), retries, params.connection())) {
           case SubmitResult.Accepted() -> RpcOutcome.of(signature.toString());
           case SubmitResult.Refused(String reason) ->
               RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "not sent: " + reason);

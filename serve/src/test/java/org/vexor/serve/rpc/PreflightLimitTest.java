@@ -34,7 +34,7 @@ final class PreflightLimitTest {
             }
             return RpcCalls.json("{'value':{'err':null}}");
           },
-          (_, _, _) -> new SubmitResult.Accepted());
+          (_, _, _, _) -> new SubmitResult.Accepted());
   private final RpcCalls calls = new RpcCalls((_, params) -> method.prepare(params).run());
 
   /// Returns a transfer of a new fee payer, in base64.

@@ -73,7 +73,7 @@ final class RpcDispatcherTest {
     var method =
         new SendTransactionMethod(
             (_, _) -> RpcCalls.json("{'value':{'err':null}}"),
-            (_, _, _) -> new SubmitResult.Accepted());
+            (_, _, _, _) -> new SubmitResult.Accepted());
     Optional<String> response =
         new RpcDispatcher(new Refusals())
             .executeToString(request, (_, params) -> method.prepare(params).run());
@@ -139,8 +139,9 @@ final class RpcDispatcherTest {
     byte[] large = request.formatted("getBlock", padding).getBytes(StandardCharsets.UTF_8);
     String refusal = "the limit of 1048576 bytes of memory";
 
-    try (var _ = dispatcher.reply(large, methods).rest().orElseThrow()) {
-      assertEquals(OptionalLong.of(1), dispatcher.reply(large, methods).retryAfter());
+    try (var _ = dispatcher.reply(large, methods, Optional.empty()).rest().orElseThrow()) {
+      assertEquals(
+          OptionalLong.of(1), dispatcher.reply(large, methods, Optional.empty()).retryAfter());
       assertTrue(call.apply(request.formatted("getBlock", "")).contains(refusal));
       assertTrue(call.apply(request.formatted("sendTransaction", "")).contains("result"));
     }

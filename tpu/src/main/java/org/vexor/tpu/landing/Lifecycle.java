@@ -132,7 +132,8 @@ final class Lifecycle {
         SendRequest.NO_LIMIT,
         request.priority(),
         request.targets(),
-        request.retries());
+        request.retries(),
+        request.connection());
   }
 
   /// The number of transactions that asked for retries and were sent only once.

@@ -6,17 +6,15 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
-import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.send.FairQueue;
+import org.vexor.tpu.send.Origin;
 
-/// The transactions of a [TransactionPool], and how much of it each fee payer uses. Not
-/// thread-safe.
+/// The transactions of a [TransactionPool], and how much of it each client uses. Not thread-safe.
 final class PoolEntries {
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
-  private final FairQueue<PooledTransaction> byFeePayer =
-      new FairQueue<>(entry -> entry.feePayer.orElse(Pubkey.ZERO));
+  private final FairQueue<PooledTransaction> byClient = new FairQueue<>(entry -> entry.origin);
   private long bytes;
 
   @Nullable PooledTransaction get(Signature signature) {
@@ -37,16 +35,16 @@ final class PoolEntries {
     return Math.max(entries.size(), bytes / TransactionView.MAXIMUM_BYTES) >= capacity;
   }
 
-  /// Returns the oldest transaction of the fee payer that has most, if `feePayer` has fewer.
-  Optional<PooledTransaction> toEvictFor(Pubkey feePayer) {
-    return byFeePayer.longerThanShareOf(feePayer).map(SequencedSet::getFirst);
+  /// Returns the oldest transaction of the client that has most, if `origin` has fewer.
+  Optional<PooledTransaction> toEvictFor(Origin origin) {
+    return byClient.toDisplaceFor(origin, SequencedSet::getFirst);
   }
 
   /// Adds a transaction, which replaces one with the same signature.
   void put(PooledTransaction entry) {
     remove(entry.signature);
     entries.put(entry.signature, entry);
-    byFeePayer.add(entry);
+    byClient.add(entry);
     bytes += entry.bytes.length;
   }
 
@@ -57,7 +55,7 @@ final class PoolEntries {
   void remove(Signature signature) {
     PooledTransaction removed = entries.remove(signature);
     if (removed != null) {
-      byFeePayer.remove(removed);
+      byClient.remove(removed);
       bytes -= removed.bytes.length;
     }
   }

@@ -14,6 +14,7 @@ import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
+import org.vexor.tpu.send.Origin;
 import org.vexor.tpu.send.SendRequest;
 
 /// The state of one transaction in the [TransactionPool], and the rule that decides whether it is
@@ -53,6 +54,8 @@ final class PooledTransaction {
 
   /// The fee payer; empty if the transaction is malformed.
   final Optional<Pubkey> feePayer;
+
+  final Origin origin;
 
   /// Completes when the outcome is reported. It is replaced if that outcome no longer holds.
   CompletableFuture<TransactionOutcome> outcome;
@@ -140,6 +143,7 @@ final class PooledTransaction {
     // A malformed transaction gets the zero blockhash, which no block has.
     lifetime = isValid ? Lifetime.of(view) : new Lifetime.OfBlockhash(Hash.ZERO);
     feePayer = isValid ? Optional.of(Pubkey.of(bytes, view.accountOffset(0))) : Optional.empty();
+    origin = new Origin(feePayer.orElse(Pubkey.ZERO), request.connection());
     isLimited = lifetime instanceof Lifetime.OfBlockhash || sendOptions.limitsNonceRetries();
     // The estimate stands still with its source, which may be stuck while the cluster is not.
     long unreportedSlots =

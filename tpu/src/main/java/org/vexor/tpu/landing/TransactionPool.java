@@ -91,7 +91,7 @@ final class TransactionPool {
   }
 
   /// Sends a transaction, and tracks it if the pool holds less than `capacity` packet-sized ones. A
-  /// request with retries evicts the oldest transactions of a fee payer that has more.
+  /// request with retries evicts the oldest transactions of a client that has more.
   ///
   /// @param isAwaited whether a caller receives the outcome
   synchronized Submission submit(
@@ -111,11 +111,11 @@ final class TransactionPool {
       return lifecycle.sendOnce(request.withRetries(0));
     }
     while (entries.isFull(capacity)) {
-      Optional<PooledTransaction> evicted = entries.toEvictFor(request.feePayer());
+      Optional<PooledTransaction> evicted = entries.toEvictFor(request.origin());
       if (evicted.isEmpty() || request.retries() == 0) {
         return lifecycle.sendOnce(request);
       }
-      end(evicted.get(), EndReason.EVICTED, "the retry pool is full, and its fee payer has most");
+      end(evicted.get(), EndReason.EVICTED, "the retry pool is full, and its client has most");
     }
     Submission submission = lifecycle.begin(request);
     if (submission == Submission.ACCEPTED) {

@@ -2,11 +2,12 @@ package org.vexor.tpu.send;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A bounded queue of send attempts. Within each [Priority], first attempts go before retries, and
-/// the fee payers take turns. Thread-safe.
+/// the client with the fewest goes first. Thread-safe.
 final class AttemptQueue {
   /// Retries keep one in this many turns and places, so that new transactions cannot starve them.
   private static final int RETRY_SHARE_DIVISOR = 8;
@@ -20,8 +21,8 @@ final class AttemptQueue {
   private int turnsSinceRetry;
 
   private static final class Lane {
-    final FairQueue<PendingAttempt> firsts = new FairQueue<>(PendingAttempt::feePayer);
-    final FairQueue<PendingAttempt> retries = new FairQueue<>(PendingAttempt::feePayer);
+    final FairQueue<PendingAttempt> firsts = new FairQueue<>(PendingAttempt::origin);
+    final FairQueue<PendingAttempt> retries = new FairQueue<>(PendingAttempt::origin);
 
     boolean isEmpty() {
       return firsts.size() + retries.size() == 0;
@@ -53,7 +54,7 @@ final class AttemptQueue {
   }
 
   /// Adds an attempt. If the queue overflows, returns the attempt that it drops: the newest one of
-  /// the fee payer that has most, among the retries if they exceed their share.
+  /// the client that has most, among the retries if they exceed their share.
   synchronized @Nullable PendingAttempt add(PendingAttempt attempt) {
     queueOf(attempt).add(attempt);
     if (++size <= capacity) {
@@ -61,7 +62,8 @@ final class AttemptQueue {
     }
     Lane lane = lanes.reversed().stream().filter(each -> !each.isEmpty()).findFirst().orElseThrow();
     return remove(
-        lane.select(lane.retries.size() > capacity / RETRY_SHARE_DIVISOR).longest().getLast());
+        lane.select(lane.retries.size() > capacity / RETRY_SHARE_DIVISOR)
+            .ofLargestClient(SequencedSet::getLast));
   }
 
   /// Removes and returns the next attempt, or null if the queue is empty.
@@ -94,10 +96,7 @@ final class AttemptQueue {
         .map(lane -> lane.firsts)
         .filter(queue -> !olderThan(cutoffNs, queue).isEmpty())
         .findFirst()
-        .map(
-            queue ->
-                new Backlog(
-                    queue.size(), queue.longest().getFirst().feePayer(), queue.longest().size()));
+        .map(queue -> new Backlog(queue.size(), queue.mainClient()));
   }
 
   private static List<PendingAttempt> olderThan(long cutoffNs, FairQueue<PendingAttempt> queue) {

@@ -1,8 +1,8 @@
 package org.vexor.tpu.send;
 
-import org.vexor.solana.Pubkey;
+import java.util.Optional;
 
 /// The transactions that wait for their first attempt to one leader.
 ///
-/// @param feePayer the fee payer that has most of them
-public record Backlog(int count, Pubkey feePayer, int feePayerCount) {}
+/// @param mainClient names the client that has more than half of them, if there is one
+public record Backlog(int count, Optional<String> mainClient) {}

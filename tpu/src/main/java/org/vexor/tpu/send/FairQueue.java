@@ -1,40 +1,81 @@
 package org.vexor.tpu.send;
 
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.vexor.solana.Pubkey;
 
-/// A FIFO queue for each fee payer, served in round-robin order. The fee payer stands for the
-/// client, because clients can share an address and open any number of connections. Not
+/// A queue that serves the client with the fewest elements first. No single key identifies a
+/// client: one may use many fee payers or connections, and many may share a load balancer. So the
+/// elements are grouped into FIFO flows by fee payer, by connection and by address, and these three
+/// groupings take turns. A client passes a flood if any of them tells the two apart. Not
 /// thread-safe.
 public final class FairQueue<T> {
-  private final Function<T, Pubkey> feePayerOf;
-
-  /// The flows that have elements, with the next one to serve first.
-  private final SequencedMap<Pubkey, Flow<T>> flows = new LinkedHashMap<>();
-
-  /// The same flows by length, and then by age. A flow is removed while its length changes.
-  private final NavigableSet<Flow<T>> byLength =
-      new TreeSet<>(
-          Comparator.<Flow<T>>comparingInt(flow -> flow.elements.size())
-              .thenComparingLong(Flow::number));
+  private final Function<T, Origin> originOf;
+  private final Grouping byFeePayer = new Grouping(Origin::feePayer);
+  private final Grouping byAddress =
+      new Grouping(origin -> origin.connection().map(InetSocketAddress::getAddress));
+  private final List<Grouping> groupings =
+      List.of(byFeePayer, new Grouping(Origin::connection), byAddress);
 
   private long flowCount;
+  private int turn;
   private int size;
 
   private record Flow<T>(long number, SequencedSet<T> elements) {}
 
-  public FairQueue(Function<T, Pubkey> feePayerOf) {
-    this.feePayerOf = feePayerOf;
+  private final class Grouping {
+    private final Function<Origin, Object> keyOf;
+    private final Map<Object, Flow<T>> flows = new LinkedHashMap<>();
+
+    /// The same flows by length, and then by age. A flow is removed while its length changes.
+    private final NavigableSet<Flow<T>> byLength =
+        new TreeSet<>(
+            Comparator.<Flow<T>>comparingInt(flow -> flow.elements.size())
+                .thenComparingLong(Flow::number));
+
+    Grouping(Function<Origin, Object> keyOf) {
+      this.keyOf = keyOf;
+    }
+
+    /// Adds or removes an element, and returns whether that has changed the flow.
+    boolean update(T element, boolean isAdded) {
+      Object key = keyOf.apply(originOf.apply(element));
+      Flow<T> flow =
+          flows.computeIfAbsent(key, _ -> new Flow<>(flowCount++, new LinkedHashSet<>()));
+      byLength.remove(flow);
+      boolean hasChanged = isAdded ? flow.elements.add(element) : flow.elements.remove(element);
+      if (flow.elements.isEmpty()) {
+        flows.remove(key);
+      } else {
+        byLength.add(flow);
+      }
+      return hasChanged;
+    }
+
+    int lengthOf(Origin origin) {
+      Flow<T> flow = flows.get(keyOf.apply(origin));
+      return flow == null ? 0 : flow.elements.size();
+    }
+
+    /// The origin of an element of the flow that has more than half of the queue, if any.
+    Optional<Origin> majority() {
+      return Optional.of(byLength.last().elements)
+          .filter(elements -> 2 * elements.size() > size)
+          .map(elements -> originOf.apply(elements.getFirst()));
+    }
+  }
+
+  public FairQueue(Function<T, Origin> originOf) {
+    this.originOf = originOf;
   }
 
   public int size() {
@@ -42,50 +83,72 @@ public final class FairQueue<T> {
   }
 
   public void add(T element) {
-    Flow<T> flow =
-        flows.computeIfAbsent(
-            feePayerOf.apply(element), _ -> new Flow<>(flowCount++, new LinkedHashSet<>()));
-    byLength.remove(flow);
-    size += flow.elements.add(element) ? 1 : 0;
-    byLength.add(flow);
+    size += update(element, true) ? 1 : 0;
   }
 
-  /// Removes an element if it is present, and moves its fee payer to the end of the round.
+  /// Removes an element if it is present.
   public void remove(T element) {
-    Pubkey feePayer = feePayerOf.apply(element);
-    Flow<T> flow = flows.remove(feePayer);
-    if (flow != null) {
-      byLength.remove(flow);
-      size -= flow.elements.remove(element) ? 1 : 0;
-      if (!flow.elements.isEmpty()) {
-        byLength.add(flow);
-        flows.put(feePayer, flow);
-      }
+    size -= update(element, false) ? 1 : 0;
+  }
+
+  private boolean update(T element, boolean isAdded) {
+    boolean hasChanged = false;
+    for (Grouping grouping : groupings) {
+      hasChanged = grouping.update(element, isAdded);
     }
+    return hasChanged;
   }
 
-  /// The oldest element of the fee payer whose turn it is. The queue must not be empty.
-  public T next() {
-    return flows.firstEntry().getValue().elements.getFirst();
+  /// Returns the element to serve, and passes the turn on. The queue must not be empty.
+  T next() {
+    T next = groupings.get(turn).byLength.first().elements.getFirst();
+    turn = (turn + 1) % groupings.size();
+    return next;
   }
 
-  /// A view of the elements of the fee payer that has most, oldest first. The queue must not be
-  /// empty.
-  public SequencedSet<T> longest() {
-    return byLength.last().elements;
+  /// Returns an element of the client that has most. The queue must not be empty.
+  ///
+  /// @param pick selects an element of a flow, whose oldest is first
+  T ofLargestClient(Function<SequencedSet<T>, T> pick) {
+    return groupings.stream()
+        .map(grouping -> pick.apply(grouping.byLength.last().elements))
+        .max(Comparator.comparingInt(element -> share(originOf.apply(element))))
+        .orElseThrow();
   }
 
-  /// Returns [#longest] if it has at least two elements more than `feePayer` has.
-  public Optional<SequencedSet<T>> longerThanShareOf(Pubkey feePayer) {
-    Flow<T> own = flows.get(feePayer);
-    return size > 0 && longest().size() > (own == null ? 0 : own.elements.size()) + 1
-        ? Optional.of(longest())
+  /// Returns [#ofLargestClient] if that is another client, with at least two elements more.
+  public Optional<T> toDisplaceFor(Origin origin, Function<SequencedSet<T>, T> pick) {
+    if (size == 0) {
+      return Optional.empty();
+    }
+    T element = ofLargestClient(pick);
+    Origin largest = originOf.apply(element);
+    return !largest.feePayer().equals(origin.feePayer()) && share(largest) > share(origin) + 1
+        ? Optional.of(element)
         : Optional.empty();
   }
 
+  private int share(Origin origin) {
+    return groupings.stream().mapToInt(grouping -> grouping.lengthOf(origin)).sum();
+  }
+
+  /// Names the fee payer, or else the address, that has more than half of the elements. The queue
+  /// must not be empty.
+  Optional<String> mainClient() {
+    return byFeePayer
+        .majority()
+        .map(origin -> "the fee payer " + origin.feePayer())
+        .or(
+            () ->
+                byAddress
+                    .majority()
+                    .flatMap(Origin::connection)
+                    .map(connection -> "the address " + connection.getHostString()));
+  }
+
   /// Returns each fee payer's oldest elements, up to the first that does not match.
-  public List<T> oldest(Predicate<T> matches) {
-    return flows.values().stream()
+  List<T> oldest(Predicate<T> matches) {
+    return byFeePayer.flows.values().stream()
         .flatMap(flow -> flow.elements.stream().takeWhile(matches))
         .toList();
   }

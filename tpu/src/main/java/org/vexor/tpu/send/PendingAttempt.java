@@ -1,7 +1,5 @@
 package org.vexor.tpu.send;
 
-import org.vexor.solana.Pubkey;
-
 /// One attempt to send a transaction to one target leader.
 ///
 /// @param pending the state of the transaction
@@ -17,8 +15,8 @@ record PendingAttempt(
     boolean isRetry,
     long queuedNs,
     int closedConnections) {
-  Pubkey feePayer() {
-    return pending.feePayer();
+  Origin origin() {
+    return pending.origin();
   }
 
   /// Returns a copy of this attempt, to be queued again after its connection closed.

@@ -15,7 +15,7 @@ final class PendingTable {
 
   /// The pending transactions that are sent only once. Guarded by itself.
   private final FairQueue<PendingTransaction> oneShots =
-      new FairQueue<>(PendingTransaction::feePayer);
+      new FairQueue<>(PendingTransaction::origin);
 
   private final RecentSignatures recentSignatures;
   private final SenderCounters counters = new SenderCounters();
@@ -43,13 +43,13 @@ final class PendingTable {
     return pending.size();
   }
 
-  /// Adds a transaction, unless it is a duplicate or the table is full. A fee payer that has more
+  /// Adds a transaction, unless it is a duplicate or the table is full. A client that has more
   /// transactions to be sent once gives up its newest to make space.
   Submission add(PendingTransaction transaction) {
     if (pending.size() >= capacity) {
       Optional<PendingTransaction> displaced;
       synchronized (oneShots) {
-        displaced = oneShots.longerThanShareOf(transaction.feePayer()).map(SequencedSet::getLast);
+        displaced = oneShots.toDisplaceFor(transaction.origin(), SequencedSet::getLast);
       }
       if (displaced.isEmpty()) {
         return Submission.FULL;

@@ -5,14 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// The state of a pending transaction. A transaction is sent in rounds, and each round makes one
 /// attempt per target leader. Thread-safe.
 final class PendingTransaction {
   private final SendRequest request;
-  private final Pubkey feePayer;
+  private final Origin origin;
   private final long submittedNs;
   private final boolean isOneShot;
 
@@ -34,7 +33,7 @@ final class PendingTransaction {
   PendingTransaction(SendRequest request, long nowNs, boolean isOneShot) {
     this.isOneShot = isOneShot;
     this.request = request;
-    this.feePayer = request.feePayer();
+    this.origin = request.origin();
     this.bytes = request.transaction();
     this.submittedNs = nowNs;
     this.retriesLeft = request.retries();
@@ -44,8 +43,8 @@ final class PendingTransaction {
     return request;
   }
 
-  Pubkey feePayer() {
-    return feePayer;
+  Origin origin() {
+    return origin;
   }
 
   Signature signature() {

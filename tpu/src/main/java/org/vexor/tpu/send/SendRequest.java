@@ -1,6 +1,8 @@
 package org.vexor.tpu.send;
 
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionRefusal;
@@ -14,6 +16,7 @@ import org.vexor.solana.transaction.TransactionView;
 ///   unknown
 /// @param targets the leaders for the first send; empty to use the sender's [LeaderSource]
 /// @param retries the maximum number of automatic retries, or [#ANY]
+/// @param connection the remote address of the RPC client that has submitted it, if any
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
 public record SendRequest(
     Signature signature,
@@ -21,7 +24,8 @@ public record SendRequest(
     long lastValidSlot,
     Priority priority,
     List<TpuTarget> targets,
-    int retries) {
+    int retries,
+    Optional<InetSocketAddress> connection) {
   /// The `lastValidSlot` of a request without a slot limit, to which only the sender's timeout
   /// applies.
   public static final long NO_LIMIT = Long.MAX_VALUE;
@@ -43,7 +47,7 @@ public record SendRequest(
       long lastValidSlot,
       Priority priority,
       List<TpuTarget> targets) {
-    this(signature, transaction, lastValidSlot, priority, targets, ANY);
+    this(signature, transaction, lastValidSlot, priority, targets, ANY, Optional.empty());
   }
 
   /// A request with normal priority and unlimited retries, for the current leaders.
@@ -51,23 +55,32 @@ public record SendRequest(
     return new SendRequest(signature, transaction, lastValidSlot, Priority.NORMAL, List.of());
   }
 
-  /// Parses the fee payer; [Pubkey#ZERO] if the transaction is malformed.
-  public Pubkey feePayer() {
+  /// Parses the transaction for its fee payer, which is [Pubkey#ZERO] if it is malformed.
+  public Origin origin() {
     var view = new TransactionView();
-    return view.parseExact(transaction, 0, transaction.length) == TransactionRefusal.NONE
-        ? Pubkey.of(transaction, view.accountOffset(0))
-        : Pubkey.ZERO;
+    boolean isValid =
+        view.parseExact(transaction, 0, transaction.length) == TransactionRefusal.NONE;
+    return new Origin(
+        isValid ? Pubkey.of(transaction, view.accountOffset(0)) : Pubkey.ZERO, connection);
   }
 
   public SendRequest withPriority(Priority newPriority) {
-    return new SendRequest(signature, transaction, lastValidSlot, newPriority, targets, retries);
+    return new SendRequest(
+        signature, transaction, lastValidSlot, newPriority, targets, retries, connection);
   }
 
   public SendRequest withTargets(List<TpuTarget> newTargets) {
-    return new SendRequest(signature, transaction, lastValidSlot, priority, newTargets, retries);
+    return new SendRequest(
+        signature, transaction, lastValidSlot, priority, newTargets, retries, connection);
   }
 
   public SendRequest withRetries(int maxRetries) {
-    return new SendRequest(signature, transaction, lastValidSlot, priority, targets, maxRetries);
+    return new SendRequest(
+        signature, transaction, lastValidSlot, priority, targets, maxRetries, connection);
+  }
+
+  public SendRequest withConnection(Optional<InetSocketAddress> remote) {
+    return new SendRequest(
+        signature, transaction, lastValidSlot, priority, targets, retries, remote);
   }
 }

@@ -17,8 +17,8 @@ public enum StopReason {
   /// The transaction was sent without retries, and no leader acknowledged it.
   UNDELIVERED,
 
-  /// The transaction was cancelled with [TransactionSender#cancel], or gave way to another fee
-  /// payer's at the limit of pending transactions.
+  /// The transaction was cancelled with [TransactionSender#cancel], or gave way to another client's
+  /// at the limit of pending transactions.
   CANCELLED,
 
   /// The sender was closed.

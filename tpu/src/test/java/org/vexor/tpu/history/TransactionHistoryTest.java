@@ -61,10 +61,11 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void countsExcludedAttempts() {
+  void countsExcludedAndDroppedAttempts() {
     history.lost(signature(1), FIRST_LEADER, LossReason.NO_LONGER_WANTED, "");
     history.lost(signature(1), FIRST_LEADER, LossReason.QUEUE_FULL, "");
     assertEquals(1, history.cancelledAttempts());
+    assertEquals(1, history.droppedAttempts());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.vexor.tpu.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -28,6 +31,7 @@ final class AttemptQueueTest {
 
   private final AttemptQueue queue = new AttemptQueue(CAPACITY);
   private long nowNs;
+  private Optional<InetSocketAddress> connection = Optional.empty();
 
   private static Pubkey key(int number) {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putInt(number).array());
@@ -40,7 +44,8 @@ final class AttemptQueueTest {
             .add(SystemProgram.transfer(feePayer, feePayer, 1))
             .buildLegacy(Hash.ZERO);
     byte[] bytes = new Transaction(List.of(signature), message).toByteArray();
-    var request = SendRequest.of(signature, bytes, 1).withPriority(priority);
+    var request =
+        SendRequest.of(signature, bytes, 1).withPriority(priority).withConnection(connection);
     nowNs++;
     return new PendingAttempt(
         new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);
@@ -80,12 +85,60 @@ final class AttemptQueueTest {
   }
 
   @Test
-  void feePayersTakeTurnsAndKeepTheirOwnOrder() {
-    List<PendingAttempt> flood = add(3, BOT, false);
+  void aPaymentPassesAFloodAndEachFeePayerKeepsItsOrder() {
+    List<PendingAttempt> flood = add(4, BOT, false);
     List<PendingAttempt> payments = add(2, WALLET, false);
     assertEquals(
-        List.of(flood.get(0), payments.get(0), flood.get(1), payments.get(1), flood.get(2)),
+        List.of(
+            payments.get(0),
+            flood.get(0),
+            flood.get(1),
+            payments.get(1),
+            flood.get(2),
+            flood.get(3)),
         drain());
+  }
+
+  private void connectFrom(int host, int port) {
+    connection = Optional.of(new InetSocketAddress("192.0.2." + host, port));
+  }
+
+  /// A step of 0 shares the key with the flood's other transactions, and the payments' host or port
+  /// of 1 shares it with the flood.
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "many wallets on one connection, 1, 0, 1, 2",
+    "many wallets and connections on another host, 1, 1, 2, 1",
+    "one wallet with many connections, 0, 1, 1, 999",
+    "one wallet behind the same load balancer, 0, 0, 1, 1"
+  })
+  void paymentsPassAFloodThatDiffersInAnyKey(
+      String flood, int walletStep, int portStep, int host, int port) {
+    for (int i = 0; i < CAPACITY; i++) {
+      connectFrom(1, 1 + i * portStep);
+      add(first(key(100 + i * walletStep)));
+    }
+    connectFrom(host, port);
+    List<PendingAttempt> payments = List.of(first(WALLET), first(WALLET));
+    for (PendingAttempt payment : payments) {
+      assertFalse(payments.contains(queue.add(payment)), flood);
+    }
+    assertTrue(drain().subList(0, 6).containsAll(payments), flood);
+  }
+
+  @Test
+  void aBacklogOfManyWalletsNamesTheirAddressAndNoFeePayer() {
+    add(2, WALLET, false);
+    for (int i = 0; i < 5; i++) {
+      add(first(key(100 + i)));
+    }
+    assertEquals(Optional.of(new Backlog(7, Optional.empty())), queue.backlog(nowNs));
+    connectFrom(7, 1);
+    for (int i = 0; i < 8; i++) {
+      add(first(key(200 + i)));
+    }
+    assertEquals(
+        Optional.of(new Backlog(15, Optional.of("the address 192.0.2.7"))), queue.backlog(nowNs));
   }
 
   @Test
@@ -126,6 +179,8 @@ final class AttemptQueueTest {
     long cutoffNs = add(first(WALLET)).queuedNs();
     add(3, BOT, false);
     assertEquals(Optional.empty(), queue.backlog(cutoffNs));
-    assertEquals(Optional.of(new Backlog(4, BOT, 3)), queue.backlog(cutoffNs + 1));
+    assertEquals(
+        Optional.of(new Backlog(4, Optional.of("the fee payer " + BOT))),
+        queue.backlog(cutoffNs + 1));
   }
 }

@@ -31,9 +31,10 @@ final class ThrottledLeaderTest {
         predecessors = lab.received.count.get() - before;
       } while (predecessors > 64);
 
-      Pubkey bot = flood.getFirst().feePayer();
+      Pubkey bot = flood.getFirst().origin().feePayer();
       assertEquals(
-          bot, sender.backlog(leader, System.nanoTime()).map(Backlog::feePayer).orElseThrow());
+          "the fee payer " + bot,
+          sender.backlog(leader, System.nanoTime()).flatMap(Backlog::mainClient).orElseThrow());
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.serve.rpc.proxy;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -21,7 +22,11 @@ record RunningNode(
   private static final long BLOCKHASH_LIFETIME_SLOTS = 165;
 
   @Override
-  public SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries) {
+  public SubmitResult submit(
+      Signature signature,
+      byte[] transaction,
+      OptionalInt retries,
+      Optional<InetSocketAddress> connection) {
     Optional<SlotEstimate> estimate = sending.clock().estimate(node.environment().nanoTime());
     if (estimate.isEmpty()) {
       return new SubmitResult.Refused("the slot is not known yet");
@@ -32,7 +37,8 @@ record RunningNode(
             .transactions()
             .submitUnawaited(
                 SendRequest.of(signature, transaction, lastValidSlot)
-                    .withRetries(retries.orElse(SendRequest.ANY)));
+                    .withRetries(retries.orElse(SendRequest.ANY))
+                    .withConnection(connection));
     return switch (submission) {
       case ACCEPTED, DUPLICATE -> new SubmitResult.Accepted();
       case NO_TARGET ->

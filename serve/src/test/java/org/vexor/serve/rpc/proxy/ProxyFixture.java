@@ -123,7 +123,11 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
   }
 
   @Override
-  public SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries) {
+  public SubmitResult submit(
+      Signature signature,
+      byte[] transaction,
+      OptionalInt retries,
+      Optional<InetSocketAddress> connection) {
     submitted.add(new Submitted(signature, Octets.of(transaction), retries));
     return submitResult;
   }
