@@ -271,7 +271,7 @@ final class BlocksFilterTest {
         directory, GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), tables, Optional.empty());
   }
 
-  /// The second block takes 1.5 MB as batches and 2.2 MB as an update. Both blocks are large for a
+  /// The second block takes 1.5 MB as batches and 2.2 MB as an update. The two do not fit in a
   /// budget of 3 MiB, so it waits until the stalled call has been ended.
   @Test
   void aStalledCallEndsBeforeAReaderWithALongerQueue() throws Exception {
@@ -286,13 +286,18 @@ final class BlocksFilterTest {
         stalled.start(new ClientCall.Listener<>() {}, new Metadata());
         stalled.sendMessage(blocks(filter()).build());
         await(() -> rig.metric("subscribers") == 1);
-        rig.receive(TestBlock.large(10, 20, 200).shreds());
-        await(() -> rig.metric("queue_memory_bytes") > 1 << 20);
+        rig.receive(TestBlock.large(10, 33, 200).shreds());
+        await(() -> rig.metric("queue_memory_bytes") > 7 << 18);
         for (int second = 0; second < 12; second++) {
           rig.streams.execute(rig.streams.outputs::everySecond);
         }
         var reader = rig.subscribe(blocks(filter()));
         rig.receive(TestBlock.large(11, 35, 200).shreds());
+        await(
+            () -> {
+              rig.streams.execute(rig.streams.outputs::everySecond);
+              return rig.metric("disconnects_memory") > 0;
+            });
         assertEquals(7_000, nextBlock(reader).getTransactionsCount());
         assertEquals(1, rig.metric("disconnects_memory"));
       } finally {

@@ -126,6 +126,20 @@ final class QueueMemoryTest {
     }
   }
 
+  /// Each block takes 0.3 MB as batches, which makes it large.
+  @Test
+  void aLargeBlockThatFitsDoesNotWaitForAStalledCall() throws Exception {
+    try (var rig = startRig()) {
+      startStalledCalls(rig, 1, blocks(SubscribeRequestFilterBlocks.newBuilder()).build());
+      var reader = rig.subscribe(blocks(SubscribeRequestFilterBlocks.newBuilder()));
+      for (int slot = 10; slot < 13; slot++) {
+        rig.receive(TestBlock.large(slot, 7, 200).shreds());
+        assertEquals(slot, reader.until(SubscribeUpdate::hasBlock).getLast().getBlock().getSlot());
+      }
+      assertEquals(0, rig.metric("slow_disconnects"));
+    }
+  }
+
   /// Starts calls that read nothing, on a new connection.
   private void startStalledCalls(StreamRig rig, int count, SubscribeRequest request) {
     long subscribersBefore = rig.metric("subscribers");

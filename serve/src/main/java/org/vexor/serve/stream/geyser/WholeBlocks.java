@@ -3,12 +3,15 @@ package org.vexor.serve.stream.geyser;
 import com.google.common.collect.MapMaker;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.StreamEvent;
@@ -16,8 +19,8 @@ import org.vexor.serve.stream.table.LookupTableResolver;
 
 /// Serves the `blocks` filters of `Subscribe`: collects the batches of each block, and sends one
 /// `block` update for each filter when the block is complete. A call whose updates need an unknown
-/// lookup table pauses until the table arrives. The updates of a large block are built one at a
-/// time, each once the previous one has been sent. Confined to the stream thread.
+/// lookup table pauses until the table arrives. The updates of a large block are built only when
+/// there is memory for them, first in, first out. Confined to the stream thread.
 final class WholeBlocks {
   /// The sequence number under which a whole block is deferred; no transaction has it.
   private static final long BLOCK_SEQUENCE = -1;
@@ -27,15 +30,15 @@ final class WholeBlocks {
     private final SubscribeUpdateBlockMeta meta;
     private final List<StreamEvent.Batch> batches;
     private final List<Subscriber> recipients;
-    private final boolean isLarge;
+    private final long bytes;
     private int waitedTicks;
 
     private Job(
         SubscribeUpdateBlockMeta meta,
         List<StreamEvent.Batch> batches,
         List<Subscriber> recipients,
-        boolean isLarge) {
-      this.isLarge = isLarge;
+        long bytes) {
+      this.bytes = bytes;
       this.meta = meta;
       this.batches = batches;
       this.recipients = new ArrayList<>(recipients);
@@ -48,6 +51,9 @@ final class WholeBlocks {
   private final BlockWriter writer;
   private final List<Job> waitingJobs = new ArrayList<>();
   private long lastTablesRevision;
+
+  /// The waiting jobs that lack memory, oldest first.
+  private final SequencedSet<Job> memoryQueue = new LinkedHashSet<>();
 
   /// The wrapper of each batch's bytes, by array identity, for as long as a call keeps the batch.
   private final Map<byte[], Encoded.Body> contents =
@@ -116,7 +122,7 @@ final class WholeBlocks {
       groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(subscriber);
     }
     for (List<Subscriber> recipients : groups.values()) {
-      var job = new Job(meta, batches, recipients, isLarge);
+      var job = new Job(meta, batches, recipients, bytes);
       if (!trySend(job)) {
         waitingJobs.add(job);
         for (Subscriber subscriber : recipients) {
@@ -141,9 +147,14 @@ final class WholeBlocks {
   /// Sends the job's updates, unless it must wait for memory or a lookup table, and returns whether
   /// it did.
   private boolean trySend(Job job) {
-    if (job.isLarge && !job.recipients.getFirst().outbox.admitsLargeBlock()) {
-      job.waitedTicks = 0;
-      return false;
+    Outbox outbox = job.recipients.getFirst().outbox;
+    if (outbox.isLargeBlock(job.bytes)) {
+      memoryQueue.add(job);
+      if (!memoryQueue.getFirst().equals(job) || !outbox.admitsLargeBlock(job.bytes)) {
+        job.waitedTicks = 0;
+        return false;
+      }
+      memoryQueue.remove(job);
     }
     boolean shouldResolve = job.recipients.stream().anyMatch(router::blocksNeedTables);
     return writer.send(job.meta, job.batches, job.recipients, shouldResolve);
@@ -157,7 +168,9 @@ final class WholeBlocks {
     lastTablesRevision = tablesRevision;
     waitingJobs.removeIf(
         job ->
-            (++job.waitedTicks % TransactionRouter.RETRY_TICKS == 0 || haveTablesChanged)
+            (++job.waitedTicks % TransactionRouter.RETRY_TICKS == 0
+                    || haveTablesChanged
+                    || memoryQueue.contains(job))
                 && retry(job));
   }
 
@@ -166,6 +179,7 @@ final class WholeBlocks {
     long slot = job.meta.getSlot();
     job.recipients.removeIf(subscriber -> !job.equals(subscriber.awaitedBlock));
     if (job.recipients.isEmpty()) {
+      memoryQueue.remove(job);
       return true;
     }
     if (trySend(job)) {

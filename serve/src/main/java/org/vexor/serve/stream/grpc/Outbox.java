@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
@@ -36,7 +36,7 @@ public final class Outbox {
       QueueBudget budget,
       Compression compression,
       Runnable afterFlush,
-      BooleanSupplier admitsLargeBlock) {}
+      LongPredicate admitsLargeBlock) {}
 
   /// The messages of one flush, which are written to the transport together.
   private record Chunk(List<Encoded> messages, int bytes) {}
@@ -91,9 +91,10 @@ public final class Outbox {
     return shared.budget().isLarge(bytes);
   }
 
-  /// Whether the update of a large block may be built, because no call still holds another.
-  public boolean admitsLargeBlock() {
-    return shared.admitsLargeBlock().getAsBoolean();
+  /// Whether the update of a large block of this size may be built. If not, ask again at least once
+  /// a second.
+  public boolean admitsLargeBlock(long bytes) {
+    return shared.admitsLargeBlock().test(bytes);
   }
 
   /// Sets the callback that runs, on any thread, when the queue has room again after [#hasRoom]

@@ -76,10 +76,20 @@ final class QueueBudget {
   /// @param longestQueue the most bytes that one call has queued
   /// @param mostRetained the most bytes that one call retains
   boolean isExceeded(long longestQueue, long mostRetained) {
+    return freeBytes(longestQueue, mostRetained) < 0;
+  }
+
+  /// Whether the update of a block of `bytes` fits, beside the queues and `lingeringBytes`.
+  boolean fitsBlock(long bytes, long longestQueue, long lingeringBytes) {
+    long updateBytes = bytes * MAX_UPDATE_BYTES / MAX_BLOCK_BYTES;
+    return updateBytes + lingeringBytes <= freeBytes(Math.max(longestQueue, updateBytes), 0);
+  }
+
+  private long freeBytes(long longestQueue, long mostRetained) {
     long allowance =
         (isLarge(longestQueue) ? Math.min(longestQueue, MAX_UPDATE_BYTES) : 0)
             + (isLarge(mostRetained) ? Math.min(mostRetained, MAX_BLOCK_BYTES) : 0);
-    return usedBytes.get() + Math.min(blockBytes.getAsLong(), maxBytes / 4) > maxBytes + allowance;
+    return maxBytes + allowance - usedBytes.get() - Math.min(blockBytes.getAsLong(), maxBytes / 4);
   }
 
   long usedBytes() {

@@ -50,7 +50,7 @@ public final class StreamingCalls implements AutoCloseable {
   /// without waiting.
   private static final int MAX_LINGERING = 256;
 
-  /// How long a call may take to read a large block while another call waits to send one.
+  /// How long a call may hold large blocks, in total, while other calls wait for their memory.
   private static final int LARGE_BLOCK_SECONDS = 10;
 
   private final Executor streamThread;
@@ -58,6 +58,9 @@ public final class StreamingCalls implements AutoCloseable {
   private final int maxRequestBytes;
   private final Outbox.Shared shared;
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
+
+  /// Whether a large block had to wait since the last timer tick; confined to the stream thread.
+  private boolean isMemoryAwaited;
 
   /// Creates an instance without calls.
   ///
@@ -164,18 +167,14 @@ public final class StreamingCalls implements AutoCloseable {
     return calls.stream().map(call -> call.outbox).mapToLong(bytes).max().orElse(0);
   }
 
-  /// Returns whether no call holds a large block, and ends those that hold one without reading it.
-  private boolean admitsLargeBlock() {
-    for (Call<?> call : calls) {
-      if (shared.budget().isLarge(call.outbox.queuedBytes())
-          && call.outbox.fullStalledSeconds() >= LARGE_BLOCK_SECONDS) {
-        call.outbox.abortSlowClient(
-            Disconnect.MEMORY,
-            "a large block was not read within %d s, and other calls need its memory"
-                .formatted(LARGE_BLOCK_SECONDS));
-      }
-    }
-    return !shared.budget().isLarge(max(outbox -> outbox.queuedBytes() + outbox.lingeringBytes()));
+  /// Returns whether the update of a large block fits in the budget, or no call holds another.
+  private boolean admitsLargeBlock(long bytes) {
+    long lingeringBytes = calls.stream().mapToLong(call -> call.outbox.lingeringBytes()).sum();
+    boolean isAdmitted =
+        !shared.budget().isLarge(max(outbox -> outbox.queuedBytes() + outbox.lingeringBytes()))
+            || shared.budget().fitsBlock(bytes, max(Outbox::queuedBytes), lingeringBytes);
+    isMemoryAwaited |= !isAdmitted;
+    return isAdmitted;
   }
 
   /// Sends pings, ends calls that are stalled or whose token was revoked, and resets ended calls
@@ -193,6 +192,7 @@ public final class StreamingCalls implements AutoCloseable {
         call.resetStream.run();
       }
     }
+    isMemoryAwaited = false;
   }
 
   /// Ends all calls with `UNAVAILABLE`, a status that clients retry. Call it on the stream thread.
@@ -231,6 +231,9 @@ public final class StreamingCalls implements AutoCloseable {
     private final RequestBudget.Account requests = RequestBudget.ACCOUNT.get();
     private int ageSeconds;
     private int lingeredSeconds;
+
+    /// The time for which this call has kept others waiting, less the time in which none waited.
+    private int blockingSeconds;
 
     Call(
         ServerCall<?, Encoded> call,
@@ -287,12 +290,25 @@ public final class StreamingCalls implements AutoCloseable {
 
     void everySecond() {
       outbox.checkStallTimeout();
+      checkLargeBlockTimeout();
       permit.recordMetrics(subscription.lagSlots(), outbox.queuedBytes());
       if (permit.isRevoked()) {
         outbox.abort(
             Disconnect.REVOKED, Status.UNAUTHENTICATED.withDescription("the token was revoked"));
       } else if (++ageSeconds % PING_INTERVAL_SECONDS == 0) {
         subscription.ping();
+      }
+    }
+
+    private void checkLargeBlockTimeout() {
+      if (!isMemoryAwaited) {
+        blockingSeconds = Math.max(0, blockingSeconds - 1);
+      } else if (shared.budget().isLarge(outbox.queuedBytes())
+          && Math.max(blockingSeconds++, outbox.fullStalledSeconds()) >= LARGE_BLOCK_SECONDS) {
+        outbox.abortSlowClient(
+            Disconnect.MEMORY,
+            "large blocks were not read within %d s, and other calls need their memory"
+                .formatted(LARGE_BLOCK_SECONDS));
       }
     }
   }

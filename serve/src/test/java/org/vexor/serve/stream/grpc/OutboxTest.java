@@ -76,7 +76,7 @@ final class OutboxTest {
         Optional.empty(),
         accessControl.admit(
             accessControl.authenticate(Optional.empty()).orElseThrow(), "gRPC", null),
-        new Outbox.Shared(budget, new Compression(), () -> {}, () -> true));
+        new Outbox.Shared(budget, new Compression(), () -> {}, _ -> true));
   }
 
   private static AccessControl accessControl(int maxSubscribers) throws IOException {
