@@ -11,6 +11,7 @@ public final class ConnectionLimit {
   private final int limit;
   private final Refusals refusals;
   private final Map<Channel, ConnectionActivity> connections = new HashMap<>();
+  private final Map<Channel, ConnectionActivity> webSockets = new HashMap<>();
 
   public ConnectionLimit(int limit, Refusals refusals) {
     this.limit = limit;
@@ -19,7 +20,7 @@ public final class ConnectionLimit {
 
   /// Admits a connection, or returns false if the caller must refuse it.
   public synchronized boolean admit(Channel connection) {
-    if (connections.size() >= limit && !evictFor(connection)) {
+    if (connections.size() >= limit && !evictFor(connection, connections, "connections")) {
       return false;
     }
     connections.put(connection, ConnectionActivity.of(connection));
@@ -27,15 +28,29 @@ public final class ConnectionLimit {
     return true;
   }
 
+  /// Lets an admitted connection become a WebSocket, or returns false if the caller must refuse
+  /// that. WebSockets may take three quarters of the limit, so that requests always have room.
+  synchronized boolean admitWebSocket(Channel connection) {
+    if (!connections.containsKey(connection)
+        || (webSockets.size() >= limit - limit / 4
+            && !evictFor(connection, webSockets, "WebSockets"))) {
+      return false;
+    }
+    webSockets.put(connection, ConnectionActivity.of(connection));
+    return true;
+  }
+
   private synchronized void remove(Channel connection) {
+    webSockets.remove(connection);
     connections.remove(connection);
   }
 
-  private boolean evictFor(Channel newConnection) {
+  private boolean evictFor(
+      Channel newConnection, Map<Channel, ConnectionActivity> candidates, String kind) {
     long nowNs = System.nanoTime();
     Channel victim = null;
     long highestRank = Long.MIN_VALUE;
-    for (Map.Entry<Channel, ConnectionActivity> entry : connections.entrySet()) {
+    for (Map.Entry<Channel, ConnectionActivity> entry : candidates.entrySet()) {
       long rank = entry.getValue().evictionRank(nowNs);
       if (rank > highestRank) {
         highestRank = rank;
@@ -43,7 +58,8 @@ public final class ConnectionLimit {
       }
     }
     String reached =
-        "%s is at its limit of %d connections".formatted(newConnection.localAddress(), limit);
+        "%s is at its limit of %d %s"
+            .formatted(Refusals.format(newConnection.localAddress()), candidates.size(), kind);
     if (victim == null) {
       refusals.refuseConnection(reached + ", and each has a call in progress");
       return false;
@@ -53,9 +69,9 @@ public final class ConnectionLimit {
     } else {
       refusals.warn(
           Refusals.Limit.IDLE_CONNECTIONS,
-          reached + "; closed the idle connection from " + victim.remoteAddress());
+          reached + "; closed the idle connection from " + Refusals.format(victim.remoteAddress()));
     }
-    connections.remove(victim);
+    remove(victim);
     close(victim);
     return true;
   }

@@ -24,7 +24,7 @@ public final class HttpAcceptor {
   private final EventLoopGroup eventLoop;
   private final Optional<TcpTlsContext> tls;
   private final int maxConnections;
-  private final ConnectionLimit limit;
+  final ConnectionLimit limit;
   private final Consumer<Channel> onAccepted;
   private final ChannelGroup acceptedConnections;
   private final ChannelGroup excessConnections;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -42,9 +43,15 @@ final class HttpConnection extends SerialHandler {
   private final HttpLimits limits;
   private final BufferBudget.Account account;
   private final RequestActivity activity;
+  private final ConnectionLimit connectionLimit;
 
   HttpConnection(
-      HttpSite site, HttpLimits limits, BufferBudget.Account account, RequestActivity activity) {
+      HttpSite site,
+      HttpLimits limits,
+      BufferBudget.Account account,
+      RequestActivity activity,
+      ConnectionLimit connectionLimit) {
+    this.connectionLimit = connectionLimit;
     this.activity = activity;
     this.site = site;
     this.limits = limits;
@@ -74,7 +81,12 @@ final class HttpConnection extends SerialHandler {
         isUpgrade ? site.socket(call.path()) : Optional.empty();
     Optional<EventSource> eventSource =
         call.method().equals("GET") ? site.events(call.path()) : Optional.empty();
-    if (socketListener.isPresent()) {
+    if (socketListener.isPresent() && !connectionLimit.admitWebSocket(context.channel())) {
+      var _ =
+          context
+              .writeAndFlush(HttpLimits.rejection(503, "the limit of WebSockets is reached"))
+              .addListener(ChannelFutureListener.CLOSE);
+    } else if (socketListener.isPresent()) {
       upgrade(
           context,
           request.retain(),

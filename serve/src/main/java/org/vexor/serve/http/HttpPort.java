@@ -88,7 +88,7 @@ public final class HttpPort implements AutoCloseable {
             new RequestDeadline(site.refusals()),
             new HttpServerKeepAliveHandler(),
             new RequestAggregator(account, site.refusals()),
-            new HttpConnection(site, limits, account, activity));
+            new HttpConnection(site, limits, account, activity, acceptor.limit));
   }
 
   /// The first bound address.

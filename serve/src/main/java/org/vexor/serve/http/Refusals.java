@@ -1,6 +1,8 @@
 package org.vexor.serve.http;
 
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
+import org.vexor.packet.Endpoint;
 import org.vexor.runtime.health.Problem;
 
 /// Counts, for each limit, the requests that a server refused and the connections that it closed.
@@ -20,8 +23,8 @@ public final class Refusals {
 
   private final AtomicLongArray counts = new AtomicLongArray(Limit.values().length);
   private final Map<Limit, Long> lastWarningNs = new EnumMap<>(Limit.class);
-  private Optional<String> connectionRefusal = Optional.empty();
-  private long connectionRefusalNs;
+  private Optional<Problem> lastProblem = Optional.empty();
+  private long lastProblemNs;
 
   /// The limits of the HTTP server and of JSON-RPC.
   public enum Limit {
@@ -65,22 +68,26 @@ public final class Refusals {
 
   /// Closes a connection that has exceeded `limit` and cannot be sent an error response.
   void disconnect(Channel channel, Limit limit, String reason) {
-    warn(limit, "closed the connection from " + channel.remoteAddress() + ": " + reason);
+    warn(limit, "closed the connection from " + format(channel.remoteAddress()) + ": " + reason);
     var _ = channel.close();
   }
 
-  synchronized void refuseConnection(String reason) {
-    warn(Limit.CONNECTIONS, reason);
-    connectionRefusal = Optional.of(reason);
-    connectionRefusalNs = System.nanoTime();
+  /// Like [#warn], and reports a [#problem] too.
+  public synchronized void degrade(Limit limit, Problem problem) {
+    warn(limit, problem.reason());
+    lastProblem = Optional.of(problem);
+    lastProblemNs = System.nanoTime();
   }
 
-  /// Why new connections were refused recently; empty if none was.
+  void refuseConnection(String reason) {
+    degrade(
+        Limit.CONNECTIONS,
+        new Problem(reason, "find the client that leaks connections, or add a node"));
+  }
+
+  /// Why clients were refused recently; empty if none was.
   public synchronized Optional<Problem> problem() {
-    return connectionRefusal
-        .filter(_ -> System.nanoTime() - connectionRefusalNs < REPORT_NS)
-        .map(
-            reason -> new Problem(reason, "find the client that leaks connections, or add a node"));
+    return lastProblem.filter(_ -> System.nanoTime() - lastProblemNs < REPORT_NS);
   }
 
   public long countExceptEvictions() {
@@ -92,5 +99,11 @@ public final class Refusals {
 
   public long count(Limit limit) {
     return counts.get(limit.ordinal());
+  }
+
+  static String format(SocketAddress address) {
+    return address instanceof InetSocketAddress inet
+        ? Endpoint.of(inet).toString()
+        : String.valueOf(address);
   }
 }

@@ -72,4 +72,15 @@ final class ConnectionLimitTest {
     assertEquals(1, refusals.count(Refusals.Limit.CONNECTIONS));
     assertEquals(1, refusals.count(Refusals.Limit.IDLE_CONNECTIONS));
   }
+
+  @Test
+  void webSocketsLeaveAQuarterOfTheLimitAndEvictIdleOnes() {
+    EmbeddedChannel idle = idle();
+    for (EmbeddedChannel each : List.of(idle, busy(), busy(), busy())) {
+      assertTrue(limit.admitWebSocket(each));
+    }
+    assertFalse(isOpen(idle));
+    assertFalse(limit.admitWebSocket(connect()));
+    assertTrue(refusals.problem().orElseThrow().reason().contains("limit of 3 WebSockets"));
+  }
 }
