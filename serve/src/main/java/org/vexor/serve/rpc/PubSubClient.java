@@ -2,6 +2,8 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
+import org.vexor.runtime.health.Problem;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
@@ -38,12 +41,16 @@ final class PubSubClient {
   static final String INTERRUPTED =
       "the subscriptions at the upstream RPC node were interrupted; notifications may have been missed";
 
+  static final String EVICTED =
+      "the node is at its limit of subscriptions, and this client has the most; unsubscribe from unused ones";
+
   /// What all clients share.
   static final class Shared {
     final Scheduler scheduler;
     final Refusals refusals;
     final Counts counts = new Counts();
     final Counts weights = new Counts();
+    final Map<SocketClient, PubSubClient> clients = new HashMap<>();
     long lastSubscriptionId;
     long interruptedClients;
 
@@ -74,6 +81,7 @@ final class PubSubClient {
   private final SocketClient socket;
   private final Shared shared;
   private final Counts counts = new Counts();
+  private final Counts weights = new Counts();
   private final Set<Subscription> subscriptions = new LinkedHashSet<>();
   private final Map<Long, Subscription> byId = new HashMap<>();
   private final Map<Object, Subscription> byKey = new HashMap<>();
@@ -96,8 +104,11 @@ final class PubSubClient {
 
   /// Creates a subscription, which is then granted or refused; empty if a limit is reached.
   Optional<Subscription> open(Topic topic, PubSubReply.Call call) {
-    if (counts.of(topic) >= MAX_SUBSCRIPTIONS
-        || shared.weights.of(topic) + weightOf(topic) > MAX_TOTAL_SUBSCRIPTIONS) {
+    if (counts.of(topic) >= MAX_SUBSCRIPTIONS) {
+      shared.refusals.add(Refusals.Limit.SUBSCRIPTIONS);
+      return Optional.empty();
+    }
+    if (shared.weights.of(topic) + weightOf(topic) > MAX_TOTAL_SUBSCRIPTIONS && !evictFor(topic)) {
       return Optional.empty();
     }
     var subscription = new Subscription(topic, call);
@@ -105,8 +116,32 @@ final class PubSubClient {
     socket.beginCall();
     counts.add(topic, 1);
     shared.counts.add(topic, 1);
+    weights.add(topic, weightOf(topic));
     shared.weights.add(topic, weightOf(topic));
     return Optional.of(subscription);
+  }
+
+  /// Closes the client with the most subscriptions of the topic's kind, if it has more than twice
+  /// as many as this one would have, and returns whether it did.
+  private boolean evictFor(Topic topic) {
+    PubSubClient top =
+        Collections.max(
+            shared.clients.values(), Comparator.comparingInt(each -> each.weights.of(topic)));
+    boolean isEvicting = top.weights.of(topic) > 2 * (weights.of(topic) + weightOf(topic));
+    shared.refusals.degrade(
+        Refusals.Limit.SUBSCRIPTIONS,
+        new Problem(
+            "WebSocket subscriptions are %s at the node's limit of %d; one client has %d"
+                .formatted(
+                    isEvicting ? "evicted" : "refused",
+                    MAX_TOTAL_SUBSCRIPTIONS,
+                    top.counts.of(topic)),
+            "find the client that leaks subscriptions, or add a node"));
+    if (isEvicting) {
+      top.closeReason = EVICTED;
+      top.closeAsInterrupted();
+    }
+    return isEvicting;
   }
 
   private static int weightOf(Topic topic) {
@@ -302,6 +337,7 @@ final class PubSubClient {
         socket.endCall();
         counts.add(topic, -1);
         shared.counts.add(topic, -1);
+        weights.add(topic, -weightOf(topic));
         shared.weights.add(topic, -weightOf(topic));
         byId.remove(id);
         byKey.remove(key);

@@ -6,10 +6,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -61,7 +59,6 @@ public final class Subscribers {
   private final Optional<UpstreamProbe> probe;
   private final SignatureSubscriptions signatures;
   private final SignaturePoller poller;
-  private final Map<SocketClient, PubSubClient> clients = new HashMap<>();
   private final Set<Subscription> slotSubscriptions = new LinkedHashSet<>();
   private long newestSlot = -1;
 
@@ -92,11 +89,11 @@ public final class Subscribers {
   }
 
   synchronized void add(SocketClient socket) {
-    clients.put(socket, new PubSubClient(socket, shared));
+    shared.clients.put(socket, new PubSubClient(socket, shared));
   }
 
   synchronized void remove(SocketClient socket) {
-    Optional.ofNullable(clients.remove(socket)).ifPresent(PubSubClient::close);
+    Optional.ofNullable(shared.clients.remove(socket)).ifPresent(PubSubClient::close);
   }
 
   /// Starts the subscribe and unsubscribe calls of one message, and responds when all have ended.
@@ -107,7 +104,7 @@ public final class Subscribers {
       List<JsonNode> requests,
       boolean isBatch,
       Optional<String> otherResponses) {
-    PubSubClient client = clients.get(socket);
+    PubSubClient client = shared.clients.get(socket);
     if (client == null) {
       return;
     }
@@ -140,7 +137,6 @@ public final class Subscribers {
     var topic = new Topic(method, params.toString());
     Optional<Subscription> opened = client.open(topic, call);
     if (opened.isEmpty()) {
-      shared.refusals.add(Refusals.Limit.SUBSCRIPTIONS);
       return Optional.of(
           RpcOutcome.error(
               RpcOutcome.INTERNAL_ERROR,
@@ -226,13 +222,14 @@ public final class Subscribers {
   /// Closes each client once it awaits no confirmation, so that it reconnects to another node. Call
   /// it repeatedly, for the clients that still arrive.
   public synchronized void drain() {
-    clients.values().forEach(PubSubClient::drain);
+    shared.clients.values().forEach(PubSubClient::drain);
   }
 
   /// Like [#drain], without its delay. Returns whether all clients have disconnected.
   public synchronized boolean closeClients() {
-    List.copyOf(clients.values()).forEach(client -> client.interrupt(PubSubClient.SHUTTING_DOWN));
-    return clients.isEmpty();
+    List.copyOf(shared.clients.values())
+        .forEach(client -> client.interrupt(PubSubClient.SHUTTING_DOWN));
+    return shared.clients.isEmpty();
   }
 
   /// Reports that a connection of [SubscriptionSource#upstream] is open.

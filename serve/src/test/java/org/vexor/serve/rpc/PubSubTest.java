@@ -179,14 +179,35 @@ final class PubSubTest {
       clients.getLast().start(ROOT, "[]");
       assertEquals(refusal, clients.getLast().take());
     }
-    client.start(ROOT, "[]");
-    assertEquals(refusal, client.take());
-    assertEquals(21, proxy.refusals.count(Refusals.Limit.SUBSCRIPTIONS));
+    assertEquals(20, proxy.refusals.count(Refusals.Limit.SUBSCRIPTIONS));
     clients.getFirst().start("signatureSubscribe", "['" + signature(1) + "']");
     assertEquals(List.of(result(1)), clients.getFirst().take());
     assertEquals(20_001, proxy.subscribers.status().subscriptions());
     clients.forEach(Client::disconnect);
     assertEquals(2, client.subscribe(ROOT, "[]"));
+  }
+
+  @Test
+  void atTheTotalLimitAClientWithFarFewerSubscriptionsEvictsTheOneWithTheMost() {
+    Client leaking = proxy.client();
+    for (int i = 0; i < 1_000; i++) {
+      leaking.start(ROOT, "[]");
+    }
+    Client last = client;
+    for (int i = 0; i < 19_000; i++) {
+      last = i % 500 == 0 ? proxy.client() : last;
+      last.start(ROOT, "[]");
+    }
+    last.start(ROOT, "[]");
+    assertEquals(
+        List.of(
+            error(
+                -32603, "too many subscriptions: the limit is 1000 per client and 20000 in total")),
+        last.take());
+    client.start(ROOT, "[]");
+    assertEquals(List.of(PubSubClient.EVICTED), leaking.take());
+    assertEquals(19_001, proxy.subscribers.status().subscriptions());
+    assertTrue(proxy.refusals.problem().orElseThrow().reason().contains("one client has 1000"));
   }
 
   @Test
