@@ -100,12 +100,7 @@ public final class EventDispatcher<S> {
   /// slot at which it started. Negative if the consumer is absent, or no block has arrived yet.
   public long firstUnsettledSlot(S consumer) {
     Position<S> position = positions.get(consumer);
-    if (position == null) {
-      return -1;
-    }
-    long slot = position.coverage.firstUnsettledSlot();
-    StreamEvent next = position.peek(log);
-    return slot < 0 && next != null ? next.slot() : slot;
+    return position == null ? -1 : position.firstUnsettledSlot(log);
   }
 
   /// The slot from which a consumer that has just received `block` can resume without finality. It
@@ -420,12 +415,7 @@ public final class EventDispatcher<S> {
     boolean isShortOfMemory =
         history.stored().filter(stored -> stored.consumerReads.isShortOfMemory()).isPresent();
     for (Position<S> position : List.copyOf(positions.values())) {
-      if (position.reads != null) {
-        position.reads.refresh(position.awaitsLedger);
-      }
-      position.isLowPriority = output.isLowPriority(position.consumer);
-      position.classify(lagSlots(position.consumer), log);
-      position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
+      position.tick(output.isLowPriority(position.consumer), lagSlots(position.consumer), log);
       Optional<String> startFailure = history.startFailure(position.startCheck);
       if (startFailure.isPresent()) {
         stop(position.consumer);

@@ -259,4 +259,21 @@ final class Position<S> {
                         || (event instanceof StreamEvent.ParentUpdated update
                             && batch.firstShred() < update.firstShred())));
   }
+
+  /// See [EventDispatcher#firstUnsettledSlot].
+  long firstUnsettledSlot(EventLog log) {
+    long slot = coverage.firstUnsettledSlot();
+    StreamEvent next = peek(log);
+    return slot < 0 && next != null ? next.slot() : slot;
+  }
+
+  /// Updates the priority, and advances the wait for the ledger by one tick.
+  void tick(boolean hasLowPriority, long lagSlots, EventLog log) {
+    if (reads != null) {
+      reads.refresh(awaitsLedger);
+    }
+    isLowPriority = hasLowPriority;
+    classify(lagSlots, log);
+    ledgerWaitTicks += awaitsLedger ? 1 : 0;
+  }
 }
