@@ -280,6 +280,7 @@ final class Outputs implements ComponentSource {
     geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
         problem()
+            .or(access::problem)
             .or(() -> refusals.stream().flatMap(port -> port.problem().stream()).findFirst())
             .or(
                 () ->

@@ -134,6 +134,7 @@ final class FilterCostTest {
               .shreds());
       assertEquals(
           List.of(IntStream.range(2, 9_998).boxed().toList(), List.of(9_000)), matchedNames(call));
+      assertEquals(1, rig.metric("low_priority_subscribers"));
     }
   }
 }

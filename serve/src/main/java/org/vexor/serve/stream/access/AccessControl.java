@@ -7,16 +7,18 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,10 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.base.Metrics;
 import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.serve.http.Refusals;
 
 /// Authenticates stream clients by token, and limits the number of their subscriptions, of their
 /// filters, and of the accounts that the filters list. Thread-safe.
@@ -33,6 +37,10 @@ import org.vexor.runtime.status.ComponentStatus;
 /// A subscription's *overlap* is the number of filters beyond the first that one transaction is
 /// tested against. It is summed per [Permit#owner].
 public final class AccessControl {
+  /// The message for a subscription that [is evicted][Permit#isEvicted].
+  public static final String EVICTED =
+      "the node is at its limit of subscribers or accounts, and this client has the most; close unused subscriptions";
+
   private static final int MAX_OVERLAP = 256;
 
   /// An owner whose subscriptions and overlap together exceed this number has low priority.
@@ -57,52 +65,13 @@ public final class AccessControl {
       long lagSlots,
       long queuedBytes) {}
 
-  /// The resource usage and disconnect counts of the whole node, or of the tokens with one name.
-  private static final class Usage {
-    final Set<Permit> permits = new HashSet<>();
-    final long[] disconnects = new long[Disconnect.values().length];
-
-    /// The number of accounts that the filters of all these subscriptions list.
-    long accountCount;
-
-    long filterCount;
-
-    void report(Metrics metrics, int subscribers) {
-      metrics.gauge("subscribers", "Open subscriptions", subscribers);
-      metrics.gauge("filter_accounts", "Accounts in filters", accountCount);
-      metrics.gauge(
-          "low_priority_subscribers",
-          "Subscriptions that are served last, because their client has many",
-          permits.stream().filter(Permit::isLowPriority).count());
-      metrics.gauge("lag_slots", "Slots by which the slowest subscriber lags", maxLagSlots());
-      metrics.gauge(
-          "queued_bytes",
-          "Bytes queued for subscribers",
-          permits.stream().mapToLong(permit -> permit.queuedBytes).sum());
-      for (Disconnect reason : Disconnect.values()) {
-        metrics.counter(
-            "disconnects_" + reason.name().toLowerCase(Locale.ROOT),
-            "Subscriptions that the node ended",
-            disconnects(reason));
-      }
-    }
-
-    long maxLagSlots() {
-      return permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0);
-    }
-
-    @SuppressWarnings("EnumOrdinal") // the ordinal is only an array index
-    long disconnects(Disconnect reason) {
-      return disconnects[reason.ordinal()];
-    }
-  }
-
   private final Optional<Path> tokenFile;
   private final StreamLimits limits;
   private final Usage totalUsage = new Usage();
   private final Map<String, Usage> usageByTokenName = new TreeMap<>();
   private final AtomicLong authenticationFailures = new AtomicLong();
   private final AtomicLong limitRefusals = new AtomicLong();
+  private final Refusals refusals = new Refusals();
   private volatile Map<String, Client> clientsByDigest = Map.of();
 
   /// Creates an instance and reads the token file.
@@ -156,6 +125,10 @@ public final class AccessControl {
   public synchronized Permit admit(
       Client client, String protocol, @Nullable SocketAddress address) {
     Usage usage = usageByTokenName.computeIfAbsent(client.name(), _ -> new Usage());
+    var permit = new Permit(client, usage, protocol, address);
+    if (!exceedsOwnLimit(client, usage.permits.size() + 1L, StreamLimits::subscribers)) {
+      permit.makeRoom(totalUsage.permits.size() + 1L - limits.subscribers(), 1, _ -> 1);
+    }
     checkLimit(
         "subscribers",
         totalUsage.permits.size() + 1L,
@@ -163,11 +136,16 @@ public final class AccessControl {
         client,
         StreamLimits::subscribers,
         Status.RESOURCE_EXHAUSTED);
-    var permit = new Permit(client, usage, protocol, address);
     totalUsage.permits.add(permit);
     usage.permits.add(permit);
     permit.updatePriority();
     return permit;
+  }
+
+  /// Whether `usage` exceeds a limit that the token sets below the node's.
+  private boolean exceedsOwnLimit(Client client, long usage, ToIntFunction<StreamLimits> limit) {
+    int ownLimit = limit.applyAsInt(client.limits());
+    return usage > ownLimit && ownLimit < limit.applyAsInt(limits);
   }
 
   /// Throws an exception with `status` if the node's or the client's usage exceeds its limit.
@@ -194,10 +172,15 @@ public final class AccessControl {
   }
 
   /// Throws if the filters of all subscriptions exceed their own budget by more than the memory of
-  /// the accounts that are still allowed.
-  private void checkFilterMemory(long filters, long accounts) {
+  /// the accounts that are still allowed, and `permit` cannot make room.
+  private void checkFilterMemory(Permit permit, int addedFilters, int addedAccounts) {
     int maxFilters = Math.max(limits.filters(), MemoryBudget.STREAM_FILTERS.limit());
-    if (accounts + (filters - maxFilters) * MemoryBudget.ACCOUNTS_PER_FILTER > limits.accounts()) {
+    long added = memory(addedFilters, addedAccounts);
+    long excess =
+        memory(totalUsage.filterCount - maxFilters, totalUsage.accountCount)
+            + added
+            - limits.accounts();
+    if (!permit.makeRoom(excess, added, each -> memory(each.heldFilters, each.accountCount))) {
       countRefusal();
       throw Status.RESOURCE_EXHAUSTED
           .withDescription(
@@ -206,6 +189,15 @@ public final class AccessControl {
                   .formatted(maxFilters, MemoryBudget.ACCOUNTS_PER_FILTER, limits.accounts()))
           .asRuntimeException();
     }
+  }
+
+  private static long memory(long filters, long accounts) {
+    return accounts + filters * MemoryBudget.ACCOUNTS_PER_FILTER;
+  }
+
+  /// Present if subscriptions were recently refused or evicted at a limit of the node.
+  public Optional<Problem> problem() {
+    return refusals.problem();
   }
 
   /// Counts a request that was refused at a limit.
@@ -277,8 +269,10 @@ public final class AccessControl {
     private int heldFilters;
     private int overlap;
     private volatile boolean isLowPriority;
-    private volatile long lagSlots;
-    private volatile long queuedBytes;
+    private volatile long costlyUntilNs = startNs;
+    private volatile boolean isEvicted;
+    volatile long lagSlots;
+    volatile long queuedBytes;
 
     private Permit(Client client, Usage usage, String protocol, @Nullable SocketAddress address) {
       this.client = client;
@@ -297,6 +291,44 @@ public final class AccessControl {
       return usage.permits.stream().filter(permit -> permit.owner().equals(owner())).toList();
     }
 
+    /// Frees `excess` of a resource of the node, of which this subscription needs `added` more, and
+    /// returns whether it did. It evicts subscriptions of the client that has the most, if that is
+    /// more than twice what this client would have.
+    private boolean makeRoom(long excess, long added, ToLongFunction<Permit> amount) {
+      if (excess <= 0) {
+        return true;
+      }
+      Map<Object, Long> byOwner = new HashMap<>();
+      totalUsage.permits.forEach(
+          each -> byOwner.merge(each.owner(), amount.applyAsLong(each), Long::sum));
+      ToLongFunction<Permit> owned = each -> byOwner.getOrDefault(each.owner(), 0L);
+      Permit top = totalUsage.permits.stream().max(Comparator.comparingLong(owned)).orElse(this);
+      boolean isEvicting = owned.applyAsLong(top) > 2 * (owned.applyAsLong(this) + added);
+      refusals.degrade(
+          Refusals.Limit.SUBSCRIPTIONS,
+          new Problem(
+              "stream subscriptions are %s at the node's limit; the client %s uses the most"
+                  .formatted(
+                      isEvicting ? "evicted" : "refused",
+                      tokenFile.isPresent() ? top.client.name() : top.snapshot().address()),
+              "fix that client, or raise --stream-max-subscribers or --stream-max-accounts"));
+      for (long freed = 0; isEvicting && freed < excess; ) {
+        Permit victim =
+            Collections.max(
+                top.ownerPermits(),
+                Comparator.comparingLong(amount).thenComparingLong(each -> each.startNs));
+        freed += amount.applyAsLong(victim);
+        victim.isEvicted = true;
+        victim.release();
+      }
+      return isEvicting;
+    }
+
+    /// Whether the subscription must end, because its share went to a client that uses less.
+    public boolean isEvicted() {
+      return isEvicted;
+    }
+
     private void updatePriority() {
       List<Permit> permits = ownerPermits();
       int load = permits.stream().mapToInt(permit -> 1 + permit.overlap).sum();
@@ -305,7 +337,12 @@ public final class AccessControl {
 
     /// Whether the subscription is served after those of clients that cost less.
     public boolean isLowPriority() {
-      return isLowPriority;
+      return isLowPriority || System.nanoTime() - costlyUntilNs < 0;
+    }
+
+    /// Gives the subscription low priority for ten seconds, because of a costly update.
+    public void lowerPriority() {
+      costlyUntilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     }
 
     private void checkOverlap(int newOverlap) {
@@ -342,7 +379,10 @@ public final class AccessControl {
     public void updateUsage(int filterCount, int newAccountCount, int newOverlap) {
       synchronized (AccessControl.this) {
         if (!usage.permits.contains(this)) {
-          throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
+          throw (isEvicted
+                  ? Status.RESOURCE_EXHAUSTED.withDescription(EVICTED)
+                  : Status.CANCELLED.withDescription("the call has ended"))
+              .asRuntimeException();
         }
         int addedAccounts = newAccountCount - accountCount;
         Status invalid = Status.INVALID_ARGUMENT;
@@ -350,6 +390,12 @@ public final class AccessControl {
         checkLimit(
             "accounts", newAccountCount, newAccountCount, client, StreamLimits::accounts, invalid);
         checkOverlap(newOverlap);
+        if (!exceedsOwnLimit(client, usage.accountCount + addedAccounts, StreamLimits::accounts)) {
+          makeRoom(
+              totalUsage.accountCount + addedAccounts - limits.accounts(),
+              addedAccounts,
+              each -> each.accountCount);
+        }
         checkLimit(
             "accounts",
             totalUsage.accountCount + addedAccounts,
@@ -357,9 +403,7 @@ public final class AccessControl {
             client,
             StreamLimits::accounts,
             Status.RESOURCE_EXHAUSTED);
-        checkFilterMemory(
-            totalUsage.filterCount + filterCount - heldFilters,
-            totalUsage.accountCount + addedAccounts);
+        checkFilterMemory(this, filterCount - heldFilters, addedAccounts);
         totalUsage.filterCount += filterCount - heldFilters;
         heldFilters = filterCount;
         totalUsage.accountCount += addedAccounts;

@@ -229,6 +229,7 @@ final class TransactionRouter {
         // Protobuf fields may come in any order, so the long list of names is the shared part.
         byte[] head = new Encoded(names(subscriber.matches), body).toByteArray();
         subscriber.outbox.add(new Encoded(head, subscriber.assumedNames));
+        subscriber.outbox.permit().lowerPriority();
       } else if (!subscriber.matches.isEmpty()) {
         subscriber.outbox.add(new Encoded(names(subscriber.matches), body));
       }

@@ -295,6 +295,9 @@ public final class StreamingCalls implements AutoCloseable {
       if (permit.isRevoked()) {
         outbox.abort(
             Disconnect.REVOKED, Status.UNAUTHENTICATED.withDescription("the token was revoked"));
+      } else if (permit.isEvicted()) {
+        outbox.abort(
+            Disconnect.REFUSED, Status.RESOURCE_EXHAUSTED.withDescription(AccessControl.EVICTED));
       } else if (++ageSeconds % PING_INTERVAL_SECONDS == 0) {
         subscription.ping();
       }

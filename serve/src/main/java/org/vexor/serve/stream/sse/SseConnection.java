@@ -191,6 +191,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
       }
     } else if (currentPermit.isRevoked()) {
       disconnect(Disconnect.REVOKED, "the token was revoked");
+    } else if (currentPermit.isEvicted()) {
+      disconnect(Disconnect.REFUSED, AccessControl.EVICTED);
     } else if (!channel.isWritable() && ++stalledSeconds > STALL_TIMEOUT_SECONDS) {
       disconnect(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
     } else if (ageSeconds % PING_INTERVAL_SECONDS == 0) {

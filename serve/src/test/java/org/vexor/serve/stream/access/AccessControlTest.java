@@ -23,9 +23,8 @@ final class AccessControlTest {
   void filtersBeyondTheirBudgetCountAsAccounts() throws IOException {
     int filters = MemoryBudget.STREAM_FILTERS.limit();
     var access = new AccessControl(Optional.empty(), new StreamLimits(2, filters, 100));
-    AccessControl.Client client = access.authenticate(Optional.empty()).orElseThrow();
-    AccessControl.Permit first = access.admit(client, "gRPC", null);
-    AccessControl.Permit second = access.admit(client, "gRPC", null);
+    AccessControl.Permit first = admit(access, "", 1);
+    AccessControl.Permit second = admit(access, "", 1);
     first.updateUsage(filters, 50, 0);
     first.updateUsage(filters, 50, 0);
     second.updateUsage(5, 0, 0);
@@ -89,5 +88,34 @@ final class AccessControlTest {
     sameClient.updateUsage(1, 1, 0);
     first.release();
     assertFalse(sameClient.isLowPriority());
+  }
+
+  @Test
+  void atTheSubscriberLimitTheClientWithTheMostLosesOne() throws IOException {
+    var access = new AccessControl(Optional.empty(), new StreamLimits(6, 1, 100));
+    var leaked = Stream.generate(() -> admit(access, "", 1)).limit(6).toList();
+    assertEquals(Optional.empty(), access.problem());
+    admit(access, "", 2);
+    admit(access, "", 2);
+    assertTrue(access.problem().orElseThrow().reason().contains("evicted"));
+    assertThrows(StatusRuntimeException.class, () -> admit(access, "", 2));
+    assertThrows(StatusRuntimeException.class, () -> admit(access, "", 1));
+    assertEquals(2, leaked.stream().filter(AccessControl.Permit::isEvicted).count());
+    assertTrue(access.problem().orElseThrow().reason().contains("refused"));
+  }
+
+  @Test
+  void atTheAccountLimitTheClientWithTheMostLosesItsLargestSubscription() throws IOException {
+    var access = new AccessControl(Optional.empty(), new StreamLimits(6, 1, 100));
+    AccessControl.Permit large = admit(access, "", 1);
+    AccessControl.Permit small = admit(access, "", 1);
+    AccessControl.Permit other = admit(access, "", 2);
+    large.updateUsage(1, 70, 0);
+    small.updateUsage(1, 30, 0);
+    assertThrows(StatusRuntimeException.class, () -> other.updateUsage(1, 50, 0));
+    assertFalse(large.isEvicted());
+    other.updateUsage(1, 49, 0);
+    assertTrue(large.isEvicted());
+    assertFalse(small.isEvicted());
   }
 }
