@@ -11,7 +11,7 @@ public enum EntryRefusal {
   TRUNCATED,
   /// The entry count or a transaction count exceeds what the remaining bytes can hold.
   COUNT_BEYOND_BYTES,
-  /// A transaction is malformed; see [EntryBatchReader#transactionRefusal].
+  /// A transaction is malformed.
   TRANSACTION,
   /// A block marker of a version other than 1.
   MARKER_VERSION,
