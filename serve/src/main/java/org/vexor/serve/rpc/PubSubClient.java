@@ -122,12 +122,17 @@ final class PubSubClient {
   }
 
   /// Closes the client with the most subscriptions of the topic's kind, if it has more than twice
-  /// as many as this one would have, and returns whether it did.
+  /// as many as this one would have, and returns whether it did. Subscriptions other than
+  /// signatures last, so an ordinary client has many, and is closed only if it has more than half
+  /// of all.
   private boolean evictFor(Topic topic) {
     PubSubClient top =
         Collections.max(
             shared.clients.values(), Comparator.comparingInt(each -> each.weights.of(topic)));
-    boolean isEvicting = top.weights.of(topic) > 2 * (weights.of(topic) + weightOf(topic));
+    int most = top.weights.of(topic);
+    boolean isEvicting =
+        most > 2 * (weights.of(topic) + weightOf(topic))
+            && (topic.isSignature() || 2 * most > shared.weights.of(topic));
     shared.refusals.degrade(
         Refusals.Limit.SUBSCRIPTIONS,
         new Problem(

@@ -9,15 +9,21 @@ import static org.vexor.serve.rpc.PubSubFixture.request;
 import static org.vexor.serve.rpc.PubSubFixture.result;
 import static org.vexor.serve.rpc.PubSubFixture.signature;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.PubSubFixture.Client;
+import org.vexor.solana.Signature;
 
 /// Tests the handling of messages, batches, retries and limits.
 final class PubSubTest {
@@ -187,26 +193,40 @@ final class PubSubTest {
     assertEquals(2, client.subscribe(ROOT, "[]"));
   }
 
-  @Test
-  void atTheTotalLimitAClientWithFarFewerSubscriptionsEvictsTheOneWithTheMost() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void atTheTotalLimitAClientWithFarFewerSubscriptionsEvictsOnlyForASignature(boolean isSignature) {
+    String method = isSignature ? "signatureSubscribe" : ROOT;
+    var count = new AtomicInteger();
+    Supplier<String> params =
+        () ->
+            isSignature
+                ? "['%s']"
+                    .formatted(
+                        Signature.of(
+                            ByteBuffer.allocate(Signature.LENGTH)
+                                .putInt(count.incrementAndGet())
+                                .array()))
+                : "[]";
     Client leaking = proxy.client();
     for (int i = 0; i < 1_000; i++) {
-      leaking.start(ROOT, "[]");
+      leaking.start(method, params.get());
     }
     Client last = client;
     for (int i = 0; i < 19_000; i++) {
       last = i % 500 == 0 ? proxy.client() : last;
-      last.start(ROOT, "[]");
+      last.start(method, params.get());
     }
-    last.start(ROOT, "[]");
+    var _ = last.take();
+    last.start(method, params.get());
     assertEquals(
         List.of(
             error(
                 -32603, "too many subscriptions: the limit is 1000 per client and 20000 in total")),
         last.take());
-    client.start(ROOT, "[]");
-    assertEquals(List.of(PubSubClient.EVICTED), leaking.take());
-    assertEquals(19_001, proxy.subscribers.status().subscriptions());
+    client.start(method, params.get());
+    assertEquals(isSignature, leaking.take().contains(PubSubClient.EVICTED));
+    assertEquals(isSignature ? 19_001 : 20_000, proxy.subscribers.status().subscriptions());
     assertTrue(proxy.refusals.problem().orElseThrow().reason().contains("one client has 1000"));
   }
 

@@ -15,16 +15,16 @@ import java.util.function.Predicate;
 
 /// A queue that serves the client with the fewest elements first. No single key identifies a
 /// client: one may use many fee payers or connections, and many may share a load balancer. So the
-/// elements are grouped into FIFO flows by fee payer, by connection and by address, and these three
-/// groupings take turns. A client passes a flood if any of them tells the two apart. Not
-/// thread-safe.
+/// elements are grouped into FIFO flows by fee payer, by connection and by address, and these
+/// groupings take turns. A client passes a flood if any of them tells the two apart. Every fourth
+/// turn goes to the oldest element, so that a steady sender cannot starve a batch. Not thread-safe.
 public final class FairQueue<T> {
   private final Function<T, Origin> originOf;
   private final Grouping byFeePayer = new Grouping(Origin::feePayer);
   private final Grouping byAddress =
       new Grouping(origin -> origin.connection().map(InetSocketAddress::getAddress));
   private final List<Grouping> groupings =
-      List.of(byFeePayer, new Grouping(Origin::connection), byAddress);
+      List.of(byFeePayer, new Grouping(Origin::connection), byAddress, new Grouping(_ -> this));
 
   private long flowCount;
   private int turn;
@@ -112,7 +112,7 @@ public final class FairQueue<T> {
   T ofLargestClient(Function<SequencedSet<T>, T> pick) {
     return groupings.stream()
         .map(grouping -> pick.apply(grouping.byLength.last().elements))
-        .max(Comparator.comparingInt(element -> share(originOf.apply(element))))
+        .max(Comparator.comparingLong(element -> share(originOf.apply(element))))
         .orElseThrow();
   }
 
@@ -123,13 +123,17 @@ public final class FairQueue<T> {
     }
     T element = ofLargestClient(pick);
     Origin largest = originOf.apply(element);
-    return !largest.feePayer().equals(origin.feePayer()) && share(largest) > share(origin) + 1
-        ? Optional.of(element)
-        : Optional.empty();
+    boolean isSame =
+        largest.feePayer().equals(origin.feePayer())
+            && byAddress.keyOf.apply(largest).equals(byAddress.keyOf.apply(origin));
+    return !isSame && share(largest) > share(origin) + 1 ? Optional.of(element) : Optional.empty();
   }
 
-  private int share(Origin origin) {
-    return groupings.stream().mapToInt(grouping -> grouping.lengthOf(origin)).sum();
+  /// The address counts first, since a flood that spreads over fee payers and connections has few
+  /// elements in each of those flows.
+  private long share(Origin origin) {
+    return ((long) byAddress.lengthOf(origin) << Integer.SIZE)
+        + groupings.stream().mapToInt(grouping -> grouping.lengthOf(origin)).sum();
   }
 
   /// Names the fee payer, or else the address, that has more than half of the elements. The queue

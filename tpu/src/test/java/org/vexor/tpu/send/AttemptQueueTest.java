@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -86,16 +87,17 @@ final class AttemptQueueTest {
 
   @Test
   void aPaymentPassesAFloodAndEachFeePayerKeepsItsOrder() {
-    List<PendingAttempt> flood = add(4, BOT, false);
+    List<PendingAttempt> flood = add(5, BOT, false);
     List<PendingAttempt> payments = add(2, WALLET, false);
     assertEquals(
         List.of(
             payments.get(0),
             flood.get(0),
             flood.get(1),
-            payments.get(1),
             flood.get(2),
-            flood.get(3)),
+            payments.get(1),
+            flood.get(3),
+            flood.get(4)),
         drain());
   }
 
@@ -123,7 +125,31 @@ final class AttemptQueueTest {
     for (PendingAttempt payment : payments) {
       assertFalse(payments.contains(queue.add(payment)), flood);
     }
-    assertTrue(drain().subList(0, 6).containsAll(payments), flood);
+    assertTrue(drain().subList(0, 8).containsAll(payments), flood);
+  }
+
+  @Test
+  void aSteadySenderDoesNotStarveABatch() {
+    connectFrom(1, 1);
+    List<PendingAttempt> batch = add(8, WALLET, false);
+    connectFrom(2, 1);
+    var sent = new ArrayList<PendingAttempt>();
+    for (int i = 0; i < 4 * batch.size(); i++) {
+      add(first(BOT));
+      sent.add(Objects.requireNonNull(queue.poll()));
+    }
+    assertTrue(sent.containsAll(batch));
+  }
+
+  @Test
+  void aFloodThatSpreadsOverWalletsAndConnectionsGivesWayToAnotherAddress() {
+    connectFrom(2, 1);
+    List<PendingAttempt> payments = add(7, WALLET, false);
+    for (int i = payments.size(); i < 2 * CAPACITY; i++) {
+      connectFrom(1, i);
+      PendingAttempt _ = queue.add(first(key(100 + i)));
+    }
+    assertTrue(drain().containsAll(payments));
   }
 
   @Test

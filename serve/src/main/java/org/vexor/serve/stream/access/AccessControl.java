@@ -292,8 +292,9 @@ public final class AccessControl {
     }
 
     /// Frees `excess` of a resource of the node, of which this subscription needs `added` more, and
-    /// returns whether it did. It evicts subscriptions of the client that has the most, if that is
-    /// more than twice what this client would have.
+    /// returns whether it did. It evicts subscriptions of a client that has more than half of the
+    /// resource, and more than twice what this client would have, but never its last one. A smaller
+    /// client may be an ordinary one beside a leak that opens a connection for each subscription.
     private boolean makeRoom(long excess, long added, ToLongFunction<Permit> amount) {
       if (excess <= 0) {
         return true;
@@ -303,15 +304,21 @@ public final class AccessControl {
           each -> byOwner.merge(each.owner(), amount.applyAsLong(each), Long::sum));
       ToLongFunction<Permit> owned = each -> byOwner.getOrDefault(each.owner(), 0L);
       Permit top = totalUsage.permits.stream().max(Comparator.comparingLong(owned)).orElse(this);
-      boolean isEvicting = owned.applyAsLong(top) > 2 * (owned.applyAsLong(this) + added);
+      long most = owned.applyAsLong(top);
+      boolean isMajority = 2 * most > totalUsage.permits.stream().mapToLong(amount).sum();
+      boolean isEvicting =
+          isMajority
+              && most > 2 * (owned.applyAsLong(this) + added)
+              && most - top.ownerPermits().stream().mapToLong(amount).min().orElse(0) >= excess;
+      String name = tokenFile.isPresent() ? top.client.name() : top.snapshot().address();
       refusals.degrade(
           Refusals.Limit.SUBSCRIPTIONS,
           new Problem(
-              "stream subscriptions are %s at the node's limit; the client %s uses the most"
+              "stream subscriptions are %s at the node's limit%s"
                   .formatted(
                       isEvicting ? "evicted" : "refused",
-                      tokenFile.isPresent() ? top.client.name() : top.snapshot().address()),
-              "fix that client, or raise --stream-max-subscribers or --stream-max-accounts"));
+                      isMajority ? "; the client " + name + " uses the most" : ""),
+              "find the client that leaks subscriptions, or raise --stream-max-subscribers or --stream-max-accounts"));
       for (long freed = 0; isEvicting && freed < excess; ) {
         Permit victim =
             Collections.max(

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.base.MemoryBudget;
 
 final class AccessControlTest {
@@ -117,5 +119,19 @@ final class AccessControlTest {
     other.updateUsage(1, 49, 0);
     assertTrue(large.isEvicted());
     assertFalse(small.isEvicted());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 2", "60, 1"})
+  void aLeakOfConnectionsEvictsNoOrdinaryClient(int accounts, int subscriptions)
+      throws IOException {
+    var access = new AccessControl(Optional.empty(), new StreamLimits(99, 1, 100));
+    var ordinary = Stream.generate(() -> admit(access, "", 1)).limit(subscriptions).toList();
+    ordinary.forEach(permit -> permit.updateUsage(1, accounts, 0));
+    for (int used = accounts * subscriptions; used < 100; used += 5) {
+      admit(access, "", 100 + used).updateUsage(1, 5, 0);
+    }
+    assertThrows(StatusRuntimeException.class, () -> admit(access, "", 2).updateUsage(1, 5, 0));
+    assertFalse(ordinary.stream().anyMatch(AccessControl.Permit::isEvicted));
   }
 }
