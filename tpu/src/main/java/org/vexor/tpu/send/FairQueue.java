@@ -21,10 +21,11 @@ import java.util.function.Predicate;
 public final class FairQueue<T> {
   private final Function<T, Origin> originOf;
   private final Grouping byFeePayer = new Grouping(Origin::feePayer);
+  private final Grouping byConnection = new Grouping(Origin::connection);
   private final Grouping byAddress =
       new Grouping(origin -> origin.connection().map(InetSocketAddress::getAddress));
   private final List<Grouping> groupings =
-      List.of(byFeePayer, new Grouping(Origin::connection), byAddress, new Grouping(_ -> this));
+      List.of(byFeePayer, byConnection, byAddress, new Grouping(_ -> this));
 
   private long flowCount;
   private int turn;
@@ -116,7 +117,8 @@ public final class FairQueue<T> {
         .orElseThrow();
   }
 
-  /// Returns [#ofLargestClient] if that is another client, with at least two elements more.
+  /// Returns [#ofLargestClient] if that is another client, which has more. One that has less in
+  /// both its fee payer's and its connection's flow may be one of many behind a proxy, and stays.
   public Optional<T> toDisplaceFor(Origin origin, Function<SequencedSet<T>, T> pick) {
     if (size == 0) {
       return Optional.empty();
@@ -126,13 +128,19 @@ public final class FairQueue<T> {
     boolean isSame =
         largest.feePayer().equals(origin.feePayer())
             && byAddress.keyOf.apply(largest).equals(byAddress.keyOf.apply(origin));
-    return !isSame && share(largest) > share(origin) + 1 ? Optional.of(element) : Optional.empty();
+    boolean isSmaller =
+        byFeePayer.lengthOf(largest) < byFeePayer.lengthOf(origin)
+            && byConnection.lengthOf(largest) < byConnection.lengthOf(origin);
+    return !isSame && !isSmaller && share(largest) > share(origin) + 1
+        ? Optional.of(element)
+        : Optional.empty();
   }
 
-  /// The address counts first, since a flood that spreads over fee payers and connections has few
-  /// elements in each of those flows.
+  /// Ranks clients by their longest flow, since a flood may spread over the other keys, and then by
+  /// all their flows.
   private long share(Origin origin) {
-    return ((long) byAddress.lengthOf(origin) << Integer.SIZE)
+    long longest = Math.max(byAddress.lengthOf(origin), byFeePayer.lengthOf(origin));
+    return (longest << Integer.SIZE)
         + groupings.stream().mapToInt(grouping -> grouping.lengthOf(origin)).sum();
   }
 

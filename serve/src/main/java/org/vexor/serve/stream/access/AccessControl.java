@@ -309,7 +309,13 @@ public final class AccessControl {
       boolean isEvicting =
           isMajority
               && most > 2 * (owned.applyAsLong(this) + added)
-              && most - top.ownerPermits().stream().mapToLong(amount).min().orElse(0) >= excess;
+              && most
+                      - top.ownerPermits().stream()
+                          .mapToLong(amount)
+                          .filter(n -> n > 0)
+                          .min()
+                          .orElse(0)
+                  >= excess;
       String name = tokenFile.isPresent() ? top.client.name() : top.snapshot().address();
       refusals.degrade(
           Refusals.Limit.SUBSCRIPTIONS,

@@ -128,6 +128,7 @@ final class AccessControlTest {
     var access = new AccessControl(Optional.empty(), new StreamLimits(99, 1, 100));
     var ordinary = Stream.generate(() -> admit(access, "", 1)).limit(subscriptions).toList();
     ordinary.forEach(permit -> permit.updateUsage(1, accounts, 0));
+    admit(access, "", 1); // a subscription to slots
     for (int used = accounts * subscriptions; used < 100; used += 5) {
       admit(access, "", 100 + used).updateUsage(1, 5, 0);
     }

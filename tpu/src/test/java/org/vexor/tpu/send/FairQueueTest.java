@@ -1,0 +1,57 @@
+package org.vexor.tpu.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.SequencedSet;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Pubkey;
+
+final class FairQueueTest {
+  private static final int BOT = 0;
+
+  private record Entry(int number, Origin origin) {}
+
+  private final FairQueue<Entry> queue = new FairQueue<>(Entry::origin);
+
+  private static Origin origin(int feePayer, int host, int port) {
+    return new Origin(
+        Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putInt(feePayer).array()),
+        Optional.of(new InetSocketAddress("192.0.2." + host, port)));
+  }
+
+  private void add(int count, Origin origin) {
+    for (int i = 0; i < count; i++) {
+      queue.add(new Entry(queue.size(), origin));
+    }
+  }
+
+  private Optional<Pubkey> victimOf(Origin origin) {
+    return queue
+        .toDisplaceFor(origin, SequencedSet::getFirst)
+        .map(entry -> entry.origin.feePayer());
+  }
+
+  @Test
+  void aFloodThroughTwoLoadBalancersDisplacesNoSmallClient() {
+    for (int wallet = 1; wallet <= 5; wallet++) {
+      add(1, origin(wallet, 1, wallet));
+    }
+    add(20, origin(BOT, 2, 99));
+    add(20, origin(BOT, 1, 99));
+    Optional<Pubkey> bot = Optional.of(origin(BOT, 1, 1).feePayer());
+    assertEquals(bot, victimOf(origin(BOT, 2, 100)));
+    assertEquals(bot, victimOf(origin(6, 1, 6)));
+  }
+
+  @Test
+  void aFloodDisplacesNoneOfTheManyClientsOfAProxy() {
+    for (int wallet = 1; wallet <= 30; wallet++) {
+      add(1, origin(wallet, 1, wallet));
+    }
+    add(10, origin(BOT, 2, 1));
+    assertEquals(Optional.empty(), victimOf(origin(BOT, 2, 1)));
+  }
+}
