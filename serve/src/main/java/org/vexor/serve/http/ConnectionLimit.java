@@ -3,6 +3,7 @@ package org.vexor.serve.http;
 import io.netty.channel.Channel;
 import java.util.HashMap;
 import java.util.Map;
+import org.vexor.base.ClientShare;
 
 /// The connection limit of an HTTP or gRPC server. At the limit, a new connection evicts one
 /// without a call in progress, in the order of [ConnectionActivity#evictionRank]. Addresses are
@@ -32,7 +33,7 @@ public final class ConnectionLimit {
   /// that. WebSockets may take three quarters of the limit, so that requests always have room.
   synchronized boolean admitWebSocket(Channel connection) {
     if (!connections.containsKey(connection)
-        || (webSockets.size() >= limit - limit / 4
+        || (webSockets.size() >= ClientShare.of(limit)
             && !evictFor(connection, webSockets, "WebSockets"))) {
       return false;
     }

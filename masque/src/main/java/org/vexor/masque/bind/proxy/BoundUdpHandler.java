@@ -10,12 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.ClientShare;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.proxy.limit.TunnelQuotas;
 import org.vexor.masque.proxy.outbound.PublicPort;
 import org.vexor.masque.proxy.outbound.TargetSockets;
 import org.vexor.masque.proxy.request.ProxyAdmission;
@@ -99,7 +99,7 @@ public final class BoundUdpHandler implements TunnelService {
           Refusal.of(RefusalReason.BAD_REQUEST, "target host and port must both be * or neither"));
       return NoopStreamListener.STREAM;
     }
-    int share = TunnelQuotas.clientShare(config.maxPort() - config.minPort());
+    int share = ClientShare.of(config.maxPort() - config.minPort());
     if (share > 0
         && addressAllocator.portCount(session.owner()) >= Math.max(share, MIN_PORTS_PER_CLIENT)) {
       stream.refuseDatagrams();

@@ -73,11 +73,6 @@ public final class TunnelQuotas {
         : "address " + address.getHostAddress();
   }
 
-  /// Returns how much of a shared limit one client may use: three quarters, rounded up.
-  public static int clientShare(int limit) {
-    return limit - limit / 4;
-  }
-
   /// Applies new limits. The rate limits also apply to open tunnels, while the tunnel quotas apply
   /// only to new tunnels.
   public synchronized void limits(ProxyLimits newLimits) {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.vexor.base.ClientShare;
 import org.vexor.linux.LibcMessages;
-import org.vexor.masque.proxy.limit.TunnelQuotas;
 
 /// Resolves host names with the operating system's resolver, including its hosts file and cache.
 /// Each lookup runs on its own virtual thread.
@@ -82,7 +82,7 @@ public final class SystemResolver implements HostResolver {
 
   private synchronized boolean tryAcquire(Object client) {
     return clients.size() < maxConcurrent
-        && Collections.frequency(clients, client) < TunnelQuotas.clientShare(maxConcurrent)
+        && Collections.frequency(clients, client) < ClientShare.of(maxConcurrent)
         && clients.add(client);
   }
 
