@@ -47,6 +47,10 @@ final class PendingTable {
   /// transactions to be sent once gives up its newest to make space.
   Submission add(PendingTransaction transaction) {
     if (pending.size() >= capacity) {
+      if (pending.containsKey(transaction.signature())
+          || recentSignatures.contains(transaction.signature())) {
+        return Submission.DUPLICATE;
+      }
       Optional<PendingTransaction> displaced;
       synchronized (oneShots) {
         displaced = oneShots.toDisplaceFor(transaction.origin(), SequencedSet::getLast);
