@@ -109,7 +109,15 @@ final class FilterCostTest {
     }
   }
 
-  /// Filter 0 takes only votes, and a known account rules out filter 1.
+  @Test
+  void filtersWithDifferentExclusionsOverlap() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      rig.subscribe(request(258, i -> wallet(i).addAccountExclude(key(-1 - i).toString())))
+          .assertEnds(Status.Code.INVALID_ARGUMENT, "account_exclude lists differ");
+    }
+  }
+
+  /// Filter 0 takes only votes, and a known account rules out filters 1 to 99.
   @Test
   void aTransactionWithAnUnknownTableNamesEachPossibleFilterOnce() throws Exception {
     var transfer = TestBlock.transferVia(new AddressTable(key(-1), List.of(key(5_000))));
@@ -121,9 +129,9 @@ final class FilterCostTest {
                   i ->
                       switch (i) {
                         case 0 -> wallet(i).setVote(true);
-                        case 1 -> wallet(i).addAccountExclude(PAYER);
+                        case 100, 101 -> wallet(i).addAccountExclude(key(-2).toString());
                         case 9_000 -> wallet(i).addAccountInclude(PAYER);
-                        default -> wallet(i);
+                        default -> i < 100 ? wallet(i).addAccountExclude(PAYER) : wallet(i);
                       }));
       rig.receive(
           TestBlock.of(
@@ -133,7 +141,8 @@ final class FilterCostTest {
                   List.of(List.of(transfer), TestBlock.transfers(9_000).getFirst()))
               .shreds());
       assertEquals(
-          List.of(IntStream.range(2, 9_998).boxed().toList(), List.of(9_000)), matchedNames(call));
+          List.of(IntStream.range(100, 9_998).boxed().toList(), List.of(9_000)),
+          matchedNames(call));
       assertEquals(1, rig.metric("low_priority_subscribers"));
     }
   }

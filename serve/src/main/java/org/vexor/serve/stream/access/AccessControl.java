@@ -173,14 +173,16 @@ public final class AccessControl {
 
   /// Throws if the filters of all subscriptions exceed their own budget by more than the memory of
   /// the accounts that are still allowed, and `permit` cannot make room.
-  private void checkFilterMemory(Permit permit, int addedFilters, int addedAccounts) {
+  private void checkFilterMemory(Permit permit, int addedFilters, int addedAccounts, long reserve) {
     int maxFilters = Math.max(limits.filters(), MemoryBudget.STREAM_FILTERS.limit());
     long added = memory(addedFilters, addedAccounts);
     long excess =
         memory(totalUsage.filterCount - maxFilters, totalUsage.accountCount)
             + added
-            - limits.accounts();
-    if (!permit.makeRoom(excess, added, each -> memory(each.heldFilters, each.accountCount))) {
+            - limits.accounts()
+            - reserve;
+    if (added > 0
+        && !permit.makeRoom(excess, added, each -> memory(each.heldFilters, each.accountCount))) {
       countRefusal();
       throw Status.RESOURCE_EXHAUSTED
           .withDescription(
@@ -368,7 +370,8 @@ public final class AccessControl {
                 ("too many overlapping filters: %d in this request and %d in the client's other"
                         + " subscriptions, and the limit is %d; account_include matches any of its"
                         + " accounts, so move an account that must also be present, such as a program,"
-                        + " to account_required, or merge the filters into one")
+                        + " to account_required, or merge the filters into one; filters also"
+                        + " overlap if their account_exclude lists differ")
                     .formatted(newOverlap, total - newOverlap, MAX_OVERLAP))
             .asRuntimeException();
       }
@@ -403,20 +406,11 @@ public final class AccessControl {
         checkLimit(
             "accounts", newAccountCount, newAccountCount, client, StreamLimits::accounts, invalid);
         checkOverlap(newOverlap);
-        if (!exceedsOwnLimit(client, usage.accountCount + addedAccounts, StreamLimits::accounts)) {
-          makeRoom(
-              totalUsage.accountCount + addedAccounts - limits.accounts(),
-              addedAccounts,
-              each -> each.accountCount);
+        long reserve = reserveFor(memory(filterCount - heldFilters, addedAccounts));
+        if (addedAccounts > 0) {
+          checkAccounts(addedAccounts, reserve);
         }
-        checkLimit(
-            "accounts",
-            totalUsage.accountCount + addedAccounts,
-            usage.accountCount + addedAccounts,
-            client,
-            StreamLimits::accounts,
-            Status.RESOURCE_EXHAUSTED);
-        checkFilterMemory(this, filterCount - heldFilters, addedAccounts);
+        checkFilterMemory(this, filterCount - heldFilters, addedAccounts, reserve);
         totalUsage.filterCount += filterCount - heldFilters;
         heldFilters = filterCount;
         totalUsage.accountCount += addedAccounts;
@@ -425,6 +419,34 @@ public final class AccessControl {
         overlap = newOverlap;
         updatePriority();
       }
+    }
+
+    /// Returns by how many accounts this client may exceed the node's limit. One subscription may
+    /// fill the limit and is never evicted, so clients with up to 1 % of it share another quarter.
+    private long reserveFor(long addedMemory) {
+      long held =
+          ownerPermits().stream()
+              .mapToLong(each -> memory(each.heldFilters, each.accountCount))
+              .sum();
+      return held + addedMemory <= limits.accounts() / 100 ? limits.accounts() / 4 : 0;
+    }
+
+    private void checkAccounts(int added, long reserve) {
+      long ownAccounts = (long) usage.accountCount + added;
+      boolean exceedsOwnLimit = exceedsOwnLimit(client, ownAccounts, StreamLimits::accounts);
+      if (!exceedsOwnLimit) {
+        makeRoom(
+            totalUsage.accountCount - reserve + added - limits.accounts(),
+            added,
+            each -> each.accountCount);
+      }
+      checkLimit(
+          "accounts",
+          totalUsage.accountCount - reserve + added,
+          exceedsOwnLimit ? ownAccounts : 0,
+          client,
+          StreamLimits::accounts,
+          Status.RESOURCE_EXHAUSTED);
     }
 
     /// Whether the client's token has been removed from the token file.

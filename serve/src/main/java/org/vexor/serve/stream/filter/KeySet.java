@@ -51,6 +51,16 @@ final class KeySet {
     return -1;
   }
 
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof KeySet set && Arrays.equals(keys, set.keys);
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(keys);
+  }
+
   boolean intersects(TransactionAccounts accounts) {
     for (int i = 0; keys.length > 0 && i < accounts.count(); i++) {
       if (indexOf(accounts.packed(), i * Pubkey.LENGTH) >= 0) {

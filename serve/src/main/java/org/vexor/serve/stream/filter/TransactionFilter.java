@@ -1,7 +1,12 @@
 package org.vexor.serve.stream.filter;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
@@ -63,6 +68,20 @@ public final class TransactionFilter {
   /// A vote has no lookup tables, and the index finds a signature without them.
   public boolean mayMatchLoadedAccount() {
     return isIndexable() && signature.isEmpty() && !vote.orElse(false);
+  }
+
+  /// Groups the values whose filters [#mayMatchLoadedAccount] by their excluded accounts, largest
+  /// group first. For a transaction with lookup tables, [#mayMatch] is the same within a group.
+  public static <T> List<List<T>> groupByExclusions(
+      List<T> values, Function<T, TransactionFilter> filterOf) {
+    Map<KeySet, List<T>> groups = new LinkedHashMap<>();
+    for (T value : values) {
+      TransactionFilter filter = filterOf.apply(value);
+      if (filter.mayMatchLoadedAccount()) {
+        groups.computeIfAbsent(filter.exclude, _ -> new ArrayList<>()).add(value);
+      }
+    }
+    return groups.values().stream().sorted(Comparator.comparing(group -> -group.size())).toList();
   }
 
   public boolean matches(TransactionView transaction, TransactionAccounts accounts) {

@@ -3,7 +3,6 @@ package org.vexor.serve.stream.geyser;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -33,8 +32,23 @@ class Subscriber {
   /// transactions into an update of its own.
   private static final int BLOCK_FILTER_COST = 8;
 
-  /// The maximum size of [#testedIfUndecidable].
-  private static final int MAX_TESTED_IF_UNDECIDABLE = 32;
+  /// Filters that one test decides for a transaction whose loaded accounts stay unknown.
+  static final class Group {
+    final TransactionFilter filter;
+    final int size;
+
+    /// The serialized names of the filters.
+    final byte[] names;
+
+    final Encoded.Body sharedNames;
+
+    Group(List<Route> routes) {
+      filter = routes.getFirst().filter;
+      size = routes.size();
+      names = TransactionRouter.names(routes);
+      sharedNames = new Encoded.Body(names);
+    }
+  }
 
   /// A named transaction or block filter, together with the subscriber and the request that it
   /// belongs to.
@@ -52,9 +66,6 @@ class Subscriber {
     /// The sequence number of the last transaction that was tested against this filter. It prevents
     /// a transaction from being tested twice.
     long lastTestedSequence;
-
-    /// Whether the name is one of the subscriber's [Subscriber#assumedNames].
-    boolean isAssumed;
 
     Route(
         Subscriber subscriber,
@@ -105,12 +116,8 @@ class Subscriber {
   /// transaction.
   List<Route> unindexed = List.of();
 
-  /// The indexed transaction filters that are tested against a transaction with unknown accounts.
-  List<Route> testedIfUndecidable = List.of();
-
-  /// The serialized names of the further filters that an unknown account could satisfy, if any.
-  /// They are assumed to match, since testing thousands would delay all subscribers.
-  Encoded.@Nullable Body assumedNames;
+  /// The transaction filters that an unknown account could satisfy, largest group first.
+  List<Group> groups = List.of();
 
   /// The current block filters.
   List<Route> blockRoutes = List.of();
@@ -135,6 +142,9 @@ class Subscriber {
 
   /// The filters that match the transaction that the [TransactionRouter] is processing.
   final List<Route> matches = new ArrayList<>();
+
+  /// The groups that may match that transaction, if some of its accounts stay unknown.
+  final List<Group> matchedGroups = new ArrayList<>();
 
   /// Whether this subscriber is a recipient of the batch that the [TransactionRouter] is
   /// processing.
@@ -179,6 +189,10 @@ class Subscriber {
     long blockCost =
         BLOCK_FILTER_COST
             * newBlockRoutes.stream().filter(route -> route.filter.isIndexable()).count();
+    List<Group> newGroups =
+        TransactionFilter.groupByExclusions(routes, route -> route.filter).stream()
+            .map(Group::new)
+            .toList();
     indexRemovals.add(
         index.add(
             Stream.concat(routes.stream(), newBlockRoutes.stream()).toList(),
@@ -187,17 +201,7 @@ class Subscriber {
                 permit.updateUsage(
                     newFilters.filterCount(),
                     newFilters.accountCount(),
-                    Math.max(0, cost + (int) blockCost - 1))));
-    // Filters with exclusions come first, since a test can rule out only those.
-    List<Route> undecided =
-        routes.stream()
-            .filter(route -> route.filter.mayMatchLoadedAccount())
-            .sorted(Comparator.comparing(route -> !route.filter.hasExclusions()))
-            .toList();
-    List<Route> assumed = undecided.stream().skip(MAX_TESTED_IF_UNDECIDABLE).toList();
-    assumed.forEach(route -> route.isAssumed = true);
-    Encoded.Body newAssumedNames =
-        assumed.isEmpty() ? null : new Encoded.Body(TransactionRouter.names(assumed));
+                    Math.max(0, Math.max(cost, newGroups.size()) + (int) blockCost - 1))));
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexable()).toList();
     long newAccountFilterCount =
@@ -205,8 +209,7 @@ class Subscriber {
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;
-      testedIfUndecidable = undecided.subList(0, undecided.size() - assumed.size());
-      assumedNames = newAssumedNames;
+      groups = newGroups;
       blockRoutes = newBlockRoutes;
       if (blockRoutes.isEmpty()) {
         openBlocks.clear();

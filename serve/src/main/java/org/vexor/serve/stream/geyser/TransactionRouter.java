@@ -62,6 +62,9 @@ final class TransactionRouter {
   /// that have any.
   private static final int MAX_DEFERRED = 16_384;
 
+  /// An update that names more filters than this is costly to send.
+  private static final int MAX_CHEAP_NAMES = 32;
+
   /// The number of transactions that have been deferred since start-up.
   final AtomicLong deferredCount = new AtomicLong();
 
@@ -194,8 +197,12 @@ final class TransactionRouter {
     index.candidates(view, accounts, testRoute);
     for (int i = 0; isUndecidable && i < recipients.size(); i++) {
       Subscriber subscriber = recipients.get(i);
-      subscriber.testedIfUndecidable.forEach(testRoute);
-      if (subscriber.assumedNames != null && subscriber.matches.isEmpty()) {
+      for (Subscriber.Group group : subscriber.groups) {
+        if (group.filter.mayMatch(view, accounts)) {
+          subscriber.matchedGroups.add(group);
+        }
+      }
+      if (subscriber.matches.isEmpty() && !subscriber.matchedGroups.isEmpty()) {
         matchedSubscribers.add(subscriber);
       }
     }
@@ -205,7 +212,7 @@ final class TransactionRouter {
     Subscriber subscriber = route.subscriber;
     if (subscriber.isRecipient
         && route.block == null
-        && !(isUndecidable && route.isAssumed)
+        && !(isUndecidable && route.filter.mayMatchLoadedAccount())
         && subscriber.filters == route.requestFilters
         && route.lastTestedSequence != sequence) {
       route.lastTestedSequence = sequence;
@@ -225,17 +232,32 @@ final class TransactionRouter {
     var body = new Encoded.Body(format.write(position, transactionIndex, view, accounts));
     for (int i = 0; i < matchedSubscribers.size(); i++) {
       Subscriber subscriber = matchedSubscribers.get(i);
-      if (isUndecidable && subscriber.assumedNames != null) {
-        // Protobuf fields may come in any order, so the long list of names is the shared part.
-        byte[] head = new Encoded(names(subscriber.matches), body).toByteArray();
-        subscriber.outbox.add(new Encoded(head, subscriber.assumedNames));
-        subscriber.outbox.permit().lowerPriority();
+      if (!subscriber.matchedGroups.isEmpty()) {
+        sendToGroups(subscriber, body);
       } else if (!subscriber.matches.isEmpty()) {
         subscriber.outbox.add(new Encoded(names(subscriber.matches), body));
       }
       subscriber.matches.clear();
     }
     matchedSubscribers.clear();
+  }
+
+  private static void sendToGroups(Subscriber subscriber, Encoded.Body body) {
+    Subscriber.Group largest = subscriber.matchedGroups.removeFirst();
+    boolean isCostly = largest.size > MAX_CHEAP_NAMES;
+    var names = new ByteArrayOutputStream();
+    names.writeBytes(names(subscriber.matches));
+    subscriber.matchedGroups.forEach(group -> names.writeBytes(group.names));
+    subscriber.matchedGroups.clear();
+    if (isCostly) {
+      // Protobuf fields may come in any order, so the long list of names is the shared part.
+      byte[] head = new Encoded(names.toByteArray(), body).toByteArray();
+      subscriber.outbox.add(new Encoded(head, largest.sharedNames));
+      subscriber.outbox.permit().lowerPriority();
+    } else {
+      names.writeBytes(largest.names);
+      subscriber.outbox.add(new Encoded(names.toByteArray(), body));
+    }
   }
 
   static byte[] names(List<Subscriber.Route> routes) {

@@ -121,6 +121,21 @@ final class AccessControlTest {
     assertFalse(small.isEvicted());
   }
 
+  @Test
+  void aSubscriptionThatFillsTheAccountLimitKeepsOutNoSmallClient() throws IOException {
+    var access = new AccessControl(Optional.empty(), new StreamLimits(99, 1, 10_000));
+    AccessControl.Permit full = admit(access, "", 1);
+    full.updateUsage(1, 10_000, 0);
+    assertThrows(StatusRuntimeException.class, () -> admit(access, "", 2).updateUsage(1, 91, 0));
+    for (int client = 0; client < 50; client++) {
+      admit(access, "", 100 + client).updateUsage(1, 50, 0);
+    }
+    assertThrows(StatusRuntimeException.class, () -> admit(access, "", 3).updateUsage(1, 1, 0));
+    full.updateUsage(1, 10_000, 0);
+    admit(access, "", 4).updateUsage(1, 0, 0);
+    assertFalse(full.isEvicted());
+  }
+
   @ParameterizedTest
   @CsvSource({"20, 2", "60, 1"})
   void aLeakOfConnectionsEvictsNoOrdinaryClient(int accounts, int subscriptions)
