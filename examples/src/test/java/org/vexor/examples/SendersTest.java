@@ -150,7 +150,7 @@ final class SendersTest {
     forged[forged.length - 1] ^= 1;
     try (var sender = ClusterSender.connect(url)) {
       assertInstanceOf(TransactionOutcome.Rejected.class, sender.sendAndConfirm(forged).get());
-      assertTrue(sender.submitter().history().find(valid.signatures().getFirst()).isEmpty());
+      assertTrue(sender.service().history().find(valid.signatures().getFirst()).isEmpty());
       assertInstanceOf(TransactionOutcome.Succeeded.class, sender.sendAndConfirm(valid).get());
       assertInstanceOf(TransactionOutcome.Rejected.class, sender.sendAndConfirm(forged).get());
       assertInstanceOf(TransactionOutcome.Rejected.class, sender.send(forged).get().outcome());

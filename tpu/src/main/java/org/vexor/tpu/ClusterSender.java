@@ -23,10 +23,9 @@ import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.TransactionSubmitter;
-import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
 /// The entry point of this library: a TPU client that resends each transaction until it lands (is
@@ -51,13 +50,9 @@ public final class ClusterSender implements AutoCloseable {
   private static final String INVALID_SIGNATURE =
       "a signature is missing or invalid; sign the final message with every required key";
 
-  /// The number of slots for which a new transaction is assumed to stay valid: the 150 blocks of a
-  /// blockhash (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped slots.
-  private static final long MAX_BLOCKHASH_SLOTS = 200;
-
   private final ClusterRpc rpc;
   private final TransactionSubmitter submitter;
-  private volatile Optional<Throwable> failure = Optional.empty();
+  private final SendTransactionService service;
 
   private ClusterSender(ClusterRpc rpc, Keypair identity, SendOptions sendOptions)
       throws IOException {
@@ -71,6 +66,7 @@ public final class ClusterSender implements AutoCloseable {
             sendOptions,
             HistoryListener.NONE,
             problem -> LOG.log(System.Logger.Level.DEBUG, problem));
+    service = submitter.service();
   }
 
   /// Connects with a new, unstaked identity.
@@ -108,16 +104,15 @@ public final class ClusterSender implements AutoCloseable {
 
   private void start(RpcUrl url) throws IOException {
     submitter.subscribeSlots();
-    var _ = submitter.failure().thenAccept(cause -> failure = Optional.of(cause));
     submitter.start();
     long startNs = System.nanoTime();
-    while (submitter.plan().targets().isEmpty()) {
+    while (service.plan().targets().isEmpty()) {
       if (System.nanoTime() - startNs > CONNECT_TIMEOUT_NS) {
         submitter.close();
         throw new IOException(
             submitter
                 .rpcFailure()
-                .orElse("cannot get the upcoming leaders from " + url + ": " + submitter.plan()));
+                .orElse("cannot get the upcoming leaders from " + url + ": " + service.plan()));
       }
       if (Thread.currentThread().isInterrupted()) {
         submitter.close();
@@ -182,11 +177,12 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private CompletableFuture<TransactionStory> story(Signature signature) {
+    Optional<Throwable> failure = submitter.failure();
     if (failure.isPresent()) {
       return CompletableFuture.failedFuture(
           new IOException("the sender failed; " + signature + " may still land", failure.get()));
     }
-    return submitter
+    return service
         .history()
         .find(signature)
         .map(CompletableFuture::completedFuture)
@@ -214,19 +210,10 @@ public final class ClusterSender implements AutoCloseable {
 
   private CompletableFuture<TransactionOutcome> submit(TransactionView view) {
     Signature signature = signatureOf(view);
-    if (submitter.history().find(signature).filter(ClusterSender::isConfirmed).isEmpty()) {
-      Submission _ = submitter.submit(signature, view.bytes(), estimateLastValidSlot());
+    if (service.history().find(signature).filter(ClusterSender::isConfirmed).isEmpty()) {
+      Submission _ = service.submit(service.newRequest(signature, view.bytes()));
     }
-    return submitter.outcome(signature);
-  }
-
-  private long estimateLastValidSlot() {
-    return submitter
-        .plan()
-        .estimate()
-        .map(SlotEstimate::slot)
-        .map(slot -> slot + MAX_BLOCKHASH_SLOTS)
-        .orElse(SendRequest.NO_LIMIT);
+    return service.outcome(signature);
   }
 
   private static boolean isConfirmed(TransactionStory story) {
@@ -243,8 +230,8 @@ public final class ClusterSender implements AutoCloseable {
   /// The underlying service, with the current leaders and the transaction history.
   ///
   /// @hidden
-  public TransactionSubmitter submitter() {
-    return submitter;
+  public SendTransactionService service() {
+    return service;
   }
 
   /// Closes the client and completes all pending futures. A transaction that has not been seen in a

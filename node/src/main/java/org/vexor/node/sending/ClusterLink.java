@@ -68,7 +68,7 @@ public final class ClusterLink implements ClusterFeed {
 
   /// Opens the ports and joins gossip.
   @Override
-  public void start(SlotKeys leaders, CompleteBlocks blocks) {
+  public void start(SlotKeys leaders) {
     if (tvuAddress.isEmpty()) {
       membership =
           Optional.of(
@@ -76,7 +76,6 @@ public final class ClusterLink implements ClusterFeed {
                   plan, Map.of(), Map::of, NodeLog.to(output), () -> {}, voters::onVote));
       return;
     }
-    feed.start(leaders, blocks);
     VexorNode startedNode = startNode(tvuAddress.get(), leaders);
     node = Optional.of(startedNode);
     membership = startedNode.context().membership();
@@ -113,6 +112,11 @@ public final class ClusterLink implements ClusterFeed {
             .service(voteSubscriber),
         plan,
         bindAddress);
+  }
+
+  @Override
+  public void onBlock(CompleteBlocks listener) {
+    feed.onBlock(listener);
   }
 
   @Override

@@ -4,11 +4,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -18,35 +16,32 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.runtime.route.Egress;
-import org.vexor.runtime.route.LeaderRoutes;
 import org.vexor.solana.Epochs;
-import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.ClusterFeed;
+import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderFilter;
-import org.vexor.tpu.leader.LeaderTracker;
-import org.vexor.tpu.leader.SlotClock;
+import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
-import org.vexor.tpu.send.TransactionSender;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// A transaction sender that finds its target nodes through gossip, without an RPC node. With a
 /// leader schedule it sends to the next leaders. Otherwise it broadcasts to the voters, the nodes
-/// whose votes arrive through gossip, because the leader is one of them. See [#targets]. Not
-/// thread-safe.
-public final class GossipOnlySender implements AutoCloseable {
+/// whose votes arrive through gossip, because the leader is one of them. See [#leaders()]. Only its
+/// [LeaderSource] methods are thread-safe.
+public final class GossipOnlySender implements LeaderSource, AutoCloseable {
   /// Transactions go to the leaders of the slots from `SLOTS_BACK` before the newest known slot to
   /// [#SLOTS_AHEAD] after it. Most of the range lies ahead, because the newest known slot can come
   /// from votes, which are cast only after a slot has ended.
@@ -58,7 +53,7 @@ public final class GossipOnlySender implements AutoCloseable {
   private static final int MARGIN_SLOTS = 2;
 
   /// How far the range is extended to reach a leader that the filter allows: about the lifetime of
-  /// a blockhash, within the slots in which [#tracker] finds shared addresses.
+  /// a blockhash, within the slots in which the service finds shared addresses.
   private static final int MAX_SLOTS_AHEAD = 160;
 
   /// Discovery of the voters ends when no new one has appeared for this long. A short time suffices
@@ -77,18 +72,13 @@ public final class GossipOnlySender implements AutoCloseable {
   private static final long POLL_INTERVAL_NS = 20_000_000;
 
   private final ClusterLink link;
-  private final Optional<SlotLeaders> leaders;
+  private final Optional<LongFunction<Optional<Pubkey>>> schedule;
   private final int maxTargets;
   private final PortLoops loops;
-  private final LeaderRoutes routes;
+  private final LeaderPaths paths;
   private final SendTransactionService service;
   private final SendDriver driver;
-  private final TransactionSender sender;
   private final LeaderFilter filter;
-
-  /// Knows the addresses that scheduled leaders share with an excluded one.
-  private final LeaderTracker tracker;
-
   private final boolean receivesBlocks;
 
   /// The dependencies and settings of a [GossipOnlySender].
@@ -128,67 +118,30 @@ public final class GossipOnlySender implements AutoCloseable {
     }
   }
 
-  /// Forwards complete blocks to the sender, and discards those that arrive before the sender is
-  /// constructed.
-  private static final class DeferredListener implements ClusterFeed.CompleteBlocks {
-    private volatile ClusterFeed.CompleteBlocks listener = (slot, signatures) -> {};
-
-    @Override
-    public void complete(long slot, List<Signature> signatures) {
-      listener.complete(slot, signatures);
-    }
-
-    @Override
-    public void complete(
-        long slot, long parentSlot, Optional<Hash> blockhash, List<Signature> signatures) {
-      listener.complete(slot, parentSlot, blockhash, signatures);
-    }
-  }
-
   private GossipOnlySender(Dependencies dependencies) {
     link = dependencies.link();
-    leaders = dependencies.leaders();
+    schedule = dependencies.leaders().map(keys -> ClusterFeed.SlotKeys.asFunction(keys::leader));
     maxTargets = dependencies.rules().fanOut().leaders();
     filter = dependencies.rules().leaderFilter();
     receivesBlocks = link.receivesBlocks() && dependencies.knowsLeaders();
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-    routes = dependencies.egress().leaders(loops, dependencies.local(), 1, dependencies.identity());
-    var clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
-    tracker =
-        new LeaderTracker(
-            clock, this::scheduledLeader, link.contacts(), dependencies.rules().fanOut(), filter);
-    var targetSource =
-        new LeaderSource() {
-          @Override
-          public List<TpuTarget> leaders() {
-            return targets();
-          }
-
-          @Override
-          public boolean allows(TpuTarget target) {
-            return tracker.allows(target.identity(), target.address());
-          }
-        };
-    var started = new AtomicReference<TransactionSender>();
-    service =
-        SendTransactionService.withoutRpc(
-            clock,
-            System::nanoTime,
-            receivesBlocks,
-            (options, _, listener) ->
-                started.updateAndGet(
-                    _ ->
-                        SendTransactionService.SenderFactory.quic(routes.paths())
-                            .start(options, targetSource, listener)),
+    paths = dependencies.egress().leaders(loops, dependencies.local(), 1, dependencies.identity());
+    driver =
+        new SendDriver(
+            new ClusterSources(
+                System::nanoTime,
+                schedule.orElse(_ -> Optional.empty()),
+                link.contacts(),
+                this::newestSlot,
+                receivesBlocks,
+                Optional.empty(),
+                Optional.of(this)),
+            SendTransactionService.SenderFactory.quic(paths, paths.timer()),
             dependencies.rules(),
-            dependencies.listener());
-    sender = Objects.requireNonNull(started.get());
-    driver = new SendDriver(service, clock, System::nanoTime, this::newestSlot, Optional.empty());
-  }
-
-  private Optional<Pubkey> scheduledLeader(long slot) {
-    byte[] key = new byte[Pubkey.LENGTH];
-    return leaders.filter(schedule -> schedule.leader(slot, key)).map(_ -> Pubkey.of(key));
+            dependencies.listener(),
+            SendTransactionService.MAX_POOL_SIZE);
+    service = driver.service();
+    link.onBlock(driver);
   }
 
   /// Joins the cluster, waits for at most `timeout` while gossip discovers the voters and any
@@ -197,14 +150,12 @@ public final class GossipOnlySender implements AutoCloseable {
   /// @throws org.vexor.packet.PortException if the link cannot bind a port
   /// @throws IllegalStateException if the local address cannot be bound
   public static GossipOnlySender join(Dependencies dependencies, Duration timeout) {
-    var blockListener = new DeferredListener();
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     try {
-      dependencies.link().start(dependencies::leader, blockListener);
+      dependencies.link().start(dependencies::leader);
       awaitVoters(
           dependencies.link(), dependencies.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
       var broadcast = new GossipOnlySender(dependencies);
-      blockListener.listener = broadcast.driver;
       // A schedule is usable only once the current slot and a leader's address are known.
       while (dependencies.leaders().isPresent()
           && broadcast.scheduledTargets().isEmpty()
@@ -249,7 +200,8 @@ public final class GossipOnlySender implements AutoCloseable {
   /// The nodes that a transaction is sent to now, at most `maxTargets`. They are the next leaders
   /// if the TPU address of any of them is known. Otherwise they are the voters or, if there are no
   /// voters, all nodes with a TPU port, provided that these number at most `maxTargets`.
-  public List<TpuTarget> targets() {
+  @Override
+  public List<TpuTarget> leaders() {
     List<TpuTarget> leaderTargets = scheduledTargets();
     if (!leaderTargets.isEmpty()) {
       return leaderTargets;
@@ -262,13 +214,18 @@ public final class GossipOnlySender implements AutoCloseable {
     return tpuNodeKeys.size() <= maxTargets ? resolveTargets(tpuNodeKeys) : List.of();
   }
 
+  @Override
+  public boolean allows(TpuTarget target) {
+    return service.allows(target);
+  }
+
   /// The next leaders whose TPU address is known; empty without a schedule or a current slot.
   private List<TpuTarget> scheduledTargets() {
-    var _ = tracker.plan(System.nanoTime()); // refreshes the shared addresses
+    var _ = service.currentPlan(); // refreshes the shared addresses
     long newestSlot = newestSlot();
-    return leaders.isEmpty() || newestSlot < 0
+    return schedule.isEmpty() || newestSlot < 0
         ? List.of()
-        : resolveTargets(nextLeaders(newestSlot, this::scheduledLeader, filter));
+        : resolveTargets(nextLeaders(newestSlot, schedule.get(), filter));
   }
 
   /// The number of other nodes that advertise a TPU port.
@@ -300,7 +257,7 @@ public final class GossipOnlySender implements AutoCloseable {
   /// Returns the first `maxTargets` of `nodes` that can and may be sent to.
   private List<TpuTarget> resolveTargets(List<Pubkey> nodes) {
     return allowedTargets(nodes, link.voters().all(), link.contacts(), filter)
-        .filter(target -> tracker.allows(target.identity(), target.address()))
+        .filter(this::allows)
         .limit(maxTargets)
         .toList();
   }
@@ -331,9 +288,8 @@ public final class GossipOnlySender implements AutoCloseable {
   /// @return whether there are targets, and all are already connected
   public boolean connect() {
     int _ = driver.doWork();
-    List<TpuTarget> currentTargets = targets();
-    sender.warm(currentTargets);
-    return !currentTargets.isEmpty() && currentTargets.stream().allMatch(sender::isConnected);
+    service.sender().warm(leaders());
+    return service.isConnected();
   }
 
   /// Whether this sender receives blocks, and so can detect that a transaction has landed in one.
@@ -363,7 +319,7 @@ public final class GossipOnlySender implements AutoCloseable {
   ///
   /// @return the number of transactions that the cluster has built on
   public long awaitEndings() {
-    while ((receivesBlocks ? service.unconfirmedCount() : sender.pending()) > 0) {
+    while ((receivesBlocks ? service.unconfirmedCount() : service.sender().pending()) > 0) {
       driver.awaitWork();
       int _ = driver.doWork();
     }
@@ -374,7 +330,7 @@ public final class GossipOnlySender implements AutoCloseable {
   public void close() {
     link.close();
     service.close();
-    routes.close();
+    paths.close();
     loops.close();
   }
 }

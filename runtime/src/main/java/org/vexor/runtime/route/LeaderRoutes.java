@@ -15,17 +15,13 @@ import org.vexor.tpu.send.LeaderPaths;
 
 /// QUIC connections to leaders over the paths of an [Egress], with the same identity on each. TLS
 /// is end to end: a proxy sees only QUIC packets.
-public final class LeaderRoutes implements AutoCloseable {
-  private final LeaderPaths paths;
+final class LeaderRoutes {
+  private LeaderRoutes() {}
 
-  private LeaderRoutes(LeaderPaths paths) {
-    this.paths = paths;
-  }
-
-  static LeaderRoutes open(
+  static LeaderPaths open(
       Egress egress, PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
     if (egress.proxy().isEmpty()) {
-      return new LeaderRoutes(LeaderPaths.direct(loops, local, ports, identity));
+      return LeaderPaths.direct(loops, local, ports, identity);
     }
     ProxyPath proxy = egress.proxy().get();
     RoutePolicy policy = proxy.policy();
@@ -34,21 +30,11 @@ public final class LeaderRoutes implements AutoCloseable {
       LeaderPaths paths =
           LeaderPaths.routed(
               loops, local, ports, identity, tunnel, _ -> policy, egress.routeListener()::decided);
-      return new LeaderRoutes(paths.onClose(tunnel::close));
+      return paths.onClose(tunnel::close);
     } catch (IllegalStateException e) {
       tunnel.close();
       throw e;
     }
-  }
-
-  /// The paths for a sender. Closing them is equivalent to closing this.
-  public LeaderPaths paths() {
-    return paths;
-  }
-
-  @Override
-  public void close() {
-    paths.close();
   }
 
   /// A QUIC endpoint whose packets go through the proxy, with one tunnel per leader.

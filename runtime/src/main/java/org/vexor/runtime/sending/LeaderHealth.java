@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
+import org.vexor.tpu.client.PlannedTargets;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderProblem;
-import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.send.Backlog;
 import org.vexor.tpu.send.LeaderLink;
 import org.vexor.tpu.send.TpuTarget;
@@ -37,13 +37,9 @@ final class LeaderHealth {
   private volatile long advancedNs;
 
   /// @param slotProgress changes when the shreds or the RPC node report a new slot
-  LeaderHealth(
-      SendTransactionService service,
-      TransactionSender sender,
-      LongSupplier slotProgress,
-      LongSupplier clockNs) {
+  LeaderHealth(SendTransactionService service, LongSupplier slotProgress, LongSupplier clockNs) {
     this.service = service;
-    this.sender = sender;
+    this.sender = service.sender();
     this.slotProgress = slotProgress;
     this.clockNs = clockNs;
     job = new JobHealth("no leader reached", clockNs);
@@ -64,7 +60,8 @@ final class LeaderHealth {
     List<TpuTarget> targets =
         plan.targets().isEmpty() || slotAgeNs() > MAX_SLOT_AGE_NS
             ? List.of()
-            : targets(Stream.concat(plan.targets().stream(), plan.warm().stream()));
+            : PlannedTargets.of(
+                Stream.concat(plan.targets().stream(), plan.warm().stream()).toList());
     long previousNs = acknowledgedNs;
     for (TpuTarget target : targets) {
       // Another implementation may only know whether it is connected.
@@ -98,7 +95,7 @@ final class LeaderHealth {
   /// Reports a current leader for which first attempts have waited longer than two slots.
   Optional<Problem> backlog(long slotNs) {
     long cutoffNs = clockNs.getAsLong() - 2 * slotNs;
-    return targets(service.plan().targets().stream()).stream()
+    return PlannedTargets.of(service.plan().targets()).stream()
         .flatMap(
             target ->
                 sender.backlog(target, cutoffNs).map(backlog -> describe(target, backlog)).stream())
@@ -121,7 +118,7 @@ final class LeaderHealth {
     if (slotAgeNs() > MAX_SLOT_AGE_NS) {
       return new Problem(new LeaderProblem.Coasting(slotAgeNs()).toString(), checkSources);
     }
-    List<TpuTarget> targets = targets(plan.targets().stream());
+    List<TpuTarget> targets = PlannedTargets.of(plan.targets());
     if (targets.isEmpty()) {
       return new Problem(
           plan.problem().orElse("no upcoming leader has a TPU address"),
@@ -136,12 +133,5 @@ final class LeaderHealth {
   private long slotAgeNs() {
     long thenNs = advancedNs;
     return clockNs.getAsLong() - thenNs;
-  }
-
-  private static List<TpuTarget> targets(Stream<PlannedLeader> leaders) {
-    return leaders
-        .map(PlannedLeader::contact)
-        .flatMap(leader -> leader.tpu().map(tpu -> new TpuTarget(leader.identity(), tpu)).stream())
-        .toList();
   }
 }

@@ -3,13 +3,12 @@ package org.vexor.runtime.sending;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.tpu.landing.ClusterFeed;
+import org.vexor.tpu.landing.ClusterFeed.CompleteBlocks;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
@@ -17,10 +16,10 @@ import org.vexor.turbine.block.TransactionVisitor;
 
 /// A node's gossip contacts and complete blocks, as a transaction sender needs them. Add it to the
 /// node as a service. Thread-safe.
-public final class NodeFeed implements Service, ClusterFeed {
+public final class NodeFeed implements Service {
   private volatile LeaderContacts contacts = _ -> Optional.empty();
   private volatile LongSupplier newestSlot = () -> -1;
-  private volatile BiConsumer<BlockSummary, List<Signature>> listener = (_, _) -> {};
+  private volatile CompleteBlocks listener = (_, _, _, _) -> {};
 
   /// Collects the signatures of the block being decoded, on the thread that decodes it.
   private final class Collector implements TransactionVisitor, BlockListener {
@@ -37,7 +36,11 @@ public final class NodeFeed implements Service, ClusterFeed {
       signatures = new ArrayList<>();
       // The transactions before an UpdateParent marker are not executed.
       int discarded = Math.max(0, all.size() - block.content().liveTransactions());
-      listener.accept(block, all.subList(discarded, all.size()));
+      listener.complete(
+          block.slot(),
+          block.parentSlot().orElse(block.slot() - 1),
+          block.content().lastEntryHash(),
+          all.subList(discarded, all.size()));
     }
 
     @Override
@@ -62,42 +65,22 @@ public final class NodeFeed implements Service, ClusterFeed {
                 contacts = new GossipContacts(() -> gossip.node().contacts(), gossip::mayContact));
   }
 
-  /// @param leaders ignored: the node verifies shreds with its own leader schedule
-  @Override
-  public void start(SlotKeys leaders, CompleteBlocks blocks) {
-    onBlock((block, signatures) -> report(block, signatures, blocks));
-  }
-
-  static void report(BlockSummary block, List<Signature> signatures, CompleteBlocks listener) {
-    listener.complete(block.slot(), parentOf(block), block.content().lastEntryHash(), signatures);
-  }
-
-  static long parentOf(BlockSummary block) {
-    return block.parentSlot().orElse(block.slot() - 1);
-  }
-
   /// Sets the listener of complete blocks, which runs on one of the TVU's threads.
-  void onBlock(BiConsumer<BlockSummary, List<Signature>> value) {
+  public void onBlock(CompleteBlocks value) {
     listener = value;
   }
 
-  @Override
   public LeaderContacts contacts() {
     return identity -> contacts.contact(identity);
   }
 
-  @Override
-  public boolean receivesBlocks() {
-    return true;
-  }
-
-  @Override
+  /// The highest slot of a verified shred; negative if there is none.
   public long newestSlot() {
     return newestSlot.getAsLong();
   }
 
   @Override
   public void close() {
-    listener = (_, _) -> {};
+    listener = (_, _, _, _) -> {};
   }
 }

@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -17,7 +16,6 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.PortLoops;
-import org.vexor.quic.cache.CacheObserver;
 import org.vexor.quic.cache.Connector;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutedConnection;
@@ -33,7 +31,6 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.tpu.SendPathWarmUp;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.QuicSender;
 
 /// QUIC connections to the leaders, on an event loop that the node's supervisor watches.
 final class QuicTransport implements SendingService.Transport {
@@ -87,15 +84,7 @@ final class QuicTransport implements SendingService.Transport {
                         .with(Worker.Policy.BLOCKING));
           }
         });
-    return (options, leaders, listener) ->
-        QuicSender.start(
-            opened,
-            options,
-            leaders,
-            listener,
-            opened.current.timer(),
-            new SplittableRandom(),
-            CacheObserver.NONE);
+    return SendTransactionService.SenderFactory.quic(opened, opened.current.timer());
   }
 
   private static Keypair read(Path file) throws ConfigException {
@@ -135,7 +124,7 @@ final class QuicTransport implements SendingService.Transport {
 
     private LeaderPaths bind(Keypair keypair) {
       try {
-        return egress.leaders(loops, local, 1, keypair).paths();
+        return egress.leaders(loops, local, 1, keypair);
       } catch (IllegalStateException e) {
         throw new PortException(String.valueOf(e.getMessage()), e);
       }

@@ -30,7 +30,9 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.EndReason;
+import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderContact;
@@ -69,7 +71,6 @@ final class FloodSimulation implements Timer {
 
   private final SplittableRandom random;
   private final ExecutingChain chain;
-  private final SlotClock clock = new SlotClock(SLOT_NS);
   private final Queue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::atNs));
   private final Map<Pubkey, List<Transaction>> inboxes = new HashMap<>();
   private final Map<Signature, Payment> payments = new LinkedHashMap<>();
@@ -102,23 +103,26 @@ final class FloodSimulation implements Timer {
   void run(int floodRetries) throws RpcException {
     List<Pubkey> bots = newKeys(random.nextInt(1, 9));
     List<Pubkey> wallets = newKeys(3);
+    var rpc =
+        new ClusterRpc(
+            RpcClient.inProcess(
+                RpcUrl.parse("localhost"), (method, params) -> chain.call(method, params, slot())));
     var cluster =
-        new SendTransactionService.Cluster(
-            new ClusterRpc(
-                RpcClient.inProcess(
-                    RpcUrl.parse("localhost"),
-                    (method, params) -> chain.call(method, params, slot()))),
-            clock,
+        new ClusterSources(
+            this::nowNs,
             slot -> Optional.of(ExecutingChain.leader(slot).publicKey()),
             FloodSimulation::contactOf,
-            this::nowNs,
-            false);
-    try (var service =
-        new SendTransactionService(
-            cluster, this::createSender, SendOptions.DEFAULT, HistoryListener.NONE, POOL_SIZE)) {
+            () -> -1,
+            false,
+            Optional.of(new ClusterSources.Rpc(rpc, ExecutingChain.EPOCHS, _ -> {}, _ -> {})),
+            Optional.empty());
+    var driver =
+        new SendDriver(
+            cluster, this::createSender, SendOptions.DEFAULT, HistoryListener.NONE, POOL_SIZE);
+    try (var service = driver.service()) {
       int floodPerStep = random.nextInt(100, 300);
       for (; nowNs < PAYING_NS + MAX_LANDING_NS + SLOT_NS; nowNs += STEP_NS) {
-        advance(service);
+        advance(service, driver.clock());
         for (int i = random.nextInt(floodPerStep); i > 0; i--) {
           var _ = submit(service, transfer(bots), floodRetries);
         }
@@ -136,7 +140,7 @@ final class FloodSimulation implements Timer {
     }
   }
 
-  private void advance(SendTransactionService service) throws RpcException {
+  private void advance(SendTransactionService service, SlotClock clock) throws RpcException {
     if (nowNs % SLOT_NS == 0) {
       List<Transaction> inbox = inbox(ExecutingChain.leader(slot()).publicKey());
       var _ = chain.produce(slot(), false, inbox.stream().distinct().toList());

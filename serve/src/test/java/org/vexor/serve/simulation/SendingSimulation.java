@@ -50,12 +50,11 @@ import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.FanOut;
-import org.vexor.tpu.leader.RpcFollower;
-import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.send.LeaderLink;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
@@ -189,20 +188,20 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private void runClient() {
     var rpc = new ClusterRpc(rpcClient());
-    var clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
-    var follower = new RpcFollower(rpc, clock, ExecutingChain.EPOCHS);
     var cluster =
-        new SendTransactionService.Cluster(
-            rpc,
-            clock,
-            slot -> Optional.of(ExecutingChain.leader(slot).publicKey()),
-            follower,
+        new ClusterSources(
             this::nanoTime,
-            false);
+            slot -> Optional.of(ExecutingChain.leader(slot).publicKey()),
+            _ -> Optional.empty(),
+            () -> -1,
+            false,
+            Optional.of(new ClusterSources.Rpc(rpc, ExecutingChain.EPOCHS, _ -> {}, _ -> {})),
+            Optional.empty());
     var rules = new SendOptions(FanOut.DEFAULT, false, "confirmed", true);
-    try (var service = new SendTransactionService(cluster, this::createSender, rules, this)) {
-      var source = new SendDriver.Rpc(follower, _ -> Optional.empty(), _ -> {}, _ -> {});
-      var driver = new SendDriver(service, clock, this::nanoTime, () -> -1, Optional.of(source));
+    var driver =
+        new SendDriver(
+            cluster, this::createSender, rules, this, SendTransactionService.MAX_POOL_SIZE);
+    try (var service = driver.service()) {
       IntSupplier cycle =
           () -> {
             driver.pollRpc();

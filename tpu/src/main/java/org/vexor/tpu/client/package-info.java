@@ -1,5 +1,5 @@
-/// A TPU client that combines leader tracking, sending and transaction history. Entry type:
-/// [TpuClient]; the caller creates and owns its parts.
+/// Connects a transaction sender to the leader tracker ([PlannedTargets]) and to the transaction
+/// history ([TpuClient]).
 @NullMarked
 package org.vexor.tpu.client;
 

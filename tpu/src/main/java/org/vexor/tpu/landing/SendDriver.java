@@ -7,12 +7,12 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderProblem;
@@ -22,9 +22,9 @@ import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.leader.SlotSource;
 
-/// Supplies a [SendTransactionService] with slots, blocks and RPC responses. It has two duty cycles
-/// and no threads. [#doWork] never blocks, so retries continue while [#pollRpc] waits for an RPC
-/// node. Thread-safe, except that each cycle must run on one thread at a time.
+/// Assembles a [SendTransactionService], and supplies it with slots, blocks and RPC responses. It
+/// has two duty cycles and no threads. [#doWork] never blocks, so retries continue while [#pollRpc]
+/// waits for an RPC node. Thread-safe, except that each cycle must run on one thread at a time.
 public final class SendDriver implements ClusterFeed.CompleteBlocks {
   private static final long TICK_NS = 100_000_000;
   private static final int MAX_QUEUED_EVENTS = 256;
@@ -34,10 +34,13 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   private static final int SHRED_TIMEOUT_SLOTS = 4;
 
   private final SendTransactionService service;
-  private final SlotClock clock;
+  private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
   private final LongSupplier clockNs;
-  private final LongSupplier newestShredSlot;
-  private final Optional<Rpc> rpc;
+  private final ClusterSources cluster;
+  private final LeaderProblemLog log;
+
+  /// Polls the slot while no shreds arrive, and the leaders' addresses while gossip lacks one.
+  private final Optional<RpcFollower> follower;
 
   /// Events from the TVU and finality threads, which must not wait for the transaction pool's lock.
   private final Queue<Runnable> events = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
@@ -54,56 +57,43 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   private long tickDueNs;
   private long statusesDueNs;
 
-  /// What [#pollRpc] needs.
+  /// Creates the service and starts its sender. The caller closes the [#service].
   ///
-  /// @param follower polls the slot while no shreds arrive, and the leaders' addresses while
-  ///   `gossip` lacks one
-  /// @param periodicTask the owner's own requests
-  /// @param log receives a message when a problem begins and when it is resolved
-  public record Rpc(
-      RpcFollower follower,
-      LeaderContacts gossip,
-      PeriodicTask periodicTask,
-      LeaderProblemLog log) {
-    public Rpc(
-        RpcFollower follower,
-        LeaderContacts gossip,
-        PeriodicTask periodicTask,
-        Consumer<String> log) {
-      this(follower, gossip, periodicTask, new LeaderProblemLog(log));
-    }
-  }
-
-  /// Work that the owner does in each RPC cycle, once the slot has been polled.
-  @FunctionalInterface
-  public interface PeriodicTask {
-    /// Does the work, and adds its current problems to `troubles`.
-    void doWork(List<LeaderProblem> troubles);
-  }
-
-  /// Creates a driver.
-  ///
-  /// @param clock the service's slot clock
-  /// @param newestShredSlot the highest slot of a verified shred; negative if there is none
-  /// @param rpc empty if the service has no RPC node
+  /// @param listener receives the history events
+  /// @param maxPoolSize the number of transactions that the retry pool and the history hold
   public SendDriver(
-      SendTransactionService service,
-      SlotClock clock,
-      LongSupplier clockNs,
-      LongSupplier newestShredSlot,
-      Optional<Rpc> rpc) {
-    this.service = service;
-    this.clock = clock;
-    this.clockNs = clockNs;
-    this.newestShredSlot = newestShredSlot;
-    this.rpc = rpc;
+      ClusterSources cluster,
+      SendTransactionService.SenderFactory senderFactory,
+      SendOptions sendOptions,
+      HistoryListener listener,
+      int maxPoolSize) {
+    this.cluster = cluster;
+    clockNs = cluster.clockNs();
+    log = new LeaderProblemLog(cluster.rpc().map(ClusterSources.Rpc::log).orElse(_ -> {}));
+    follower = cluster.rpc().map(rpc -> new RpcFollower(rpc.node(), clock, rpc.epochs()));
+    LeaderContacts contacts =
+        follower
+            .map(rpc -> LeaderContacts.firstOf(List.of(cluster.gossip(), rpc)))
+            .orElse(cluster.gossip());
+    service =
+        new SendTransactionService(
+            cluster, clock, contacts, senderFactory, sendOptions, listener, maxPoolSize);
     tickDueNs = clockNs.getAsLong();
     statusesDueNs = tickDueNs;
   }
 
-  @Override
-  public void complete(long slot, List<Signature> signatures) {
-    enqueue(() -> service.onBlock(slot, signatures));
+  public SendTransactionService service() {
+    return service;
+  }
+
+  public SlotClock clock() {
+    return clock;
+  }
+
+  /// Fetches the slot and the leaders' addresses before the duty cycles start. It blocks.
+  public void fetchLeaders() {
+    int _ = follower.orElseThrow().doWork(clockNs);
+    service.doWork();
   }
 
   @Override
@@ -125,7 +115,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
   public void onSlot(long slot) {
     long nowNs = clockNs.getAsLong();
     boolean _ = clock.observe(SlotSource.RPC, slot, nowNs);
-    rpc.ifPresent(source -> source.follower().onSlotNotification(nowNs));
+    follower.ifPresent(rpc -> rpc.onSlotNotification(nowNs));
     slotBegan = true;
     refresh();
     LockSupport.unpark(rpcThread);
@@ -158,7 +148,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
     long nowNs = clockNs.getAsLong();
     if (eventCount > 0 || nowNs - tickDueNs >= 0) {
       tickDueNs = nowNs + TICK_NS;
-      long newestSlot = newestShredSlot.getAsLong();
+      long newestSlot = cluster.newestShredSlot().getAsLong();
       if (newestSlot >= 0) {
         boolean _ = clock.observe(SlotSource.SHREDS, newestSlot, nowNs);
       }
@@ -175,7 +165,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
 
   /// Makes the RPC requests that are due, and logs problems. It blocks.
   public void pollRpc() {
-    Rpc source = rpc.orElseThrow();
+    RpcFollower source = follower.orElseThrow();
     long nowNs = clockNs.getAsLong();
     long slotNs = clock.slotNs(nowNs);
     boolean hasShreds =
@@ -184,23 +174,23 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
             .filter(now -> now.basis() == SlotEstimate.Basis.SHREDS)
             .filter(now -> now.ageNs() < SHRED_TIMEOUT_SLOTS * slotNs)
             .isPresent();
-    boolean needsFollower = !hasShreds || lacksAddress(service.plan(), source.gossip());
+    boolean needsFollower = !hasShreds || lacksAddress(service.plan(), cluster.gossip());
     if (needsFollower) {
       if (hasShreds) {
-        source.follower().onSlotNotification(nowNs);
+        source.onSlotNotification(nowNs);
       }
-      int _ = source.follower().doWork(clockNs);
+      int _ = source.doWork(clockNs);
     }
     List<LeaderProblem> troubles = new ArrayList<>();
-    source.periodicTask().doWork(troubles);
+    cluster.rpc().orElseThrow().periodicTask().accept(troubles);
     troubles.addAll(service.currentPlan().problems());
-    int _ = source.log().update(troubles, service.exclusions());
+    int _ = log.update(troubles, service.exclusions());
     if (slotBegan || nowNs - statusesDueNs >= 0) {
       slotBegan = false;
       statusesDueNs = nowNs + slotNs;
       try {
         service.poll();
-        rpcFailure = source.follower().failure().filter(_ -> needsFollower);
+        rpcFailure = source.failure().filter(_ -> needsFollower);
       } catch (RpcException e) {
         rpcFailure = Optional.of(String.valueOf(e.getMessage()));
       }

@@ -1,14 +1,9 @@
 package org.vexor.tpu.landing;
 
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -19,43 +14,27 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
-import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.rpc.SlotFeed;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.history.Sighting;
-import org.vexor.tpu.history.TransactionHistory;
-import org.vexor.tpu.history.TransactionOutcome;
-import org.vexor.tpu.leader.LeaderContacts;
-import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderProblem;
 import org.vexor.tpu.leader.LeaderScheduleCache;
-import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.ScheduleRefresher;
 import org.vexor.tpu.leader.ScheduleSource;
-import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Sends transactions to the leaders and retries them until they land (are included in a block) or
-/// expire. It runs a [SendTransactionService], and supplies it with cluster state from an RPC node
-/// and, optionally, a [ClusterFeed]. It uses the daemon threads `submitter`, `submitter-rpc` and
+/// expire. It runs a [SendDriver], and supplies it with cluster state from an RPC node and,
+/// optionally, a [ClusterFeed]. It uses the daemon threads `landing`, `landing-rpc` and
 /// `tpu-client`. Thread-safe.
 public final class TransactionSubmitter implements AutoCloseable {
   /// The slot subscription is opened after this delay, or with the first transaction if that comes
   /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
 
-  /// The size above which `landedEarlier` drops the signatures that the history has evicted. It is
-  /// twice the history's capacity, so that each scan removes at least half of the entries.
-  private static final int MAX_LANDED_EARLIER = 2 * TransactionHistory.DEFAULT_CAPACITY;
-
   private final Optional<ClusterFeed> feed;
-  private final SlotClock slotClock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
   private final LeaderScheduleCache scheduleCache;
   private final ScheduleRefresher scheduleRefresher;
   private final RpcClient rpcClient;
@@ -67,8 +46,7 @@ public final class TransactionSubmitter implements AutoCloseable {
   private final long createdNs = System.nanoTime();
   private final Thread sendThread = newDaemonThread("landing", this::sendLoop);
   private final Thread rpcThread = newDaemonThread("landing-rpc", this::pollLoop);
-  private final Set<Signature> landedEarlier = ConcurrentHashMap.newKeySet();
-  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private volatile Optional<Throwable> failure = Optional.empty();
   private volatile Optional<SlotFeed> slotFeed = Optional.empty();
   private volatile boolean closed;
 
@@ -97,9 +75,22 @@ public final class TransactionSubmitter implements AutoCloseable {
     ClusterRpc rpc = new ClusterRpc(clusterRpc.client().failFastOnRateLimit());
     rpcClient = rpc.client();
     scheduleCache = new LeaderScheduleCache(epochs);
-    var rpcFollower = new RpcFollower(rpc, slotClock, epochs);
     scheduleRefresher = new ScheduleRefresher(scheduleCache, ScheduleSource.rpc(rpc, epochs));
-    LeaderContacts gossip = feed.map(ClusterFeed::contacts).orElse(_ -> Optional.empty());
+    Consumer<String> log =
+        problem -> {
+          if (!closed) {
+            problemListener.accept(problem);
+          }
+        };
+    var cluster =
+        new ClusterSources(
+            System::nanoTime,
+            scheduleCache::leader,
+            feed.map(ClusterFeed::contacts).orElse(_ -> Optional.empty()),
+            () -> feed.map(ClusterFeed::newestSlot).orElse(-1L),
+            feed.filter(ClusterFeed::receivesBlocks).isPresent(),
+            Optional.of(new ClusterSources.Rpc(rpc, epochs, this::runPeriodicTask, log)),
+            Optional.empty());
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
       paths = openPaths.apply(loops);
@@ -107,34 +98,12 @@ public final class TransactionSubmitter implements AutoCloseable {
       loops.close();
       throw e;
     }
-    service =
-        new SendTransactionService(
-            new SendTransactionService.Cluster(
-                rpc,
-                slotClock,
-                scheduleCache::leader,
-                LeaderContacts.firstOf(List.of(gossip, rpcFollower)),
-                System::nanoTime,
-                clusterFeed.filter(ClusterFeed::receivesBlocks).isPresent()),
-            SendTransactionService.SenderFactory.quic(paths),
-            sendOptions,
-            listener);
+    var senderFactory = SendTransactionService.SenderFactory.quic(paths, paths.timer());
     driver =
         new SendDriver(
-            service,
-            slotClock,
-            System::nanoTime,
-            () -> feed.map(ClusterFeed::newestSlot).orElse(-1L),
-            Optional.of(
-                new SendDriver.Rpc(
-                    rpcFollower,
-                    gossip,
-                    this::runPeriodicTask,
-                    problem -> {
-                      if (!closed) {
-                        problemListener.accept(problem);
-                      }
-                    })));
+            cluster, senderFactory, sendOptions, listener, SendTransactionService.MAX_POOL_SIZE);
+    service = driver.service();
+    feed.ifPresent(source -> source.onBlock(driver));
   }
 
   private Thread newDaemonThread(String name, Runnable loop) {
@@ -150,29 +119,21 @@ public final class TransactionSubmitter implements AutoCloseable {
       closed = true;
       System.getLogger(TransactionSubmitter.class.getName())
           .log(System.Logger.Level.ERROR, "transaction sending has failed", cause);
-      failure.complete(cause);
+      failure = Optional.of(cause);
       service.close();
     }
   }
 
-  /// Returns a stage that completes with the exception if the sending thread or the RPC thread
-  /// dies. All pending transactions then end, and new ones are refused; [#close] must still be
-  /// called.
-  public CompletionStage<Throwable> failure() {
-    return failure.minimalCompletionStage();
+  /// Returns the exception if the sending thread or the RPC thread has died. All pending
+  /// transactions then end, and new ones are refused; [#close] must still be called.
+  public Optional<Throwable> failure() {
+    return failure;
   }
 
   /// Enables a slot subscription over the RPC nodes' WebSockets, in the client's failover order. It
   /// reports a new slot up to one slot earlier than polling does. Call it before [#start].
   public void subscribeSlots() {
     slotFeed = Optional.of(new SlotFeed(rpcClient, driver::onSlot));
-  }
-
-  /// Like [#subscribeSlots()], with one fixed URL.
-  ///
-  /// @param webSocket a `ws` or `wss` URL
-  public void subscribeSlots(URI webSocket) {
-    slotFeed = Optional.of(new SlotFeed(webSocket, driver::onSlot));
   }
 
   /// The number of slot notifications received over the WebSocket.
@@ -184,7 +145,7 @@ public final class TransactionSubmitter implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if the feed cannot bind a port
   public void start() {
-    feed.ifPresent(source -> source.start(this::copyLeaderKey, driver));
+    feed.ifPresent(source -> source.start(this::copyLeaderKey));
     sendThread.start();
     rpcThread.start();
   }
@@ -212,10 +173,10 @@ public final class TransactionSubmitter implements AutoCloseable {
   /// Keeps the slot subscription open and the leader schedules loaded.
   private void runPeriodicTask(List<LeaderProblem> troubles) {
     long nowNs = System.nanoTime();
-    if (nowNs - createdNs > SUBSCRIBE_DELAY_NS || unconfirmedCount() > 0) {
+    if (nowNs - createdNs > SUBSCRIBE_DELAY_NS || service.unconfirmedCount() > 0) {
       slotFeed.ifPresent(subscription -> subscription.doWork(nowNs));
     }
-    Optional<SlotEstimate> estimate = slotClock.estimate(nowNs);
+    Optional<SlotEstimate> estimate = driver.clock().estimate(nowNs);
     if (estimate.isPresent() && scheduleRefresher.doWork(estimate.get().slot(), nowNs) > 0) {
       driver.refresh();
     }
@@ -223,47 +184,9 @@ public final class TransactionSubmitter implements AutoCloseable {
     slotFeed.flatMap(SlotFeed::trouble).map(LeaderProblem.NoFeed::new).ifPresent(troubles::add);
   }
 
-  /// Sends a transaction, and tracks it until it is finalized or has expired.
-  ///
-  /// @param lastValidSlot the slot after which the outcome is reported as unknown if no RPC node
-  ///   responds. The transaction is refused if this slot has already passed.
-  public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
-    return submit(SendRequest.of(signature, transaction, lastValidSlot));
-  }
-
-  /// Submits a request; see [SendTransactionService#submit].
-  public Submission submit(SendRequest request) {
-    return service.submit(request);
-  }
-
-  /// See [SendTransactionService#onAlreadyProcessed].
-  public void onAlreadyProcessed(Signature signature) {
-    service.onAlreadyProcessed(signature);
-  }
-
-  /// Returns the outcome of a submitted transaction; see [SendTransactionService#outcome].
-  public CompletableFuture<TransactionOutcome> outcome(Signature signature) {
-    return service.outcome(signature);
-  }
-
-  /// Records a transaction that had landed before it was submitted here. It is not sent.
-  public void landedBefore(Signature signature, SignatureStatus status) {
-    boolean isNew = history().accepted(signature);
-    var sighting = new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error());
-    boolean isFirstSighting = history().seen(signature, sighting);
-    history().recordCommitment(signature, status.commitment());
-    if (isNew && isFirstSighting) {
-      landedEarlier.add(signature);
-      if (landedEarlier.size() > MAX_LANDED_EARLIER) {
-        landedEarlier.removeIf(each -> history().find(each).isEmpty());
-      }
-    }
-  }
-
-  /// Whether the transaction first became known through [#landedBefore]. May return false once the
-  /// transaction has been evicted from the [#history].
-  public boolean hadAlreadyLanded(Signature signature) {
-    return landedEarlier.contains(signature);
+  /// Submits transactions and reports their outcomes. This object closes it.
+  public SendTransactionService service() {
+    return service;
   }
 
   /// Opens a QUIC vote sender that shares this object's paths to the leaders. It must be closed
@@ -272,28 +195,6 @@ public final class TransactionSubmitter implements AutoCloseable {
   /// @param resultListener receives a message with the delivery result of each vote
   public VoteQuic votes(Consumer<String> resultListener) {
     return new VoteQuic(paths, strictKeys, resultListener);
-  }
-
-  /// Returns the most recently computed selection of leaders, which is refreshed about every 100
-  /// ms.
-  public LeaderPlan plan() {
-    return service.plan();
-  }
-
-  /// Whether there are target leaders, and all of them are connected.
-  public boolean isConnected() {
-    return service.isConnected();
-  }
-
-  /// The delivery history of submitted transactions.
-  public TransactionHistory history() {
-    return service.history();
-  }
-
-  /// Returns the number of tracked transactions that have not reached [SendOptions#commitment] yet;
-  /// see [SendTransactionService#unconfirmedCount].
-  public int unconfirmedCount() {
-    return service.unconfirmedCount();
   }
 
   /// Returns why the slot, the leader addresses, a leader schedule or the signature statuses cannot

@@ -11,8 +11,7 @@
 /// but only the RPC node reports its execution result. `ExpiryProof` states when a transaction is
 /// reported as expired.
 ///
-/// Entry types: [TransactionSubmitter], and [SendTransactionService] for a node that has its own
-/// cluster state.
+/// Entry types: [TransactionSubmitter], and [SendDriver] for a node that has its own cluster state.
 @NullMarked
 package org.vexor.tpu.landing;
 

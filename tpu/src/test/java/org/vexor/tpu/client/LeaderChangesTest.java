@@ -74,12 +74,12 @@ final class LeaderChangesTest {
       QuicSender.start(
           paths,
           SenderOptions.DEFAULT.withRetryInterval(Duration.ofMillis(200)),
-          TpuClient.leaders(tracker, nowNs::get),
+          new PlannedTargets(tracker, nowNs::get),
           history,
           paths.timer(),
           new SplittableRandom(1),
           CacheObserver.NONE);
-  private final TpuClient client = new TpuClient(sender, tracker, history, nowNs::get);
+  private final TpuClient client = new TpuClient(sender, history);
 
   @AfterEach
   void closeAll() {
@@ -127,7 +127,8 @@ final class LeaderChangesTest {
     SendRequest request = lab.transfer();
     assertEquals(
         Submission.ACCEPTED,
-        client.submit(request.signature(), request.transaction(), SendRequest.NO_LIMIT));
+        client.submit(
+            SendRequest.of(request.signature(), request.transaction(), SendRequest.NO_LIMIT)));
     return request.signature();
   }
 
@@ -141,8 +142,9 @@ final class LeaderChangesTest {
 
   private void reportLanded(Signature signature, long slot) {
     assertTrue(
-        client.seen(
+        history.seen(
             signature, new Sighting(slot, Sighting.Via.TURBINE, nowNs.get(), Optional.empty())));
+    client.settled(signature);
   }
 
   @Test

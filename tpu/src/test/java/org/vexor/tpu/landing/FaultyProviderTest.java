@@ -35,6 +35,7 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.server.ServerLimits;
@@ -77,24 +78,26 @@ final class FaultyProviderTest {
                 HistoryListener.NONE,
                 _ -> {})) {
       submitter.start();
-      Await.until("a leader is known", () -> !submitter.plan().targets().isEmpty());
+      Await.until("a leader is known", () -> !submitter.service().plan().targets().isEmpty());
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       while (!provider.hasInjectedEveryFault() || received.size() < 50) {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
         assertEquals(
-            Submission.ACCEPTED, submitter.submit(signature, transfer.toByteArray(), 9_999));
+            Submission.ACCEPTED,
+            submitter.service().submit(SendRequest.of(signature, transfer.toByteArray(), 9_999)));
         Await.until("the transaction reaches the leader", () -> received.contains(signature));
         provider.markLanded(signature);
         LockSupport.parkNanos(20_000_000);
       }
       Await.until(
           "the provider reports that the transactions landed",
-          () -> submitter.unconfirmedCount() == 0);
+          () -> submitter.service().unconfirmedCount() == 0);
       received.forEach(
           receivedSignature ->
               assertEquals(
-                  Stage.SEEN, submitter.history().find(receivedSignature).orElseThrow().stage()));
+                  Stage.SEEN,
+                  submitter.service().history().find(receivedSignature).orElseThrow().stage()));
     }
   }
 
@@ -116,7 +119,7 @@ final class FaultyProviderTest {
         var failure = assertThrows(CompletionException.class, () -> future.getNow(null));
         assertEquals(cause, Objects.requireNonNull(failure.getCause()).getCause());
       }
-      assertEquals(0, sender.submitter().unconfirmedCount());
+      assertEquals(0, sender.service().unconfirmedCount());
     }
   }
 

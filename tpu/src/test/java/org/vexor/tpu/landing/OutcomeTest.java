@@ -1,7 +1,6 @@
 package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -249,14 +248,6 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
-  void theCallerCannotExpireAnIncludedTransaction() {
-    Signature signature = submit(newRequest());
-    service.onBlock(slot, List.of(signature));
-    assertFalse(service.expire(signature));
-    assertNull(outcome(signature));
-  }
-
-  @Test
   void aDuplicateThatLeftTheHistoryIsNotRejected() {
     Signature signature = newRequest().signature();
     assertTrue(service.history().refused(signature, Submission.DUPLICATE.name()));
@@ -299,13 +290,20 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
-  void theCallerMayExpireATransaction() {
-    Signature signature = submit(newRequest());
-    CompletableFuture<TransactionOutcome> outcome = service.outcome(signature);
-    assertTrue(service.isTracked(signature));
-    assertTrue(service.expire(signature));
-    assertInstanceOf(Expired.class, outcome.getNow(null));
-    assertFalse(service.expire(signature));
+  void anOutageEndsTheWaitOnlyAfterTheEstimatedLifetimeOfANewBlockhash() {
+    isRpcDown = true;
+    submit(newRequest());
+    advanceSlots(241);
+    SendRequest unsent = newRequest();
+    SendRequest request = service.newRequest(unsent.signature(), unsent.transaction());
+    assertEquals(
+        service.currentPlan().estimate().orElseThrow().latest() + 200, request.lastValidSlot());
+    assertEquals(200, SendTransactionService.slotsFor(150));
+    Signature signature = submit(request);
+    advanceSlots((int) (request.lastValidSlot() - slot));
+    assertNull(outcome(signature));
+    advanceSlots(1);
+    assertInstanceOf(Unknown.class, outcome(signature));
   }
 
   @Test

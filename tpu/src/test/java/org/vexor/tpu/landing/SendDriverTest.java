@@ -3,38 +3,18 @@ package org.vexor.tpu.landing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.LeaderProblem;
-import org.vexor.tpu.leader.RpcFollower;
 
 final class SendDriverTest extends SendTransactionFixture {
-  private final List<String> log = new ArrayList<>();
-  private final List<LeaderProblem> ownTroubles = new ArrayList<>();
-  private boolean isLeaderInGossip = true;
-  private long newestShredSlot = slot;
-  private final SendDriver driver =
-      new SendDriver(
-          service,
-          clock,
-          () -> nowNs,
-          () -> newestShredSlot,
-          Optional.of(
-              new SendDriver.Rpc(
-                  new RpcFollower(rpc, clock),
-                  leader ->
-                      Optional.of(
-                              new LeaderContact(
-                                  leader, Optional.empty(), Optional.empty(), Optional.empty()))
-                          .filter(_ -> isLeaderInGossip),
-                  troubles -> troubles.addAll(ownTroubles),
-                  log::add)));
+  SendDriverTest() {
+    newestShredSlot = slot;
+  }
 
   /// Runs both cycles for some slots, and returns how often a method was requested.
   private int requests(String method, int slots, boolean hasShreds) {
@@ -131,7 +111,7 @@ final class SendDriverTest extends SendTransactionFixture {
     Signature first = submit(newRequest());
     Signature second = submit(newRequest());
     driver.complete(slot, slot - 1, Optional.of(hash(9)), List.of(first));
-    driver.complete(slot + 1, List.of(second));
+    driver.complete(slot + 1, slot - 1, Optional.empty(), List.of(second));
     driver.onFinalized(slot + 1, slot - 1);
     assertEquals(Optional.empty(), story(second).inclusion());
     assertEquals(3, driver.doWork());

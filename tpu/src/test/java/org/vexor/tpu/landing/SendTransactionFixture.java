@@ -27,6 +27,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.quic.path.Timer;
+import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -44,6 +45,7 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.leader.LeaderContact;
+import org.vexor.tpu.leader.LeaderProblem;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.send.LeaderSource;
@@ -67,7 +69,6 @@ abstract class SendTransactionFixture {
   static final Pubkey PAYER = Pubkey.of(new byte[Pubkey.LENGTH]);
   static final String EXECUTION_ERROR = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
 
-  final SlotClock clock = new SlotClock(SLOT_NS);
   private final PriorityQueue<ScheduledTask> timerTasks =
       new PriorityQueue<>(Comparator.comparingLong(ScheduledTask::atNs));
   final Map<Signature, List<Long>> sentInSlots = new HashMap<>();
@@ -126,6 +127,12 @@ abstract class SendTransactionFixture {
       new ClusterRpc(
           RpcClient.inProcess(
               RpcUrl.parse("localhost"), this::respond, () -> Instant.ofEpochSecond(0, nowNs)));
+  final List<String> log = new ArrayList<>();
+  final List<LeaderProblem> ownTroubles = new ArrayList<>();
+  boolean isLeaderInGossip = true;
+  long newestShredSlot = -1;
+  final SendDriver driver;
+  final SlotClock clock;
   final SendTransactionService service;
 
   private record ScheduledTask(long atNs, Runnable action) {}
@@ -136,32 +143,29 @@ abstract class SendTransactionFixture {
 
   SendTransactionFixture(TransactionPool.Evidence evidence, SendOptions rules) {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    var node =
+        new ClusterSources.Rpc(
+            rpc, Epochs.PUBLIC_CLUSTERS, troubles -> troubles.addAll(ownTroubles), log::add);
+    boolean hasRpc = evidence != TransactionPool.Evidence.BLOCKS;
     var cluster =
-        new SendTransactionService.Cluster(
-            rpc,
-            clock,
+        new ClusterSources(
+            () -> nowNs,
             leaderSlot -> Optional.of(leaderOf(leaderSlot)),
             leader ->
                 Optional.of(
-                    new LeaderContact(
-                        leader,
-                        Optional.of(leader.equals(PAYER) ? address : OTHER_ADDRESS),
-                        Optional.empty(),
-                        Optional.empty())),
-            () -> nowNs,
-            evidence == TransactionPool.Evidence.RPC_AND_BLOCKS);
-    service =
-        evidence == TransactionPool.Evidence.BLOCKS
-            ? SendTransactionService.withoutRpc(
-                clock,
-                () -> nowNs,
-                true,
-                (options, _, listener) ->
-                    startSender(options, () -> List.of(new TpuTarget(PAYER, address)), listener),
-                rules,
-                this::onStep)
-            : new SendTransactionService(
-                cluster, this::startSender, rules, this::onStep, POOL_SIZE);
+                        new LeaderContact(
+                            leader,
+                            Optional.of(leader.equals(PAYER) ? address : OTHER_ADDRESS),
+                            Optional.empty(),
+                            Optional.empty()))
+                    .filter(_ -> isLeaderInGossip),
+            () -> newestShredSlot,
+            evidence != TransactionPool.Evidence.RPC,
+            hasRpc ? Optional.of(node) : Optional.empty(),
+            hasRpc ? Optional.empty() : Optional.of(() -> List.of(new TpuTarget(PAYER, address))));
+    driver = new SendDriver(cluster, this::startSender, rules, this::onStep, POOL_SIZE);
+    clock = driver.clock();
+    service = driver.service();
     advanceSlots(1);
   }
 
@@ -225,7 +229,7 @@ abstract class SendTransactionFixture {
     if (method.equals("getSignatureStatuses") && params.path(0).size() > maxSignatures) {
       throw new RpcException("too many signatures", -32602);
     }
-    if (method.equals(failingMethod)) {
+    if (method.equals(failingMethod) || method.equals("getMultipleAccounts")) {
       throw new RpcException("failed", historyErrorCode);
     }
     if (method.equals("getEpochInfo")) {
@@ -236,7 +240,8 @@ abstract class SendTransactionFixture {
       return JSON.valueToTree(rpcSlot - finalityLagSlots);
     }
     if (method.equals("getSlot") || method.equals("getClusterNodes")) {
-      return JSON.valueToTree(method.equals("getSlot") ? rpcSlot : List.of());
+      var leader = Map.of("pubkey", PAYER.toString(), "tpuQuic", "127.0.0.1:1");
+      return JSON.valueToTree(method.equals("getSlot") ? rpcSlot : List.of(leader));
     }
     Object value =
         switch (method) {

@@ -245,8 +245,9 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
       assertEquals(POOL_SIZE / 2, service.unconfirmedCount());
       assertEquals(round, service.poolOverflows());
       for (Signature signature : submitted) {
-        boolean _ = service.expire(signature);
+        recentStatuses.put(signature, status(slot, "finalized"));
       }
+      advanceSlots(1);
     }
   }
 

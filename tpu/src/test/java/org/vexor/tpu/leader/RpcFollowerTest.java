@@ -87,7 +87,7 @@ final class RpcFollowerTest {
                 List.of(
                     RpcUrl.parse(stuck.url().toString()), RpcUrl.parse(healthy.url().toString())),
                 Duration.ofSeconds(20))) {
-      var follower = new RpcFollower(new ClusterRpc(both), clock);
+      var follower = new RpcFollower(new ClusterRpc(both), clock, Epochs.PUBLIC_CLUSTERS);
       stuck.slot(1_000);
       for (int slot = 1_000; slot <= 1_100; slot++) {
         healthy.slot(slot);

@@ -27,6 +27,7 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderFilter;
@@ -234,7 +235,7 @@ public final class LandingOptions {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     boolean _ = await(sender::connect, CONNECT_TIMEOUT_NS);
-    if (sender.targets().isEmpty()) {
+    if (sender.leaders().isEmpty()) {
       sender.close();
       throw new UserException(
           leaderList
@@ -283,6 +284,7 @@ public final class LandingOptions {
       throws UserException {
     TransactionSubmitter sender =
         createSubmitter(clusterRpc, clusterLink, egress, identity, listener, warnings);
+    SendTransactionService service = sender.service();
     sender.subscribeSlots();
     try {
       sender.start();
@@ -290,16 +292,16 @@ public final class LandingOptions {
       sender.close();
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    if (!await(() -> !sender.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
+    if (!await(() -> !service.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("waiting for the leader schedule from " + rpcOptions.primaryUrl());
     }
-    if (!await(() -> !sender.plan().targets().isEmpty())) {
+    if (!await(() -> !service.plan().targets().isEmpty())) {
       sender.close();
       throw new UserException(
-          sender.rpcFailure().or(sender.plan()::problem).orElse("no leader is known"));
+          sender.rpcFailure().or(service.plan()::problem).orElse("no leader is known"));
     }
     if (clusterLink.isPresent()
-        && !await(() -> clusterLink.get().hasContactInfoFor(sender.plan().targets()))) {
+        && !await(() -> clusterLink.get().hasContactInfoFor(service.plan().targets()))) {
       warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
@@ -309,9 +311,9 @@ public final class LandingOptions {
     }
     // Wait for the connections, or the first transactions would miss their slots during the
     // handshakes. The wait is limited, because a leader may be unresponsive.
-    if (!await(sender::isConnected, WAIT_MESSAGE_DELAY_NS)) {
+    if (!await(service::isConnected, WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("connecting to the next leaders");
-      boolean _ = await(sender::isConnected, CONNECT_TIMEOUT_NS - WAIT_MESSAGE_DELAY_NS);
+      boolean _ = await(service::isConnected, CONNECT_TIMEOUT_NS - WAIT_MESSAGE_DELAY_NS);
     }
     return sender;
   }
@@ -330,7 +332,7 @@ public final class LandingOptions {
       return new TransactionSubmitter(
           clusterRpc,
           clusterLink,
-          loops -> egress.leaders(loops, bindAddress, 1, identity).paths(),
+          loops -> egress.leaders(loops, bindAddress, 1, identity),
           sendOptions(),
           listener,
           warnings);

@@ -10,16 +10,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.Attempt;
 import org.vexor.tpu.history.LeaderStatistics;
+import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
-import org.vexor.tpu.landing.SendOptions;
-import org.vexor.tpu.landing.TransactionSubmitter;
 
 /// Prints the outcomes of sent transactions, as text or JSON. A [TransactionStory] is the delivery
 /// history of one transaction. A transaction has "landed" when it is included in a block; its stage
@@ -30,39 +29,33 @@ final class LandingReport {
   private final TransactionHistory history;
   private final List<Signature> signatures;
 
-  /// Tests whether a transaction had already landed before this command was run.
-  private final Predicate<Signature> landedBefore;
+  /// The transactions that had already landed before this command was run.
+  private final Set<Signature> landedBefore = new HashSet<>();
 
   /// The commitment level that a result must have; empty without an RPC node.
   private final Optional<String> commitment;
 
-  /// Creates a report for a sender without an RPC node, which learns no execution results.
+  /// Creates a report.
   ///
   /// @param signatures the transactions, in the order in which they are reported
-  LandingReport(TransactionHistory history, List<Signature> signatures) {
-    this(history, signatures, _ -> false, Optional.empty());
-  }
-
-  /// Creates a report for a sender with an RPC node. Success then requires an execution result at
-  /// the commitment level that `sendOptions` specify.
+  /// @param commitment the level at which success requires an execution result; empty for a sender
+  ///   without an RPC node, which learns no results
   LandingReport(
-      TransactionSubmitter submitter, List<Signature> signatures, SendOptions sendOptions) {
-    this(
-        submitter.history(),
-        signatures,
-        submitter::hadAlreadyLanded,
-        Optional.of(sendOptions.commitment()));
-  }
-
-  private LandingReport(
-      TransactionHistory history,
-      List<Signature> signatures,
-      Predicate<Signature> landedBefore,
-      Optional<String> commitment) {
+      TransactionHistory history, List<Signature> signatures, Optional<String> commitment) {
     this.history = history;
     this.signatures = List.copyOf(signatures);
-    this.landedBefore = landedBefore;
     this.commitment = commitment;
+  }
+
+  /// Records a transaction that is not sent, because it had already landed.
+  void landedBefore(Signature signature, SignatureStatus status) {
+    boolean isNew = history.accepted(signature);
+    var sighting = new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error());
+    boolean isFirstSighting = history.seen(signature, sighting);
+    history.recordCommitment(signature, status.commitment());
+    if (isNew && isFirstSighting) {
+      landedBefore.add(signature);
+    }
   }
 
   /// Whether every transaction is known to have succeeded at the required commitment level.
@@ -95,7 +88,7 @@ final class LandingReport {
   void printJson(PrintWriter out) {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
-      boolean isDuplicate = !reported.add(signature) || landedBefore.test(signature);
+      boolean isDuplicate = !reported.add(signature) || landedBefore.contains(signature);
       history.find(signature).ifPresent(story -> out.println(toJson(story, isDuplicate)));
     }
     out.flush();
@@ -158,7 +151,7 @@ final class LandingReport {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
       boolean isRepeated = !reported.add(signature);
-      if (isRepeated || landedBefore.test(signature)) {
+      if (isRepeated || landedBefore.contains(signature)) {
         duplicateCount++;
       }
       if (isRepeated) {

@@ -27,6 +27,7 @@ import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.Submission;
 import picocli.CommandLine.Command;
@@ -56,8 +57,6 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
   /// Agave queries its long-term storage for each signature in turn, so the history is searched
   /// before sending only for this many transactions.
   private static final int MAX_HISTORY_SEARCH = 16;
-
-  private static final int BLOCKHASH_SLOTS = 150;
 
   @Spec private CommandSpec spec;
 
@@ -130,7 +129,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
               identityOption.keypair(),
               stepListener,
               messages::println)) {
-        return sendWithRpc(parsedTransactions, rpc, submitter, out);
+        return sendWithRpc(parsedTransactions, rpc, submitter.service(), out);
       }
     } catch (RpcException e) {
       throw new UserException(e.getMessage() + "; nothing was sent", e);
@@ -158,7 +157,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
         Submission _ = broadcast.submit(signatures.get(i), parsedTransactions.get(i).bytes());
       }
       boolean isSettled = broadcast.awaitEndings() == Set.copyOf(signatures).size();
-      LandingReport report = new LandingReport(broadcast.history(), signatures);
+      LandingReport report = new LandingReport(broadcast.history(), signatures, Optional.empty());
       printReport(report, signatures, out);
       if (broadcast.receivesBlocks() && !broadcast.hasReceivedBlock()) {
         messages.println(
@@ -199,7 +198,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
   private int sendWithRpc(
       List<TransactionView> parsedTransactions,
       ClusterRpc rpc,
-      TransactionSubmitter submitter,
+      SendTransactionService service,
       PrintWriter out)
       throws UserException, RpcException {
     List<Signature> signatures = firstSignatures(parsedTransactions);
@@ -222,29 +221,24 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
                 .toList());
     processed.forEach(
         (signature, status) -> status.ifPresent(found -> landedStatuses.put(signature, found)));
-    // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
-    // as the latest blockhash. The RPC node that returns it may be behind the sender's own slot.
-    long lastValidSlot =
-        Math.max(
-            new TransferCommand.BlockhashCache(rpc).current().lastValidSlot(),
-            submitter.plan().estimate().map(now -> now.latest() + BLOCKHASH_SLOTS).orElse(0L));
+    var report =
+        new LandingReport(service.history(), signatures, Optional.of(sendOptions.commitment()));
     for (int i = 0; i < parsedTransactions.size(); i++) {
       Signature signature = signatures.get(i);
       SignatureStatus status = landedStatuses.get(signature);
 
       if (status != null && sendOptions.isSatisfiedBy(status.commitment())) {
-        submitter.landedBefore(signature, status);
+        report.landedBefore(signature, status);
       } else {
-        submitter.submit(signature, parsedTransactions.get(i).bytes(), lastValidSlot);
+        service.submit(service.newRequest(signature, parsedTransactions.get(i).bytes()));
         if (status == null && processed.containsKey(signature)) {
-          submitter.onAlreadyProcessed(signature);
+          service.onAlreadyProcessed(signature);
         }
       }
     }
-    while (submitter.unconfirmedCount() > 0) {
+    while (service.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    LandingReport report = new LandingReport(submitter, signatures, sendOptions);
     printReport(report, signatures, out);
     return report.isSuccess() ? 0 : 1;
   }

@@ -34,7 +34,9 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.TransactionSubmitter;
+import org.vexor.tpu.send.SendRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -176,7 +178,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               payer,
               stepListener,
               messages::println)) {
-        return awaitAndReport(submitter, send(submitter, rpc, payer, recipient), out);
+        SendTransactionService service = submitter.service();
+        return awaitAndReport(service, send(service, rpc, payer, recipient), out);
       }
     }
   }
@@ -206,7 +209,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   /// Signs and submits the transfers at the requested rate, and returns them by signature.
   private Map<Signature, byte[]> send(
-      TransactionSubmitter submitter, ClusterRpc rpc, Keypair payer, Pubkey recipient)
+      SendTransactionService service, ClusterRpc rpc, Keypair payer, Pubkey recipient)
       throws UserException {
     TransactionSigner signer =
         TransactionSigner.of(
@@ -237,7 +240,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       // Before sending, since the transfer may land even if this command is stopped.
       signatures.println("signature  " + signature);
       signatures.flush();
-      submitter.submit(signature, bytes, current.lastValidSlot());
+      service.submit(SendRequest.of(signature, bytes, current.lastValidSlot()));
     }
     return transfers;
   }
@@ -274,13 +277,16 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
   private int awaitAndReport(
-      TransactionSubmitter submitter, Map<Signature, byte[]> transfers, PrintWriter out)
+      SendTransactionService service, Map<Signature, byte[]> transfers, PrintWriter out)
       throws UserException {
-    while (submitter.unconfirmedCount() > 0) {
+    while (service.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report =
-        new LandingReport(submitter, List.copyOf(transfers.keySet()), landingOptions.sendOptions());
+        new LandingReport(
+            service.history(),
+            List.copyOf(transfers.keySet()),
+            Optional.of(landingOptions.sendOptions().commitment()));
     if (json) {
       report.printJson(out);
     } else {
@@ -297,12 +303,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   /// Caches the latest blockhash for five seconds.
-  static final class BlockhashCache {
+  private static final class BlockhashCache {
     private static final long REFRESH_INTERVAL_NS = 5 * NS_PER_SECOND;
-
-    /// The estimated number of slots per block. A blockhash expires by block height, so skipped
-    /// slots extend its lifetime as measured in slots.
-    private static final double SLOTS_PER_BLOCK = 1.1;
 
     private final ClusterRpc rpc;
     private long fetchedAtNs;
@@ -331,7 +333,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
         cached =
             Optional.of(
                 new CachedBlockhash(
-                    latest.blockhash(), rpc.slot() + (long) (remainingBlocks * SLOTS_PER_BLOCK)));
+                    latest.blockhash(),
+                    rpc.slot() + SendTransactionService.slotsFor(remainingBlocks)));
         fetchedAtNs = System.nanoTime();
       } catch (RpcException e) {
         if (cached.isEmpty()) {

@@ -24,10 +24,10 @@ import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
 import org.vexor.quic.cache.CacheEvent;
 import org.vexor.quic.cache.Target;
-import org.vexor.runtime.route.LeaderRoutes;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SenderCounters;
@@ -201,14 +201,14 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
             busyPoll
                 ? PortLoops.startBusyPolling("tpu-send", 1, engines)
                 : PortLoops.start("tpu-send", 1, engines);
-        LeaderRoutes routes = outbound.egress().leaders(loops, localAddress, 1, keypair);
+        LeaderPaths paths = outbound.egress().leaders(loops, localAddress, 1, keypair);
         QuicSender sender =
             QuicSender.start(
-                routes.paths(),
+                paths,
                 senderOptions(),
                 LeaderSource.NONE,
                 meter,
-                routes.paths().timer(),
+                paths.timer(),
                 new SplittableRandom(),
                 this::onConnectionEvent)) {
       // Start connecting to the targets before the first transaction is submitted.

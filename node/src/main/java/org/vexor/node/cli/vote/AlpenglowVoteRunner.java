@@ -90,8 +90,8 @@ final class AlpenglowVoteRunner {
                       new UserException(
                           rpc.name() + " has no validator set for slot " + vote.slot()));
       // The cluster link can also receive blocks, but only gossip is needed here. Pass a
-      // placeholder leader schedule, and a listener that ignores blocks.
-      link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
+      // placeholder leader schedule.
+      link.start(SlotLeaders.always(Pubkey.ZERO)::leader);
       var sender =
           new AlpenglowVoteSender(identity, voter, history, link.shredVersion(), validatorSet);
       return report(vote, sender.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));

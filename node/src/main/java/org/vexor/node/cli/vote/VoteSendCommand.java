@@ -221,7 +221,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
                     TransactionSigner.of(voter),
                     voteAccountKey),
                 voteHistory,
-                nowNs -> submitter.plan(),
+                nowNs -> submitter.service().plan(),
                 new VoteTransports(
                     udpDisabled ? Optional.empty() : Optional.of(ports),
                     Optional.ofNullable(quicSender),
@@ -258,7 +258,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
     boolean _ =
         LandingOptions.await(
             () ->
-                submitter.plan().targets().stream()
+                submitter.service().plan().targets().stream()
                     .anyMatch(leader -> leader.contact().voteQuic().isPresent()),
             VOTE_PORT_TIMEOUT_NS);
   }

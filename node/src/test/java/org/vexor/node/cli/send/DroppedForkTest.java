@@ -35,6 +35,7 @@ import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
 /// Tests [TransactionSubmitter], the transaction sender, against an RPC node that repeatedly
@@ -85,15 +86,17 @@ final class DroppedForkTest {
               HistoryListener.NONE,
               line -> {})) {
         submitter.start();
-        Await.until("a leader", () -> !submitter.plan().targets().isEmpty());
+        Await.until("a leader", () -> !submitter.service().plan().targets().isEmpty());
         List<Signature> signatures = sendTransfers(submitter, rpc);
         // A transaction with an unknown blockhash ends only after about 300 blocks.
         Await.until(
             Duration.ofNanos(TIMEOUT_NS),
             () -> "all transactions to end",
-            () -> submitter.unconfirmedCount() == 0);
+            () -> submitter.service().unconfirmedCount() == 0);
         assertOutcomes(
-            signatures.stream().map(each -> submitter.history().find(each).orElseThrow()).toList(),
+            signatures.stream()
+                .map(each -> submitter.service().history().find(each).orElseThrow())
+                .toList(),
             chain(rpc.slot("finalized")));
       }
     }
@@ -119,7 +122,7 @@ final class DroppedForkTest {
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();
     while (signatures.size() < MIN_TRANSFERS
-        || (submitter.history().counts().of(HistoryListener.Step.DROPPED) == 0
+        || (submitter.service().history().counts().of(HistoryListener.Step.DROPPED) == 0
             && System.nanoTime() - startNs < TIMEOUT_NS)) {
       var confirmedBlockhash = rpc.latestBlockhash("confirmed");
       var processedBlockhash = rpc.latestBlockhash("processed");
@@ -135,8 +138,13 @@ final class DroppedForkTest {
         // The last valid slot passed to submit assumes a blockhash lifetime of 150 slots.
         assertEquals(
             Submission.ACCEPTED,
-            submitter.submit(
-                signatures.getLast(), transfer.toByteArray(), confirmedBlockhash.slot() + 150));
+            submitter
+                .service()
+                .submit(
+                    SendRequest.of(
+                        signatures.getLast(),
+                        transfer.toByteArray(),
+                        confirmedBlockhash.slot() + 150)));
       }
       LockSupport.parkNanos(BATCH_INTERVAL_NS);
     }

@@ -1,7 +1,6 @@
 package org.vexor.node.cli.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,8 +9,6 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +27,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
@@ -37,10 +35,10 @@ import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
 /// Tests [TransactionSubmitter], the transaction sender, when it gets its cluster data only from
@@ -53,13 +51,19 @@ final class LandingTest {
 
   private final RunningLocalnet cluster = new RunningLocalnet();
   private final Localnet localnet = cluster.localnet();
-  private final RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10));
+  private final RpcClient client = clientOf(cluster.url());
   private final ClusterRpc rpc = new ClusterRpc(client);
 
   @AfterAll
   void closeCluster() {
     client.close();
     cluster.close();
+  }
+
+  /// Returns a client whose WebSocket is on the port of `url`.
+  private static RpcClient clientOf(URI url) {
+    RpcUrl node = RpcUrl.parse(url.toString()).withWebSocket("ws:" + url.getSchemeSpecificPart());
+    return new RpcClient(List.of(node), Duration.ofSeconds(10));
   }
 
   private TransactionSubmitter startLanding() throws IOException {
@@ -77,9 +81,9 @@ final class LandingTest {
             SendOptions.DEFAULT,
             HistoryListener.NONE,
             warnings);
-    submitter.subscribeSlots(URI.create("ws:" + senderRpc.client().url().getSchemeSpecificPart()));
+    submitter.subscribeSlots();
     submitter.start();
-    Await.until(submitter::isConnected);
+    Await.until(submitter.service()::isConnected);
     return submitter;
   }
 
@@ -87,15 +91,15 @@ final class LandingTest {
   void reportsTheSlotOfEachLandedTransaction() throws Exception {
     try (TransactionSubmitter submitter = startLanding()) {
       List<Signature> signatures = submitTransfers(submitter, rpc);
-      Await.until(() -> submitter.unconfirmedCount() == 0);
+      Await.until(() -> submitter.service().unconfirmedCount() == 0);
       for (Signature signature : signatures) {
-        var story = submitter.history().find(signature).orElseThrow();
+        var story = submitter.service().history().find(signature).orElseThrow();
         assertEquals(Stage.SEEN, story.stage(), story.toString());
         assertEquals(
             localnet.view().slotOf(signature).orElseThrow(),
             story.inclusion().orElseThrow().slot());
       }
-      LandingReport report = new LandingReport(submitter, signatures, SendOptions.DEFAULT);
+      LandingReport report = report(submitter, signatures);
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).startsWith("20 transactions: 20 landed"), reportText(report));
       // Slot notifications must have arrived over the WebSocket.
@@ -108,40 +112,17 @@ final class LandingTest {
   /// duplicates: the first because it has landed, the second because it is repeated.
   private void assertDuplicatesAreReported(Signature landedSignature) throws Exception {
     try (TransactionSubmitter submitter = startLanding()) {
-      submitter.landedBefore(
+      LandingReport report = report(submitter, List.of(landedSignature, landedSignature));
+      report.landedBefore(
           landedSignature,
           rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow());
-      LandingReport report =
-          new LandingReport(
-              submitter, List.of(landedSignature, landedSignature), SendOptions.DEFAULT);
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).contains("2 duplicates not sent"), reportText(report));
     }
   }
 
-  @Test
-  void forgetsEarlierLandingsThatTheHistoryHasEvicted() throws Exception {
-    try (TransactionSubmitter submitter = startLanding()) {
-      Signature landedSignature = submitTransfers(submitter, rpc).getFirst();
-      Await.until(() -> submitter.unconfirmedCount() == 0);
-      var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
-      // The history keeps DEFAULT_CAPACITY transactions. Record more than twice as many as already
-      // landed, so that number 0 is evicted.
-      int lastNumber = 2 * TransactionHistory.DEFAULT_CAPACITY;
-      for (int i = 0; i <= lastNumber; i++) {
-        submitter.landedBefore(numberedSignature(i), status);
-      }
-      assertFalse(submitter.hadAlreadyLanded(numberedSignature(0)));
-      assertTrue(submitter.hadAlreadyLanded(numberedSignature(lastNumber - 1)));
-    }
-  }
-
-  private static Signature numberedSignature(int number) {
-    return Signature.of(
-        ByteBuffer.allocate(Signature.LENGTH)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .putInt(number)
-            .array());
+  private static LandingReport report(TransactionSubmitter submitter, List<Signature> signatures) {
+    return new LandingReport(submitter.service().history(), signatures, Optional.of("confirmed"));
   }
 
   @Test
@@ -149,9 +130,7 @@ final class LandingTest {
     Queue<String> warnings = new ConcurrentLinkedQueue<>();
     RpcServer failingServer = cluster.startRpcServer();
     try (RpcClient senderClient =
-            new RpcClient(
-                URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
-                Duration.ofSeconds(10));
+            clientOf(URI.create("http://127.0.0.1:" + failingServer.address().getPort()));
         TransactionSubmitter submitter =
             startLanding(new ClusterRpc(senderClient), warnings::add)) {
       failingServer.close();
@@ -163,7 +142,9 @@ final class LandingTest {
               signatures.stream()
                   .allMatch(signature -> localnet.view().slotOf(signature).isPresent()));
       assertEquals(
-          20, submitter.unconfirmedCount(), "without RPC, all transactions must remain pending");
+          20,
+          submitter.service().unconfirmedCount(),
+          "without RPC, all transactions must remain pending");
     }
   }
 
@@ -184,7 +165,9 @@ final class LandingTest {
       Signature signature = transfer.signatures().getFirst();
       assertEquals(
           Submission.ACCEPTED,
-          submitter.submit(signature, transfer.toByteArray(), blockhash.slot() + 150));
+          submitter
+              .service()
+              .submit(SendRequest.of(signature, transfer.toByteArray(), blockhash.slot() + 150)));
       signatures.add(signature);
     }
     return signatures;

@@ -10,7 +10,7 @@ import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.SubmitResult;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.tpu.leader.SlotEstimate;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
@@ -18,32 +18,26 @@ import org.vexor.tpu.send.Submission;
 record RunningNode(
     NodeContext node, SendingService sending, GossipNodes gossip, boolean restrictsLeaders)
     implements ProxyMethods.LocalNode {
-  /// The lifetime of a blockhash in slots: 150 blocks, plus 10% for skipped slots.
-  private static final long BLOCKHASH_LIFETIME_SLOTS = 165;
-
   @Override
   public SubmitResult submit(
       Signature signature,
       byte[] transaction,
       OptionalInt retries,
       Optional<InetSocketAddress> connection) {
-    Optional<SlotEstimate> estimate = sending.clock().estimate(node.environment().nanoTime());
-    if (estimate.isEmpty()) {
+    if (sending.clock().estimate(node.environment().nanoTime()).isEmpty()) {
       return new SubmitResult.Refused("the slot is not known yet");
     }
-    long lastValidSlot = estimate.get().latest() + BLOCKHASH_LIFETIME_SLOTS;
+    SendTransactionService service = sending.transactions();
     Submission submission =
-        sending
-            .transactions()
-            .submitUnawaited(
-                SendRequest.of(signature, transaction, lastValidSlot)
-                    .withRetries(retries.orElse(SendRequest.ANY))
-                    .withConnection(connection));
+        service.submitUnawaited(
+            service
+                .newRequest(signature, transaction)
+                .withRetries(retries.orElse(SendRequest.ANY))
+                .withConnection(connection));
     return switch (submission) {
       case ACCEPTED, DUPLICATE -> new SubmitResult.Accepted();
       case NO_TARGET ->
-          new SubmitResult.Refused(
-              sending.transactions().plan().problem().orElse("no leader is known"));
+          new SubmitResult.Refused(service.plan().problem().orElse("no leader is known"));
       case FULL -> new SubmitResult.Refused("too many transactions are pending; retry later");
       case CLOSED -> new SubmitResult.Refused("the node is shutting down");
       default -> new SubmitResult.Refused(submission.name());
