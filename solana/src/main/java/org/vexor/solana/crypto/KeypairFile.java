@@ -13,6 +13,7 @@ import org.vexor.base.DurableFile;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.json.JsonInput;
 
 /// The Solana CLI's keypair file: a JSON array of the 32 seed bytes and the 32 public key bytes.
 /// The base58 form that wallets export is also read. Error messages never contain the secret.
@@ -102,15 +103,7 @@ public final class KeypairFile {
               ? "expected an array of " + NUMBERS + " numbers, got " + array.size()
               : "expected an array of " + NUMBERS + " numbers");
     }
-    byte[] bytes = new byte[NUMBERS];
-    for (int i = 0; i < NUMBERS; i++) {
-      JsonNode number = array.get(i);
-      if (!number.isInt() || number.intValue() < 0 || number.intValue() > 255) {
-        throw new IllegalArgumentException("element " + i + " is not a number from 0 to 255");
-      }
-      bytes[i] = (byte) number.intValue();
-    }
-    return bytes;
+    return JsonInput.bytes(array);
   }
 
   /// Atomically and durably writes a keypair file that only its owner can read.

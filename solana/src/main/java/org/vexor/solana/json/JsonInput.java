@@ -91,6 +91,21 @@ public final class JsonInput {
     }
   }
 
+  /// Converts an array of numbers from 0 to 255. Errors do not quote it, since it may be a key.
+  ///
+  /// @throws IllegalArgumentException if an element is anything else
+  public static byte[] bytes(JsonNode array) {
+    byte[] bytes = new byte[array.size()];
+    for (int i = 0; i < bytes.length; i++) {
+      JsonNode number = array.path(i);
+      if (!number.isInt() || number.intValue() < 0 || number.intValue() > 255) {
+        throw new IllegalArgumentException("element " + i + " is not a number from 0 to 255");
+      }
+      bytes[i] = (byte) number.intValue();
+    }
+    return bytes;
+  }
+
   /// The result in a JSON-RPC response, or `json` itself if it has no envelope.
   ///
   /// @throws IllegalArgumentException if it is an error response

@@ -155,18 +155,9 @@ final class TransactionText {
   }
 
   private static byte[] decodeJsonBytes(String text) {
-    if (!text.startsWith("[") || !text.endsWith("]")) {
+    if (!text.startsWith("[")) {
       throw new IllegalArgumentException("not a JSON array");
     }
-    String[] numbers = text.substring(1, text.length() - 1).split(",", -1);
-    byte[] bytes = new byte[numbers.length];
-    for (int i = 0; i < bytes.length; i++) {
-      int number = Integer.parseInt(numbers[i].strip());
-      if (number < 0 || number > 255) {
-        throw new IllegalArgumentException("not a byte value");
-      }
-      bytes[i] = (byte) number;
-    }
-    return bytes;
+    return JsonInput.bytes(JsonInput.parse(text));
   }
 }
