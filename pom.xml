@@ -76,6 +76,7 @@
     <pitest.junit.version>1.2.3</pitest.junit.version>
     <protobuf.version>4.36.2</protobuf.version>
     <sava.version>24.23.3</sava.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <xz.version>1.10</xz.version>
     <zstd.version>1.5.7-6</zstd.version>
     <zstd.classifier>linux_amd64</zstd.classifier>
@@ -339,6 +340,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

@@ -15,4 +15,11 @@
   <properties>
     <module.name>org.vexor.base</module.name>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -1,10 +1,12 @@
 package org.vexor.base.text;
 
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /// The reader of every file that a user saves, with a size limit for each kind. Text is UTF-8, or
 /// UTF-16 with a byte-order mark, and has any line endings. A pipe works too. Thread-safe.
@@ -27,6 +31,11 @@ public enum UserFile {
   SETTINGS(8 << 20),
   /// Stakes, rank maps and leader schedules. A schedule of mainnet has about 40 MiB.
   CLUSTER_DATA(64 << 20);
+
+  /// Concatenated files have a byte-order mark at the start of a later line too.
+  private static final Pattern BYTE_ORDER_MARK = Pattern.compile("(?md)^\uFEFF");
+
+  private static final String FIX = "; save the file as UTF-8";
 
   private final int maxBytes;
 
@@ -44,10 +53,32 @@ public enum UserFile {
     return decode(bytes(file));
   }
 
-  /// Opens a file for [decoding][#decode] in parts, so that its text is never in memory at once.
+  /// Opens a file for decoding in parts, so that its text is never in memory at once. The text is
+  /// not [normalized][#normalize], and an encoding error has no line number.
   public Reader open(Path file) throws IOException {
     requireWithinLimit(Files.size(file)); // 0 for a pipe
-    return new TextDecoder(Files.newInputStream(file), true, this::requireWithinLimit);
+    var limited =
+        new FilterInputStream(Files.newInputStream(file)) {
+          private long totalBytes;
+
+          @Override
+          public int read(byte[] target, int offset, int length) throws IOException {
+            int count = super.read(target, offset, length);
+            totalBytes += Math.max(count, 0);
+            requireWithinLimit(totalBytes);
+            return count;
+          }
+        };
+    return new YamlUnicodeReader(limited) {
+      @Override
+      public int read(char[] target, int offset, int length) throws IOException {
+        try {
+          return super.read(target, offset, length);
+        } catch (CharacterCodingException e) {
+          throw new IllegalArgumentException("not valid " + getEncoding() + FIX, e);
+        }
+      }
+    };
   }
 
   /// Reads a file that may be binary.
@@ -86,22 +117,42 @@ public enum UserFile {
     };
   }
 
-  /// Decodes text. The result has `\n` line endings and no byte-order marks.
+  /// Decodes and [normalizes][#normalize] text.
   public static String decode(byte[] bytes) {
-    return decode(bytes, true);
+    var text = new YamlUnicodeReader(new ByteArrayInputStream(bytes));
+    try {
+      return normalize(text.readAllAsString());
+    } catch (IOException _) {
+      throw invalid(decodeLeniently(bytes), '\uFFFD', "not valid " + text.getEncoding());
+    }
   }
 
   /// Like [#decode], but replaces invalid bytes. For formats such as PEM, which ignore the text
   /// around their ASCII content.
   public static String decodeLeniently(byte[] bytes) {
-    return decode(bytes, false);
-  }
-
-  private static String decode(byte[] bytes, boolean isStrict) {
-    try (var text = new TextDecoder(new ByteArrayInputStream(bytes), isStrict, _ -> {})) {
-      return text.readAllAsString();
+    try (var text = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+      int _ = text.read(new char[0]); // consumes only the byte-order mark
+      return withUnixLines(new String(bytes, text.getEncoding()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Returns the text with `\n` line endings and no byte-order marks. NUL characters are refused.
+  public static String normalize(String text) {
+    if (text.indexOf('\0') >= 0) {
+      throw invalid(text, '\0', "not a text file");
+    }
+    return withUnixLines(text);
+  }
+
+  private static String withUnixLines(String text) {
+    return BYTE_ORDER_MARK.matcher(text.replace("\r\n", "\n").replace('\r', '\n')).replaceAll("");
+  }
+
+  /// An exception that names the first line with the character `invalid`.
+  private static IllegalArgumentException invalid(String text, char invalid, String problem) {
+    long line = text.substring(0, text.indexOf(invalid) + 1).lines().count();
+    return new IllegalArgumentException("line " + line + ": " + problem + FIX);
   }
 }

@@ -36,6 +36,18 @@ final class UserFileTest {
   }
 
   @Test
+  void opensUtf16AndRefusesInvalidBytes(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("file"), "\uFEFF\u00e9", UTF_16LE);
+    try (Reader text = UserFile.SETTINGS.open(file)) {
+      assertEquals("\u00e9", text.readAllAsString());
+    }
+    try (Reader text = UserFile.SETTINGS.open(Files.write(file, new byte[] {'a', (byte) 0xe9}))) {
+      var error = assertThrows(IllegalArgumentException.class, text::readAllAsString);
+      assertEquals("not valid UTF-8; save the file as UTF-8", error.getMessage());
+    }
+  }
+
+  @Test
   void limitsAFileThatGrowsWhileItIsRead(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "a");
     try (Reader text = UserFile.SECRET.open(file)) {

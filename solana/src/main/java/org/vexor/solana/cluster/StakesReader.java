@@ -59,7 +59,7 @@ public final class StakesReader {
                 .formatted(maxChars >> 20));
       }
     }
-    String result = table.toString();
+    String result = UserFile.normalize(table.toString());
     if (result.isBlank()) {
       throw new IllegalArgumentException("the file is empty; write {} if no node has stake");
     }

@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.DuplicateKeyException;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.vexor.base.text.PathResolver;
-import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.settings.Secrets;
@@ -24,11 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 ///
 /// @param directory contains `cli/config.yml` and `id.json`, both optional
 record SolanaConfig(Path directory) {
-  /// Matches a YAML line `key: value`, with an optional trailing comment. Groups 1, 2 and 3 capture
-  /// a single-quoted, a double-quoted and an unquoted value.
-  private static final Pattern SETTING_PATTERN =
-      Pattern.compile(
-          "\\w+\\h*:(?:\\h+(?:'([^']*)'|\"([^\"\\\\]*)\"|([^'\"#|>&*!].*?)))?(?:\\h+#.*)?");
+  private static final String FIX = "; correct it, or delete the file and run 'solana config set'";
 
   /// The configuration in the home directory. As for the Solana CLI, that is `HOME`, or the user's
   /// entry in `/etc/passwd` if the variable is unset or empty.
@@ -76,30 +74,37 @@ record SolanaConfig(Path directory) {
     }
   }
 
-  /// Returns the value of the key `name`, or empty if no line sets it.
+  /// Returns the value of the key `name`, or empty if the file does not mention it.
   ///
-  /// @throws IllegalArgumentException if the key is set in an unsupported syntax, or to two
-  ///   different values
+  /// @throws IllegalArgumentException if the file is not a YAML mapping with unique keys, or the
+  ///   key is misplaced or its value is not a string
   private static Optional<String> findValue(String yaml, String name) {
-    Pattern keyPattern = Pattern.compile("\\b" + name + "['\"]?\\h*[:=]");
-    Optional<String> found = Optional.empty();
-    for (TextLine line :
-        TextLine.of(yaml).filter(each -> keyPattern.matcher(each.text()).find()).toList()) {
-      Matcher matcher = SETTING_PATTERN.matcher(line.text());
-      if (!line.text().startsWith(name) || !matcher.matches()) {
-        throw line.invalid("expected '" + name + ": VALUE'; rewrite it with 'solana config set'");
+    if (parse(yaml) instanceof Map<?, ?> settings) {
+      // A wrong indentation or a missing space makes the key part of another setting.
+      if (!settings.toString().contains(name)) {
+        return Optional.empty();
       }
-      String value =
-          IntStream.rangeClosed(1, 3)
-              .mapToObj(matcher::group)
-              .filter(Objects::nonNull)
-              .findFirst()
-              .orElse("");
-      if (found.isPresent() && !found.get().equals(value)) {
-        throw line.invalid(name + " is set twice; remove one");
+      if (settings.containsKey(name)
+          && Objects.requireNonNullElse(settings.get(name), "") instanceof String value) {
+        return Optional.of(value);
       }
-      found = Optional.of(value);
     }
-    return found;
+    throw new IllegalArgumentException("expected a line '" + name + ": VALUE'" + FIX);
+  }
+
+  /// Errors omit the parser's message, which quotes the line, because a URL may contain a token.
+  private static Object parse(String yaml) {
+    try {
+      // Text that is copied from a web page can have a no-break space after a key.
+      Object root =
+          new Load(LoadSettings.builder().build()).loadFromString(yaml.replace(":\u00a0", ": "));
+      return Objects.requireNonNullElse(root, Map.of());
+    } catch (MarkedYamlEngineException e) {
+      String line = e.getProblemMark().map(at -> "line " + (at.getLine() + 1) + ": ").orElse("");
+      String problem = e instanceof DuplicateKeyException ? "duplicate key" : "not valid YAML";
+      throw new IllegalArgumentException(line + problem + FIX);
+    } catch (YamlEngineException _) {
+      throw new IllegalArgumentException("not valid YAML" + FIX);
+    }
   }
 }

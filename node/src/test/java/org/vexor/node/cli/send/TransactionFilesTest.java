@@ -204,7 +204,15 @@ final class TransactionFilesTest {
     Files.createDirectories(directory.resolve("cli"));
     String setting = "keypair_path: " + payer + " # Zoë\r\n";
 
-    for (String text : List.of(setting, "\uFEFF" + setting, "  " + setting.replace(": ", ":\t"))) {
+    for (String text :
+        List.of(
+            setting,
+            "\uFEFF" + setting,
+            "  " + setting.replace(": ", ":\t"),
+            setting.replace(": ", ":\u00a0"),
+            "{\"keypair_path\": \"" + payer + "\"}",
+            "keypair_path: >-\n  " + payer,
+            "a: &payer " + payer + "\nkeypair_path: *payer")) {
       Files.writeString(config.file(), text);
       assertEquals(payer, config.keypairFile());
     }
@@ -215,9 +223,18 @@ final class TransactionFilesTest {
     Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);
     assertThrows(UserException.class, config::keypairFile);
     for (String text :
-        List.of(setting + "keypair_path: /other", "{\"keypair_path\": \"a\"}", "keypair_path=a")) {
+        List.of(
+            setting + "keypair_path: /other",
+            setting + "---\nkeypair_path: /other",
+            "keypair_path=a",
+            "keypair_path:" + payer,
+            "keypair_path: [a]",
+            "address_labels:\n  " + setting,
+            "json_rpc_url: a\n  keypair_path:" + payer,
+            "json_rpc_url: \"http://host/?api-key=hidden\n" + setting)) {
       Files.writeString(config.file(), text);
-      assertThrows(UserException.class, config::keypairFile, text);
+      String message = assertThrows(UserException.class, config::keypairFile, text).toString();
+      assertTrue(message.contains("solana config set") && !message.contains("hidden"), message);
     }
   }
 }
