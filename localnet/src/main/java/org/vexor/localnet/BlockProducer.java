@@ -35,7 +35,6 @@ final class BlockProducer {
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
 
-  private final int hashesPerTick;
   private final List<Shredder> shredders;
   private final EntryChain chain;
 
@@ -62,7 +61,6 @@ final class BlockProducer {
     this.recent = recent;
 
     supply = new TransactionSource(cluster, options, leaderPools);
-    hashesPerTick = options.hashesPerTick();
     shredders =
         cluster.members().stream()
             .map(
@@ -99,11 +97,11 @@ final class BlockProducer {
       int until = due.size() * i / TICKS_PER_BATCH;
       long used = 0;
       if (until > taken) {
-        used = hashesPerTick / 2;
+        used = LocalnetOptions.HASHES_PER_TICK / 2;
         batch.add(chain.record(used, due.subList(taken, until)));
         taken = until;
       }
-      batch.add(chain.tick(hashesPerTick - used));
+      batch.add(chain.tick(LocalnetOptions.HASHES_PER_TICK - used));
     }
     ticks += TICKS_PER_BATCH;
     content.addEntries(batch.size());

@@ -10,8 +10,6 @@ package org.vexor.localnet;
 ///   [#MAX_TRANSACTIONS_PER_SECOND]
 /// @param loss the probability that a shred to one receiver is dropped, 0 to 1
 /// @param seed the random seed
-/// @param hashesPerTick PoH hashes per tick; the public clusters' 62,500 would occupy a whole
-///   machine
 /// @param byQuic whether transfers reach the leaders over QUIC, on ports that external clients can
 ///   also use; otherwise they are inserted directly, which keeps a run deterministic
 /// @param rules the protocol features and faults
@@ -22,7 +20,6 @@ public record LocalnetOptions(
     int transactionsPerSecond,
     double loss,
     long seed,
-    int hashesPerTick,
     boolean byQuic,
     LocalnetRules rules) {
   /// Limited because one thread broadcasts for all nodes.
@@ -34,9 +31,12 @@ public record LocalnetOptions(
   /// Limited because one thread signs and sends them all.
   public static final int MAX_TRANSACTIONS_PER_SECOND = 10_000;
 
+  /// The PoH hashes per tick. The public clusters' 62,500 would occupy a whole machine.
+  public static final int HASHES_PER_TICK = 64;
+
   /// Five nodes, 400 ms slots until the schedule ends, 200 transfers per second and no loss.
   public static final LocalnetOptions DEFAULT =
-      new LocalnetOptions(5, MAX_SLOTS, 400_000_000L, 200, 0, 1, 64, false, LocalnetRules.DEFAULT);
+      new LocalnetOptions(5, MAX_SLOTS, 400_000_000L, 200, 0, 1, false, LocalnetRules.DEFAULT);
 
   /// @throws IllegalArgumentException if a value is out of range
   public LocalnetOptions {
@@ -44,7 +44,6 @@ public record LocalnetOptions(
     require("slots", slots, 1, MAX_SLOTS);
     require("slotNs", slotNs, 10_000_000L, 60_000_000_000L);
     require("transactionsPerSecond", transactionsPerSecond, 0, MAX_TRANSACTIONS_PER_SECOND);
-    require("hashesPerTick", hashesPerTick, 2, 1_000_000);
     if (!(loss >= 0 && loss <= 1)) {
       throw new IllegalArgumentException("loss must be 0 to 1, got " + loss);
     }
@@ -59,49 +58,40 @@ public record LocalnetOptions(
 
   public LocalnetOptions withNodes(int count) {
     return new LocalnetOptions(
-        count, slots, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, byQuic, rules);
+        count, slots, slotNs, transactionsPerSecond, loss, seed, byQuic, rules);
   }
 
   public LocalnetOptions withSlots(long count) {
     return new LocalnetOptions(
-        nodes, count, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, byQuic, rules);
+        nodes, count, slotNs, transactionsPerSecond, loss, seed, byQuic, rules);
   }
 
   public LocalnetOptions withSlotNs(long nanoseconds) {
     return new LocalnetOptions(
-        nodes, slots, nanoseconds, transactionsPerSecond, loss, seed, hashesPerTick, byQuic, rules);
+        nodes, slots, nanoseconds, transactionsPerSecond, loss, seed, byQuic, rules);
   }
 
   public LocalnetOptions withTransactionsPerSecond(int rate) {
-    return new LocalnetOptions(
-        nodes, slots, slotNs, rate, loss, seed, hashesPerTick, byQuic, rules);
+    return new LocalnetOptions(nodes, slots, slotNs, rate, loss, seed, byQuic, rules);
   }
 
   public LocalnetOptions withLoss(double probability) {
     return new LocalnetOptions(
-        nodes,
-        slots,
-        slotNs,
-        transactionsPerSecond,
-        probability,
-        seed,
-        hashesPerTick,
-        byQuic,
-        rules);
+        nodes, slots, slotNs, transactionsPerSecond, probability, seed, byQuic, rules);
   }
 
   public LocalnetOptions withSeed(long value) {
     return new LocalnetOptions(
-        nodes, slots, slotNs, transactionsPerSecond, loss, value, hashesPerTick, byQuic, rules);
+        nodes, slots, slotNs, transactionsPerSecond, loss, value, byQuic, rules);
   }
 
   public LocalnetOptions withQuic() {
     return new LocalnetOptions(
-        nodes, slots, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, true, rules);
+        nodes, slots, slotNs, transactionsPerSecond, loss, seed, true, rules);
   }
 
   public LocalnetOptions withRules(LocalnetRules newRules) {
     return new LocalnetOptions(
-        nodes, slots, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, byQuic, newRules);
+        nodes, slots, slotNs, transactionsPerSecond, loss, seed, byQuic, newRules);
   }
 }

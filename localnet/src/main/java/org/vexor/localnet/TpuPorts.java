@@ -17,8 +17,8 @@ final class TpuPorts implements AutoCloseable {
   /// address.
   private static final ServerLimits LIMITS =
       ServerLimits.DEFAULT
-          .withConnectionsPerPeer(ServerLimits.DEFAULT.perIdentity(), 256)
-          .withNewConnections(1_200, ServerLimits.DEFAULT.newPerSecond());
+          .withConnectionsPerPeer(ServerLimits.DEFAULT.connections().perIdentity(), 256)
+          .withNewConnections(1_200, ServerLimits.DEFAULT.handshakes().perSecond());
 
   private final PortLoops loops;
   private final List<TpuServer> servers = new ArrayList<>();

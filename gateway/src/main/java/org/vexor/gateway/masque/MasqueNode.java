@@ -225,7 +225,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   }
 
   private PacketEngine boundEngine(MasqueClient connection, EngineOptions options) {
-    var engine = new BoundEngine(connection, options, TunnelOptions.DEFAULT, BIND_TIMEOUT);
+    var engine = new BoundEngine(connection, options, BIND_TIMEOUT);
     boundEngines.add(engine);
     return engine;
   }

@@ -7,11 +7,8 @@ import org.vexor.solana.Pubkey;
 /// @param self this node's identity, whose values never expire
 /// @param shredVersion the cluster's shred version
 /// @param maximumOwners maximum number of identities; 8192 in Agave
-/// @param maximumDropped maximum number of remembered hashes of purged values, and separately of
-///   rejected values
-public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int maximumDropped) {
+public record TableOptions(Pubkey self, int shredVersion, int maximumOwners) {
   private static final int DEFAULT_MAX_OWNERS = 8192;
-  private static final int DEFAULT_MAX_DROPPED = 65_536;
 
   public TableOptions {
     if (shredVersion < 1 || shredVersion > 0xffff) {
@@ -20,22 +17,18 @@ public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int
               + shredVersion
               + " is not between 1 and 65535; query it from an entrypoint");
     }
-    if (maximumOwners < 1 || maximumDropped < 1) {
+    if (maximumOwners < 1) {
       throw new IllegalArgumentException(
-          "maximumOwners ("
-              + maximumOwners
-              + ") and maximumDropped ("
-              + maximumDropped
-              + ") must be at least 1");
+          "maximumOwners (" + maximumOwners + ") must be at least 1");
     }
   }
 
   /// Creates options with Agave's limits.
   public static TableOptions of(Pubkey self, int shredVersion) {
-    return new TableOptions(self, shredVersion, DEFAULT_MAX_OWNERS, DEFAULT_MAX_DROPPED);
+    return new TableOptions(self, shredVersion, DEFAULT_MAX_OWNERS);
   }
 
   public TableOptions withMaximumOwners(int owners) {
-    return new TableOptions(self, shredVersion, owners, maximumDropped);
+    return new TableOptions(self, shredVersion, owners);
   }
 }

@@ -6,43 +6,27 @@ import org.vexor.base.MemoryBudget;
 ///
 /// @param extendedConnect whether a server offers Extended CONNECT
 /// @param streams the maximum number of concurrent streams that a server allows its client to open
-/// @param streamWindowBytes the receive window of each stream
 /// @param connectionWindowBytes the receive window of the connection
-/// @param maxHeaderBytes the maximum size of a header section
-public record Http2Options(
-    boolean extendedConnect,
-    int streams,
-    int streamWindowBytes,
-    int connectionWindowBytes,
-    int maxHeaderBytes) {
-  private static final int MAX_HEADER_BYTES = 16 << 10;
+public record Http2Options(boolean extendedConnect, int streams, int connectionWindowBytes) {
+  /// The maximum size of a header section.
+  static final int MAX_HEADER_BYTES = 16 << 10;
 
   /// The receive window of a UDP or IP tunnel, which takes no memory because such a tunnel never
   /// stops reading. Netty refills a window when half is used, so it allows 110 Mbit/s at a
   /// round-trip time of 300 ms.
   static final int DATAGRAM_WINDOW_BYTES = 8 << 20;
 
-  /// The most that a TCP tunnel with a slow receiver holds in memory.
-  private static final int STREAM_WINDOW_BYTES = 1 << 20;
+  /// The receive window of a stream: the most that a TCP tunnel with a slow receiver holds.
+  static final int STREAM_WINDOW_BYTES = 1 << 20;
 
   /// The client's defaults.
   public static final Http2Options CLIENT =
-      new Http2Options(
-          false,
-          0,
-          STREAM_WINDOW_BYTES,
-          connectionWindow(MemoryBudget.HEAP_BYTES / 2),
-          MAX_HEADER_BYTES);
+      new Http2Options(false, 0, connectionWindow(MemoryBudget.HEAP_BYTES / 2));
 
   /// The proxy's defaults, with Extended CONNECT. Its connections share the direct memory, whose
   /// limit is the heap's size.
   public static final Http2Options SERVER =
-      new Http2Options(
-          true,
-          100,
-          STREAM_WINDOW_BYTES,
-          connectionWindow(MemoryBudget.HEAP_BYTES / 8),
-          MAX_HEADER_BYTES);
+      new Http2Options(true, 100, connectionWindow(MemoryBudget.HEAP_BYTES / 8));
 
   /// As large as memory allows, so that paused streams do not block the others. Netty refills a
   /// window when half is consumed, which leaves the other half for up to 1,000 paused streams.
@@ -51,13 +35,11 @@ public record Http2Options(
   }
 
   public Http2Options withExtendedConnect(boolean offered) {
-    return new Http2Options(
-        offered, streams, streamWindowBytes, connectionWindowBytes, maxHeaderBytes);
+    return new Http2Options(offered, streams, connectionWindowBytes);
   }
 
   /// Returns a copy with a different limit on concurrent streams.
   public Http2Options withStreams(int count) {
-    return new Http2Options(
-        extendedConnect, count, streamWindowBytes, connectionWindowBytes, maxHeaderBytes);
+    return new Http2Options(extendedConnect, count, connectionWindowBytes);
   }
 }

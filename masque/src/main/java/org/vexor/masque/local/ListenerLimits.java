@@ -29,8 +29,4 @@ public record ListenerLimits(int tunnels, int connections, Duration idle) {
   public ListenerLimits withTunnels(int maxTunnels) {
     return new ListenerLimits(maxTunnels, connections, idle);
   }
-
-  public ListenerLimits withIdle(Duration idleTimeout) {
-    return new ListenerLimits(tunnels, connections, idleTimeout);
-  }
 }

@@ -57,17 +57,12 @@ public final class BoundEngine implements PacketEngine {
 
   /// Creates an engine with no open ports.
   ///
-  /// @param tunnelOptions supplies the capacity of the receive queue; its other options are ignored
   /// @param bindTimeout how long [#open] waits for the proxy to allocate a port
-  public BoundEngine(
-      MasqueClient client,
-      EngineOptions options,
-      TunnelOptions tunnelOptions,
-      Duration bindTimeout) {
+  public BoundEngine(MasqueClient client, EngineOptions options, Duration bindTimeout) {
     this.client = client;
     this.options = options;
     this.bindTimeout = bindTimeout;
-    this.queue = new ReceiveQueue(options, tunnelOptions.arrivalBytes(), counters, this::onPayload);
+    this.queue = new ReceiveQueue(options, counters, this::onPayload);
     this.queueView = Unpooled.wrappedBuffer(queue.memory().asByteBuffer());
   }
 

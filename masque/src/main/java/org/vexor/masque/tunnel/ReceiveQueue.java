@@ -23,6 +23,9 @@ final class ReceiveQueue {
   private static final int ID_BYTES = Long.BYTES;
   private static final int MAX_BATCH = 256;
 
+  /// A power of two, which holds about 2,800 full-size packets.
+  private static final int RING_BYTES = 4 << 20;
+
   private final ByteRing ring;
   private final MemorySegment memory;
   private final ByteRing.Reader reader = this::readEntry;
@@ -46,13 +49,11 @@ final class ReceiveQueue {
 
   /// Creates an empty queue.
   ///
-  /// @param ringBytes the capacity of the ring buffer, a power of two
   /// @param engineCounters the engine's counters, to which drops are added that cannot be
   ///   attributed to a port
-  ReceiveQueue(
-      EngineOptions options, int ringBytes, TrafficCounters engineCounters, Handler handler) {
+  ReceiveQueue(EngineOptions options, TrafficCounters engineCounters, Handler handler) {
     this.handler = handler;
-    ring = new ByteRing(ringBytes);
+    ring = new ByteRing(RING_BYTES);
     memory = ring.memory();
     drops = new TrafficCounters(engineCounters);
     frameBytes = options.maxPayloadBytes();

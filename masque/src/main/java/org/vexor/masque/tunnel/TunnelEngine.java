@@ -54,7 +54,7 @@ public final class TunnelEngine implements PacketEngine {
     this.client = client;
     this.options = options;
     this.tunnelOptions = tunnelOptions;
-    this.queue = new ReceiveQueue(options, tunnelOptions.arrivalBytes(), counters, this::onPayload);
+    this.queue = new ReceiveQueue(options, counters, this::onPayload);
   }
 
   @Override

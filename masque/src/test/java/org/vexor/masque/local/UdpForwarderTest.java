@@ -116,7 +116,7 @@ final class UdpForwarderTest {
   void closesAnIdleTunnelAndReopensItOnDemand() throws Exception {
     try (var lab = new ListenerLab()) {
       UdpForwarder front =
-          front(lab, target(lab), ListenerLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
+          front(lab, target(lab), new ListenerLimits(1_024, 1_024, Duration.ofSeconds(1)));
       DatagramSocket application = lab.newSocket();
       assertEquals(3, ListenerLab.exchange(application, front.address(), new byte[3]).length);
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);

@@ -91,8 +91,7 @@ final class BoundEngineTest {
   }
 
   private PacketEngine boundEngine(MasqueProxy proxy, HttpVersion version, Duration timeout) {
-    return register(
-        new BoundEngine(client(proxy, version), OPTIONS, TunnelOptions.DEFAULT, timeout));
+    return register(new BoundEngine(client(proxy, version), OPTIONS, timeout));
   }
 
   private MasqueClient client(MasqueProxy proxy, HttpVersion version) {
@@ -197,8 +196,7 @@ final class BoundEngineTest {
         new BindService(List.of(new BindAddress(loopback, loopback)), rangeStart, rangeStart + 3);
     try (var _ = new DatagramSocket(rangeStart + 1, loopback)) {
       MasqueClient client = client(proxy(Optional.of(service)), HttpVersion.HTTP_2);
-      PacketEngine engine =
-          register(new BoundEngine(client, OPTIONS, TunnelOptions.DEFAULT, Duration.ofMinutes(1)));
+      PacketEngine engine = register(new BoundEngine(client, OPTIONS, Duration.ofMinutes(1)));
       PacketPort firstPort = port(engine);
       assertEquals(rangeStart, firstPort.localEndpoint().port());
       assertEquals(rangeStart + 2, port(engine).localEndpoint().port());

@@ -169,7 +169,7 @@ final class TunnelEngineTest {
     pollUntil(() -> client.status().phase() == ClientStatus.Phase.READY);
     tunnelEngine.close();
     tunnelEngine =
-        new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withIdle(Duration.ofMillis(100)));
+        new TunnelEngine(client, OPTIONS, new TunnelOptions(1_024, Duration.ofMillis(100)));
     PacketPort port = port();
     Endpoint target = openEchoPort().localEndpoint();
     assertEchoes(port, target, 10);
@@ -181,7 +181,8 @@ final class TunnelEngineTest {
   @Test
   void dropsDatagramsBeyondTheTunnelLimit() {
     tunnelEngine.close();
-    tunnelEngine = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withTunnels(1));
+    tunnelEngine =
+        new TunnelEngine(client, OPTIONS, new TunnelOptions(1, TunnelOptions.DEFAULT.idle()));
     PacketPort port = port();
     assertEchoes(port, openEchoPort().localEndpoint(), 10);
     assertTrue(send(port, new byte[1], openEchoPort().localEndpoint()));

@@ -27,6 +27,19 @@ import org.vexor.quic.path.Timer;
 public final class ConnectionCache implements AutoCloseable {
   private static final int CLOSE_CODE = 0;
 
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /// How long an entry is kept without a lookup; checked once per keep-alive interval.
+  static final Duration UNUSED_TIMEOUT = Duration.ofMinutes(2);
+
+  /// The initial backoff before reconnecting, which doubles with each further failure. Jitter
+  /// shortens each delay by up to half.
+  static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
+
+  /// Short, so that a peer is reached soon after an outage. A [ReconnectPolicy] can require a
+  /// longer delay, and the [Connector] can rate-limit handshakes.
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
+
   /// How long a replaced connection stays open, so that its data can be acknowledged.
   private static final Duration HANDOVER_GRACE = Duration.ofSeconds(2);
 
@@ -65,7 +78,7 @@ public final class ConnectionCache implements AutoCloseable {
     this.options = options;
     this.minBackoffRule = minBackoffRule;
     this.timer = timer;
-    this.backoff = new Backoff(options.firstPause(), options.longestPause(), random);
+    this.backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, random);
     this.observer = observer;
     for (CacheEvent event : CacheEvent.values()) {
       counts.put(event, new LongAdder());
@@ -125,7 +138,7 @@ public final class ConnectionCache implements AutoCloseable {
       Iterator<Entry> iterator = entries.values().iterator();
       while (iterator.hasNext()) {
         Entry entry = iterator.next();
-        if (nowNs - entry.lastUsedNs > options.unusedAfter().toNanos()) {
+        if (nowNs - entry.lastUsedNs > UNUSED_TIMEOUT.toNanos()) {
           iterator.remove();
           record(CacheEvent.UNUSED, entry.target, "");
           idleConnections.addAll(entry.markRemoved());
@@ -261,7 +274,7 @@ public final class ConnectionCache implements AutoCloseable {
           target.remote(),
           target.remote().getHostString(),
           target.key(),
-          options.connectTimeout(),
+          CONNECT_TIMEOUT,
           applications.apply(target));
     }
 
@@ -361,7 +374,7 @@ public final class ConnectionCache implements AutoCloseable {
         if (!open.contains(connection)) {
           return; // The connection was replaced, or the entry was removed.
         }
-        if (timer.nowNs() - openedNs >= options.longestPause().toNanos()) {
+        if (timer.nowNs() - openedNs >= MAX_BACKOFF.toNanos()) {
           failures = 0;
         }
       }

@@ -40,7 +40,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// Tests the reuse, eviction, reconnection and keep-alives of cached connections, on a simulated
 /// clock.
 final class ConnectionCacheTest {
-  private static final CacheOptions OPTIONS = CacheOptions.DEFAULT.withCapacity(2);
+  private static final CacheOptions OPTIONS = new CacheOptions(2, Duration.ofSeconds(5));
 
   private final Lab lab = Lab.nio();
   private final ManualTimer timer = new ManualTimer();
@@ -179,7 +179,7 @@ final class ConnectionCacheTest {
         "the connection to reopen",
         () -> {
           // Advance on every check, because the cache may not have scheduled the reconnect yet.
-          timer.advance(OPTIONS.firstPause());
+          timer.advance(ConnectionCache.INITIAL_BACKOFF);
           return cache.find(target) instanceof Lookup.Open;
         });
     assertEquals(2, cache.count(CacheEvent.CONNECTED));
@@ -210,7 +210,7 @@ final class ConnectionCacheTest {
     QuicConnection connection = awaitConnection(newTarget());
     timer.advance(OPTIONS.keepAliveInterval().multipliedBy(3));
     assertEquals(3, keepAlives.get());
-    timer.advance(OPTIONS.unusedAfter());
+    timer.advance(ConnectionCache.UNUSED_TIMEOUT);
     assertEquals(0, cache.size());
     assertEquals(1, cache.count(CacheEvent.UNUSED));
     assertEquals("unused", Lab.await(connection.closed()).text());
@@ -253,7 +253,7 @@ final class ConnectionCacheTest {
             new StubConnector(),
             _ -> Application.sendOnly(),
             _ -> {},
-            OPTIONS.withCapacity(1),
+            new CacheOptions(1, OPTIONS.keepAliveInterval()),
             ReconnectPolicy.USUAL,
             timer,
             new SplittableRandom(1),

@@ -21,6 +21,9 @@ import org.vexor.quic.message.MessageSender.Taken;
 /// stream limits, congestion control and pacing allow. An attempt is one delivery of one
 /// transaction to this leader. Confined to the connection's event loop, except where noted.
 final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome<PendingAttempt> {
+  /// The maximum number of in-flight (unacknowledged) transactions.
+  private static final int MAX_IN_FLIGHT = 4_096;
+
   /// An attempt is abandoned once this many connections have closed while it was in flight, because
   /// its transaction may be the reason why the leader closes them.
   private static final int MAX_CONNECTIONS_PER_ATTEMPT = 4;
@@ -84,7 +87,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   @Override
   public void opened(QuicConnection newConnection) {
     connection = Optional.of(newConnection);
-    sender = Optional.of(newConnection.messages(queue.options().maxInFlight(), this));
+    sender = Optional.of(newConnection.messages(MAX_IN_FLIGHT, this));
     openedNs = System.nanoTime();
     lastReceivedNs = openedNs;
     newConnection.onTurn(this::onPackets);

@@ -64,11 +64,6 @@ public record SendRequest(
         isValid ? Pubkey.of(transaction, view.accountOffset(0)) : Pubkey.ZERO, connection);
   }
 
-  public SendRequest withPriority(Priority newPriority) {
-    return new SendRequest(
-        signature, transaction, lastValidSlot, newPriority, targets, retries, connection);
-  }
-
   public SendRequest withTargets(List<TpuTarget> newTargets) {
     return new SendRequest(
         signature, transaction, lastValidSlot, priority, newTargets, retries, connection);

@@ -15,7 +15,7 @@ final class ClientTable {
   /// The fraction of unstaked connections that an eviction keeps. Agave evicts a tenth at a time.
   private static final double RETAINED_FRACTION = 0.9;
 
-  private final ServerLimits limits;
+  private final ServerLimits.Connections limits;
   private final Map<Object, Integer> countsByPeer = new HashMap<>();
 
   /// The connections in the staked table. This set and `unstaked` are both in order of arrival.
@@ -23,7 +23,7 @@ final class ClientTable {
 
   private final Set<ClientConnection> unstaked = new LinkedHashSet<>();
 
-  ClientTable(ServerLimits limits) {
+  ClientTable(ServerLimits.Connections limits) {
     this.limits = limits;
   }
 
@@ -45,7 +45,7 @@ final class ClientTable {
     }
     var evicted = new ArrayList<ClientConnection>();
     boolean usesStakedTable = client.isStaked() && tryFreeStakedSpace(client, evicted);
-    if (!usesStakedTable && limits.unstakedConnections() == 0) {
+    if (!usesStakedTable && limits.unstaked() == 0) {
       return Admission.refused(ServerEvent.DISALLOWED);
     }
     if (!usesStakedTable) {
@@ -63,7 +63,7 @@ final class ClientTable {
   /// Returns whether the staked table has space for `client`. If the table is full, first evicts
   /// the connection with the lowest stake, provided that its stake is less than the client's.
   private boolean tryFreeStakedSpace(ClientConnection client, List<ClientConnection> evicted) {
-    if (staked.size() < limits.stakedConnections()) {
+    if (staked.size() < ServerLimits.STAKED_CONNECTIONS) {
       return true;
     }
     Optional<ClientConnection> lowestStakeConnection =
@@ -77,11 +77,10 @@ final class ClientTable {
   }
 
   private void evictUnstakedIfFull(List<ClientConnection> evicted) {
-    if (unstaked.size() < limits.unstakedConnections()) {
+    if (unstaked.size() < limits.unstaked()) {
       return;
     }
-    int retainedCount =
-        (int) Math.min(limits.unstakedConnections() - 1, RETAINED_FRACTION * unstaked.size());
+    int retainedCount = (int) Math.min(limits.unstaked() - 1, RETAINED_FRACTION * unstaked.size());
     List.copyOf(unstaked).stream()
         .limit(unstaked.size() - retainedCount)
         .forEach(

@@ -23,7 +23,7 @@ final class Quota {
     this.stakedLoad = stakedLoad;
     this.staked = stakeFraction > 0;
     this.stakeFraction = stakeFraction;
-    this.unstakedPerWindow = Math.max(1, limits.unstakedPerSecond() / WINDOWS_PER_SECOND);
+    this.unstakedPerWindow = Math.max(1, limits.rates().unstakedPerSecond() / WINDOWS_PER_SECOND);
     this.window = new FixedWindow(WINDOW_NS, nowNs);
   }
 

@@ -49,9 +49,9 @@ public final class TpuServer implements AutoCloseable {
     this.limits = limits;
     this.stakes = stakes;
     this.receiver = receiver;
-    this.clientTable = new ClientTable(limits);
+    this.clientTable = new ClientTable(limits.connections());
     this.timer = Timer.on(loops.executor(), System::nanoTime);
-    this.stakedLoad = new StakedLoad(limits.perSecond(), timer.nowNs());
+    this.stakedLoad = new StakedLoad(limits.rates().perSecond(), timer.nowNs());
     Ed25519Key key = Ed25519Key.of(identity.publicKey().bytes());
     this.endpoint =
         QuicServer.bind(
@@ -60,14 +60,14 @@ public final class TpuServer implements AutoCloseable {
             loopCount,
             TlsOptions.solana(TlsIdentity.solana(identity.privateKey(), key)),
             EndpointOptions.DEFAULT
-                .withIdleTimeout(limits.idleTimeout())
+                .withIdleTimeout(ServerLimits.IDLE_TIMEOUT)
                 .withStreams(0, limits.streams())
                 .withWindows(CONNECTION_WINDOW_BYTES, limits.transactionBytes())
                 .withDatagramQueue(0)
                 .withMigration(false),
             limits.admission(),
             new Application.Messages(
-                this::newClientConnection, limits.transactionBytes(), limits.streamTimeout()));
+                this::newClientConnection, limits.transactionBytes(), ServerLimits.STREAM_TIMEOUT));
   }
 
   /// Binds the port and starts serving.
@@ -104,7 +104,7 @@ public final class TpuServer implements AutoCloseable {
   /// share of the total rate would be less than one transaction per 100 ms throttling window.
   long effectiveStake(Pubkey identity) {
     long stake = stakes.of(identity);
-    long transactionsPerWindow = limits.perSecond() / 10;
+    long transactionsPerWindow = limits.rates().perSecond() / 10;
     return stake > 0 && (double) stake / stakes.total() * transactionsPerWindow >= 1 ? stake : 0;
   }
 

@@ -26,10 +26,6 @@ public record VoteTransports(
     return new VoteTransports(Optional.of(datagrams), Optional.empty(), Optional.empty());
   }
 
-  public VoteTransports withStreams(VoteStreams quic) {
-    return new VoteTransports(datagrams, Optional.of(quic), gossip);
-  }
-
   public VoteTransports withGossip(VoteGossip gossipPublisher) {
     return new VoteTransports(datagrams, streams, Optional.of(gossipPublisher));
   }

@@ -46,7 +46,7 @@ final class AttemptQueueTest {
             .buildLegacy(Hash.ZERO);
     byte[] bytes = new Transaction(List.of(signature), message).toByteArray();
     var request =
-        SendRequest.of(signature, bytes, 1).withPriority(priority).withConnection(connection);
+        new SendRequest(signature, bytes, 1, priority, List.of()).withConnection(connection);
     nowNs++;
     return new PendingAttempt(
         new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);

@@ -64,7 +64,8 @@ final class RouteChangeTest {
                 new SwitchingConnector(paths),
                 SenderOptions.DEFAULT
                     .withRetryInterval(Duration.ZERO)
-                    .withCache(CacheOptions.DEFAULT.withKeepAliveInterval(KEEP_ALIVE_INTERVAL)),
+                    .withCache(
+                        new CacheOptions(CacheOptions.DEFAULT.capacity(), KEEP_ALIVE_INTERVAL)),
                 LeaderSource.NONE,
                 lab.events,
                 paths.timer(),

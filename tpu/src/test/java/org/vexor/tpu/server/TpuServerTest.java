@@ -83,7 +83,15 @@ final class TpuServerTest {
 
   @Test
   void refusesUnstakedClientsIfTheirLimitIsZero() {
-    TpuServer server = server(ServerLimits.DEFAULT.withConnections(10, 0), false);
+    TpuServer server =
+        server(
+            new ServerLimits(
+                new ServerLimits.Connections(0, 16, 8),
+                ServerLimits.DEFAULT.handshakes(),
+                ServerLimits.DEFAULT.rates(),
+                ServerLimits.DEFAULT.streams(),
+                ServerLimits.DEFAULT.transactionBytes()),
+            false);
     QuicSender sender =
         lab.senderExpectingRefusal(
             lab.clientKey, NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)));

@@ -118,12 +118,14 @@ final class VoteSenderTest {
     List<TpuTarget> quicTargets = new ArrayList<>();
     sender =
         sender(
-            udpAndGossip()
-                .withStreams(
+            new VoteTransports(
+                udpAndGossip().datagrams(),
+                Optional.of(
                     (signature, transaction, voteTargets) -> {
                       quicTargets.addAll(voteTargets);
                       return sentOverQuic.add(transaction);
-                    }));
+                    }),
+                udpAndGossip().gossip()));
     var sent = assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertEquals(4, sent.deliveries().size());
     assertEquals(2, sentOverUdp.size());

@@ -37,11 +37,6 @@ public record BlockChecks(
     this(digests, maxPohHashes, signatures, Optional.empty(), Optional.empty());
   }
 
-  /// Returns a copy with a transaction visitor.
-  public BlockChecks withVisitor(TransactionVisitor newVisitor) {
-    return new BlockChecks(digests, maxPohHashes, signatures, Optional.of(newVisitor), verifier);
-  }
-
   /// Returns a copy that verifies transaction signatures in batches.
   ///
   /// @param batchVerifier the verifier; from now on only the assembler's thread may use it

@@ -175,7 +175,7 @@ final class AlpenglowBlocksTest {
         };
     decode(
         ShredFixtures.datagrams("alpenglow/update-parent.shreds.gz"),
-        BlockChecks.NONE.withVisitor(visitor));
+        new BlockChecks(false, 0, Optional.empty(), Optional.of(visitor), Optional.empty()));
     assertEquals(160, counts[0]);
     assertEquals(10, counts[1]);
   }

@@ -44,7 +44,7 @@ final class JsonLinesOutput implements LocalnetOutput {
             .put("tps", options.transactionsPerSecond())
             .put("loss", options.loss())
             .put("seed", options.seed())
-            .put("hashes_per_tick", options.hashesPerTick())
+            .put("hashes_per_tick", LocalnetOptions.HASHES_PER_TICK)
             .put("shred_version", localnet.cluster().shredVersion())
             .put("backend", localnet.backend())
             .put("gossip_entrypoint", localnet.entrypoint().toString());

@@ -32,7 +32,7 @@ final class LocalnetText {
         "localnet: %d nodes, %s, slots of %d ms",
         options.nodes(),
         options.rules().consensus() == Consensus.TOWER
-            ? "Tower with 64 ticks of " + options.hashesPerTick() + " hashes"
+            ? "Tower with 64 ticks of " + LocalnetOptions.HASHES_PER_TICK + " hashes"
             : "Alpenglow",
         options.slotNs() / 1_000_000);
   }

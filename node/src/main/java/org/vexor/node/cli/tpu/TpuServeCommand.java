@@ -186,7 +186,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
     }
     ServerLimits limits =
         ServerLimits.DEFAULT.withNewConnections(
-            connectionsPerMinute, ServerLimits.DEFAULT.newPerSecond());
+            connectionsPerMinute, ServerLimits.DEFAULT.handshakes().perSecond());
     // 0 keeps the defaults. Any other value limits both staked identities and unstaked IP
     // addresses.
     return connectionsPerPeer == 0
