@@ -32,6 +32,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-toml</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.vexor</groupId>

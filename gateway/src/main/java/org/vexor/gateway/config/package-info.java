@@ -1,8 +1,6 @@
-/// Reads TOML files, and detects changes of files ([FileWatcher]). Start with [TomlTable], which is
-/// immutable.
-///
-/// Unknown keys, wrong types and syntax errors are reported with their location, and an unknown key
-/// with the closest known one.
+/// Declares settings, and detects changes of files ([FileWatcher]). Start with [Key], which
+/// declares a record component as a setting. [ConfigKey] lists the settings of a record and creates
+/// it from their values; `org.vexor.node.settings` reads those values.
 @NullMarked
 package org.vexor.gateway.config;
 

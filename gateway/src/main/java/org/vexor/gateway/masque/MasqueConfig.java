@@ -5,67 +5,109 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.vexor.base.text.Urls;
-import org.vexor.gateway.config.Choice;
-import org.vexor.gateway.config.TomlTable;
+import org.vexor.gateway.config.ConfigKey;
+import org.vexor.gateway.config.Key;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.runtime.status.ConfigException;
 
-/// A node's MASQUE settings, from the file and the command line.
-///
-/// @param host the proxy's name, or its URL, which may contain credentials
-/// @param ca PEM file with the CAs of the proxy's certificate
-/// @param key the proxy's pinned Ed25519 key, instead of a CA
-/// @param auth credentials, in the form of [ProxyAccess]
-/// @param http the allowed HTTP versions; empty for all
-/// @param echo a UDP echo server for the health check
-/// @param bind whether to receive on bound ports, whatever the policy
+/// A node's MASQUE settings: the keys of `[masque]`, and the options that override them.
+@Key.Table("masque")
 public record MasqueConfig(
-    boolean enabled,
-    Optional<String> host,
-    int port,
-    Optional<Path> ca,
-    Optional<String> key,
-    Optional<String> auth,
-    List<String> http,
-    Policy policy,
-    Optional<String> echo,
-    boolean bind) {
+    @Key(
+            name = "enabled",
+            option = "--enable-masque",
+            help =
+                "Use the MASQUE proxy at --masque-proxy-host; --proxy implies this (default: off)",
+            keyHelp =
+                "Use a MASQUE proxy for the commands 'run', 'send', 'transfer', 'tpu send' and 'vote send'")
+        boolean enabled,
+    @Key(
+            name = "proxy_host",
+            option = "--masque-proxy-host",
+            label = "HOST|URL",
+            sample = "\"HOST\"",
+            help =
+                "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT; with --enable-masque, an alternative to --proxy",
+            keyHelp = "HOST, HOST:PORT or URL of the MASQUE proxy")
+        Optional<String> host,
+    @Key(
+            name = "proxy_port",
+            option = "--masque-proxy-port",
+            label = "PORT",
+            defaultValue = "" + HTTPS_PORT,
+            help = "UDP and TCP port of --masque-proxy-host (default: 443)",
+            keyHelp = "UDP and TCP port of the MASQUE proxy")
+        int port,
+    @Key(
+            name = "ca",
+            option = "--masque-ca",
+            label = "FILE",
+            help =
+                "PEM file with the CAs of the MASQUE proxy's certificate (default: the CAs of the JVM and the system)",
+            keyHelp =
+                "PEM file with the CAs of the proxy's certificate (default: the CAs of the JVM and the system)")
+        Optional<Path> ca,
+    @Key(
+            name = "proxy_key",
+            option = "--masque-proxy-key",
+            label = "HEX",
+            help =
+                "Pin the Ed25519 public key of the MASQUE proxy's certificate instead of using --masque-ca",
+            keyHelp =
+                "Pin the Ed25519 public key of the proxy's certificate instead of trusting the CAs in 'ca'")
+        Optional<String> key,
+    @Key(
+            name = "auth",
+            option = "--masque-auth",
+            label = "FILE|NAME:PASSWORD",
+            secret = true,
+            sample = "\"FILE\"",
+            help =
+                "MASQUE credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)",
+            keyHelp =
+                "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN")
+        Optional<String> auth,
+    @Key(
+            name = "http",
+            sample = "[\"3\", \"2\", \"1.1\"]",
+            help = "HTTP versions allowed for the connection to the proxy")
+        List<String> http,
+    @Key(
+            name = "policy",
+            option = "--masque-policy",
+            label = "direct|race|require",
+            defaultValue = "direct",
+            noun = "masque policy",
+            help =
+                "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths) or require (always) (default: require with --proxy, otherwise direct)",
+            keyHelp =
+                "When to use the proxy: direct (only if the direct path fails), race (try both paths) or require (always)")
+        Policy policy,
+    @Key(
+            name = "bind",
+            option = "--masque-bind",
+            help =
+                "Receive on public UDP ports of the MASQUE proxy (NAT traversal); works with any --masque-policy, and applies only to 'vexor run' (default: off)",
+            keyHelp =
+                "Receive on public UDP ports of the proxy (NAT traversal); works with any policy")
+        boolean bind,
+    @Key(
+            name = "echo",
+            option = "--masque-echo",
+            label = "HOST:PORT",
+            help = "UDP echo server to contact through the MASQUE proxy as a health check",
+            keyHelp = "UDP echo server to contact through the proxy as a health check")
+        Optional<String> echo) {
   private static final int HTTPS_PORT = 443;
   private static final Pattern WITH_PORT_OR_PATH = Pattern.compile(":[0-9]+/?$|/");
   private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^:]+):[0-9]+");
 
-  /// The keys of `[masque]`.
-  public static final Set<String> KEYS =
-      Set.of(
-          "enabled",
-          "proxy_host",
-          "proxy_port",
-          "ca",
-          "proxy_key",
-          "auth",
-          "http",
-          "policy",
-          "echo",
-          "bind");
-
   /// The defaults, with the proxy disabled.
-  public static final MasqueConfig DEFAULT =
-      new MasqueConfig(
-          false,
-          Optional.empty(),
-          HTTPS_PORT,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          List.of(),
-          Policy.DIRECT,
-          Optional.empty(),
-          false);
+  public static final MasqueConfig DEFAULT = ConfigKey.createDefault(MasqueConfig.class);
 
   /// When traffic is routed through the proxy.
   public enum Policy {
@@ -89,10 +131,6 @@ public record MasqueConfig(
       return routes;
     }
 
-    private static Policy parse(String word) {
-      return Choice.of("masque policy", word, values(), Policy::word);
-    }
-
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -100,23 +138,6 @@ public record MasqueConfig(
 
   public MasqueConfig {
     http = List.copyOf(http);
-  }
-
-  /// Converts the table `[masque]`, with defaults for absent keys.
-  ///
-  /// @throws ConfigException if a value is invalid
-  public static MasqueConfig of(TomlTable table) throws ConfigException {
-    return new MasqueConfig(
-        table.flag("enabled").orElse(false),
-        table.text("proxy_host"),
-        table.integer("proxy_port").orElse(HTTPS_PORT),
-        table.path("ca"),
-        table.text("proxy_key"),
-        table.credentials("auth"),
-        table.texts("http").orElse(List.of()),
-        table.parse("policy", Policy::parse).orElse(DEFAULT.policy),
-        table.text("echo"),
-        table.flag("bind").orElse(false));
   }
 
   /// Checks all settings of an enabled proxy and reads their files, without connecting.

@@ -189,7 +189,7 @@ public final class ProxySetup {
       config.templates().forEach(each -> templates.add(UriTemplate.parse(each)));
       return ProxySettings.of(
           templates,
-          config.protocols(),
+          config.transports(),
           access,
           new AddressPolicy(config.allow(), config.deny(), OwnAddresses.ofHost()),
           config.limits(),

@@ -62,24 +62,6 @@ final class TextFileTest {
     assertTrue(message.contains(expected) && message.contains(file.toString()), message);
   }
 
-  @Test
-  void noBreakSpacesAreWhitespaceInTomlExceptInStrings() throws Exception {
-    String text =
-        """
-        # a~remark, it's fine
-        [proxy]~
-        name~=~"a~\\"b~"
-        listen = 'c~'~# "
-        auth = \"""
-        d"~\"""
-        """
-            .replace('~', '\u00a0');
-    TomlTable table = TomlTable.read(file(text, StandardCharsets.UTF_8)).table("proxy");
-    assertEquals("a\u00a0\"b\u00a0", table.text("name").orElseThrow());
-    assertEquals("c\u00a0", table.text("listen").orElseThrow());
-    assertEquals("d\"\u00a0", table.text("auth").orElseThrow());
-  }
-
   @Property(tries = 200)
   void anyTextRoundTripsInEachEncoding(@ForAll String text) throws Exception {
     boolean isEncodable =

@@ -67,8 +67,8 @@ final class MasqueNodeTest {
         auth,
         versions,
         MasqueConfig.Policy.DIRECT,
-        withEcho ? Optional.of("127.0.0.1:" + echo.port()) : Optional.empty(),
-        false);
+        false,
+        withEcho ? Optional.of("127.0.0.1:" + echo.port()) : Optional.empty());
   }
 
   /// Waits until READY is logged. The node is DEGRADED first if TCP connects before HTTP/3.

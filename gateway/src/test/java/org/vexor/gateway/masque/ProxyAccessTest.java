@@ -96,8 +96,8 @@ final class ProxyAccessTest {
             none.auth(),
             none.http(),
             none.policy(),
-            none.echo(),
-            false);
+            false,
+            none.echo());
     ClientOptions options = config.access().options();
     assertEquals(authority, options.template().authority());
     assertFalse(config.toString().contains(SECRET), config.toString());

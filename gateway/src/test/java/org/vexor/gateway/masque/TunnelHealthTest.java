@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.proxy.ProxyConfigs;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.gateway.tunnel.TunnelEvents;
 import org.vexor.gateway.tunnel.TunnelMode;
@@ -78,7 +78,7 @@ final class TunnelHealthTest {
 
   private ProxyConfig config(String extra) throws Exception {
     Path file = ProxyFiles.write(directory, "127.0.0.1:0", "[\"127.0.0.0/8\"]", extra);
-    return ProxyConfig.of(TomlTable.read(file).table("proxy"));
+    return ProxyConfigs.read(file);
   }
 
   private MasqueProxy proxy(String extra, Optional<Upstream> upstream) throws Exception {

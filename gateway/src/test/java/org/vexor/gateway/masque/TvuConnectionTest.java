@@ -49,8 +49,8 @@ final class TvuConnectionTest {
             auth,
             List.of(versions),
             MasqueConfig.Policy.DIRECT,
-            Optional.empty(),
-            true);
+            true,
+            Optional.empty());
     return MasqueNode.start(config, Optional.empty(), (_, _) -> {});
   }
 

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gateway.config.TomlTable;
+import org.vexor.gateway.config.ConfigKey;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.proxy.access.AccessDecision;
 import org.vexor.masque.proxy.access.AccessList;
@@ -44,14 +44,13 @@ final class CredentialLoaderTest {
     Path toml = directory.resolve("vexor.toml");
     Files.writeString(toml, "[proxy]\nauth = \"clients\"\n");
     StakedNodes staked = StakedNodes.of(stakes.toString(), 5_000_000_000L);
-    AccessList access =
-        new CredentialLoader(Optional.of(staked))
-            .read(ProxyConfig.of(TomlTable.read(toml).table("proxy")));
+    AccessList access = new CredentialLoader(Optional.of(staked)).read(ProxyConfigs.read(toml));
     assertEquals(new AccessDecision.Granted("friend"), authenticate(access, listed));
     assertEquals(
         new AccessDecision.Granted(rich.publicKey().toString()), authenticate(access, rich));
     assertEquals(new AccessDecision.Missing(), authenticate(access, poor));
-    AccessList stakeOnly = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.DEFAULT);
+    AccessList stakeOnly =
+        new CredentialLoader(Optional.of(staked)).read(ConfigKey.createDefault(ProxyConfig.class));
     assertEquals(new AccessDecision.Missing(), authenticate(stakeOnly, listed));
   }
 
@@ -59,10 +58,8 @@ final class CredentialLoaderTest {
   void anEmptyFileIsAnErrorOnlyAtStartUp() throws Exception {
     Path auth = Files.writeString(directory.resolve("clients"), "basic a b");
     ProxyConfig config =
-        ProxyConfig.of(
-            TomlTable.read(
-                    Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"))
-                .table("proxy"));
+        ProxyConfigs.read(
+            Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
     var clients = new CredentialLoader(Optional.empty());
     assertEquals(1, clients.read(config).size());
     Files.writeString(auth, "");

@@ -3,7 +3,6 @@ package org.vexor.gateway.proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
@@ -28,7 +27,7 @@ public final class LoopbackTestProxy {
       Path directory, int port, String extraConfig, Optional<BindService> boundUdp)
       throws Exception {
     Path file = ProxyFiles.write(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", extraConfig);
-    ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
+    ProxyConfig config = ProxyConfigs.read(file);
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.testkit.Await;
@@ -35,12 +34,9 @@ final class ProxyCertificateTest {
   }
 
   private ProxyConfig config(String listen, String more) throws Exception {
-    return ProxyConfig.of(
-        TomlTable.read(
-                Files.writeString(
-                    directory.resolve("vexor.toml"),
-                    "[proxy]\nlisten = \"" + listen + "\"\n" + more))
-            .table("proxy"));
+    return ProxyConfigs.read(
+        Files.writeString(
+            directory.resolve("vexor.toml"), "[proxy]\nlisten = \"" + listen + "\"\n" + more));
   }
 
   private ProxyCertificate selfSigned(String listen, String more) throws Exception {

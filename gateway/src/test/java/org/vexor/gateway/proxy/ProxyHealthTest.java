@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.proxy.MasqueProxy;
@@ -54,7 +53,7 @@ final class ProxyHealthTest {
             %2$s
             """
                 .formatted(directory, limits));
-    ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
+    ProxyConfig config = ProxyConfigs.read(file);
     return new ProxyService(
         config,
         new ProxyService.Dependencies(

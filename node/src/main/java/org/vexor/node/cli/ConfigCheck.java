@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.cli.common.Validation;
+import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.node.settings.VexorToml;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
@@ -71,7 +72,8 @@ final class ConfigCheck {
   /// Validates the `[masque]` table, which configures the MASQUE client that several commands
   /// share.
   private void validateMasque() throws ConfigException {
-    if (MasqueConfig.of(VexorToml.masque(rootTable)).equals(MasqueConfig.DEFAULT)) {
+    var _ = VexorToml.masque(rootTable);
+    if (new ConfigReader(rootTable).read(MasqueConfig.class).equals(MasqueConfig.DEFAULT)) {
       return;
     }
     // The options of `run` supply the keys for the messages.

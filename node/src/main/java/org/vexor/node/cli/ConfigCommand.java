@@ -142,7 +142,7 @@ final class ConfigCommand implements Runnable {
               arity = "1..*",
               description = "The command, such as 'run' or 'tpu serve'")
           List<String> commandWords)
-      throws UserException {
+      throws UserException, ConfigException {
     // The TOML table of a command is named after it, such as `tpu.serve` for `vexor tpu serve`.
     String tableName = String.join(".", commandWords);
     List<OptionTable> tables = OptionTable.all(spec.root());
@@ -161,25 +161,21 @@ final class ConfigCommand implements Runnable {
                                     .collect(Collectors.joining(", ")))));
     Map<String, String> environment = root().environment();
     PrintWriter out = spec.commandLine().getOut();
-    try {
-      Optional<Path> configFile = file == null ? root().fileVariable() : Optional.of(file);
-      Map<String, Setting> settings = Settings.of(table, configFile, environment).byKey();
-      for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
-        String key = option.getKey();
-        Setting setting = settings.get(key);
-        if (setting == null && option.getValue().hidden()) {
-          continue;
-        }
-        out.println(
-            setting == null
-                ? key
-                    + Setting.defaultOf(option.getValue())
-                        .map(value -> " = " + value + "   (default)")
-                        .orElse(": not set")
-                : "%s = %s   (%s)".formatted(key, setting.redacted(), setting.source()));
+    Optional<Path> configFile = file == null ? root().fileVariable() : Optional.of(file);
+    Map<String, Setting> settings = Settings.of(table, configFile, environment).byKey();
+    for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
+      String key = option.getKey();
+      Setting setting = settings.get(key);
+      if (setting == null && option.getValue().hidden()) {
+        continue;
       }
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      out.println(
+          setting == null
+              ? key
+                  + Setting.defaultOf(option.getValue())
+                      .map(value -> " = " + value + "   (default)")
+                      .orElse(": not set")
+              : "%s = %s   (%s)".formatted(key, setting.redacted(), setting.source()));
     }
     out.flush();
     return 0;

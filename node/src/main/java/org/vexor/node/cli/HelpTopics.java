@@ -113,6 +113,9 @@ final class HelpTopics {
         return topic.getKey();
       }
     }
+    if (OptionTable.masqueKey(option).isPresent()) {
+      return "MASQUE proxy";
+    }
     if (option.userObject() instanceof Field field
         && !option.longestName().equals(OptionTable.CONFIG_OPTION)) {
       Class<?> declaringClass = field.getDeclaringClass();

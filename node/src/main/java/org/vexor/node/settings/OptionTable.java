@@ -1,5 +1,6 @@
 package org.vexor.node.settings;
 
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.vexor.gateway.config.SpellingHint;
+import org.vexor.gateway.config.ConfigKey;
+import org.vexor.gateway.config.Key;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,10 +34,27 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   private static final Set<String> OPTIONS_WITHOUT_KEY =
       Set.of("--help", "--version", CONFIG_OPTION);
 
-  /// The keys of `[proxy]` that are not named after their option. Maps the key derived from the
-  /// option's name to the actual key.
-  private static final Map<String, String> RENAMED_PROXY_KEYS =
-      Map.of("cert_name", "names", "ip_route", "ip_routes");
+  /// The types of declared keys whose syntax picocli checks; [ConfigReader] checks the others.
+  private static final Set<Class<?>> PICOCLI_TYPES =
+      Set.of(Boolean.class, Integer.class, Long.class, Path.class);
+
+  /// Adds the options of the keys that a record declares to a command or mixin.
+  public static void addOptions(CommandSpec command, Class<?> record) {
+    for (ConfigKey key : ConfigKey.allOf(record)) {
+      Key declared = key.declaration();
+      if (!declared.option().isEmpty()) {
+        Class<?> type = PICOCLI_TYPES.contains(key.type()) ? key.type() : String.class;
+        command.addOption(
+            OptionSpec.builder(declared.option())
+                .paramLabel(declared.label())
+                .type(key.isRepeatable() ? List.class : type)
+                .auxiliaryTypes(type)
+                .description(declared.help())
+                .userObject(key)
+                .build());
+      }
+    }
+  }
 
   /// Returns the table of a command.
   public static OptionTable of(CommandSpec command) {
@@ -111,8 +130,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         return "; write " + masqueKey(option).orElseThrow() + " in [masque]";
       }
     }
-    var documented =
-        new TreeSet<>(name.equals(VexorToml.PROXY) ? ProxyConfig.KEYS : Set.<String>of());
+    var documented = new TreeSet<>(VexorToml.keyNames(name));
     documented.addAll(options.keySet());
     return FormerKeys.removalHint(unknownKey)
         .orElseGet(() -> SpellingHint.of(unknownKey, documented));
@@ -120,21 +138,15 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
 
   /// Returns the key of a MASQUE client option in the `[masque]` table, which all commands share.
   /// Returns empty for other options.
-  static Optional<String> masqueKey(OptionSpec option) {
-    String name = option.longestName();
-    if (name.equals("--enable-masque")) {
-      return Optional.of("enabled");
-    }
-    return name.startsWith("--masque-")
-        ? Optional.of(key(name).substring("masque_".length()))
-        : Optional.empty();
+  public static Optional<String> masqueKey(OptionSpec option) {
+    return declaredKey(option)
+        .filter(key -> key.table().equals(VexorToml.MASQUE))
+        .map(ConfigKey::name);
   }
 
-  /// Returns the [ProxyConfig] key that an option of `vexor proxy` sets, or empty if it sets none.
-  static Optional<String> proxyKey(OptionSpec option) {
-    String key = key(option);
-    return Optional.of(RENAMED_PROXY_KEYS.getOrDefault(key, key))
-        .filter(ProxyConfig.KEYS::contains);
+  /// Returns the key from which `option` was created, if a record declares it.
+  static Optional<ConfigKey> declaredKey(OptionSpec option) {
+    return option.userObject() instanceof ConfigKey key ? Optional.of(key) : Optional.empty();
   }
 
   /// Returns the options by the name of their environment variable, such as `VEXOR_RUN_TVU_BIND`
@@ -177,7 +189,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
 
   /// Whether this is the `[proxy]` table and `key` belongs to [ProxyConfig]. Such keys are read
   /// again when the configuration is reloaded.
-  boolean isReloadable(String key) {
-    return name.equals(VexorToml.PROXY) && ProxyConfig.KEYS.contains(key);
+  boolean isDeclared(String key) {
+    return VexorToml.keyNames(name).contains(key);
   }
 }

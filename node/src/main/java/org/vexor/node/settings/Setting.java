@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.Urls;
-import org.vexor.gateway.config.SecretFile;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
@@ -43,20 +42,6 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     List<String> values =
         isFlag(option) ? List.of(String.valueOf(option.<Object>getValue())) : option.stringValues();
     return new Setting(option, values, CommandTree.name(option));
-  }
-
-  /// Returns the value as a TOML value: a list for a repeatable option, a `Boolean` for a flag, a
-  /// `Long` for an option that is declared with the boxed type `Integer`, and otherwise a string.
-  /// Call this only after picocli has validated the value.
-  Object tomlValue() {
-    if (option.isMultiValue()) {
-      return values;
-    }
-    String value = values.getLast();
-    if (isFlag(option)) {
-      return Boolean.valueOf(value);
-    }
-    return option.type() == Integer.class ? Long.valueOf(value) : value;
   }
 
   /// Returns this setting with the paths in its values resolved by `paths`.

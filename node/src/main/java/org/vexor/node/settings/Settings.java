@@ -11,13 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.base.text.Environment;
 import org.vexor.base.text.PathResolver;
-import org.vexor.gateway.config.SpellingHint;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.runtime.status.ConfigException;
@@ -227,7 +224,7 @@ public final class Settings {
     for (Map.Entry<String, OptionSpec> renamed : optionTable.renamedKeys().entrySet()) {
       Optional<List<String>> values = commandTable.arguments(renamed.getKey());
       // In the file, proxy.name is a key of ProxyConfig; only its variable means cert_name.
-      if (values.isPresent() && !optionTable.isReloadable(renamed.getKey())) {
+      if (values.isPresent() && !optionTable.isDeclared(renamed.getKey())) {
         boolean isOverridden = entries.containsKey(OptionTable.key(renamed.getValue()));
         warnOfRename(
             sourceOf(renamed.getKey()), optionTable.qualifiedKey(renamed.getValue()), isOverridden);
@@ -261,9 +258,7 @@ public final class Settings {
   private TomlTable readCommandTable() throws ConfigException {
     Set<String> knownKeys = new TreeSet<>(optionTable.acceptedKeys().keySet());
     knownKeys.addAll(optionTable.renamedKeys().keySet());
-    if (optionTable.name().equals(VexorToml.PROXY)) {
-      knownKeys.addAll(ProxyConfig.KEYS);
-    }
+    knownKeys.addAll(VexorToml.keyNames(optionTable.name()));
     int dot = optionTable.name().indexOf('.');
     if (dot < 0) {
       return VexorToml.table(tomlRoot, optionTable.name(), knownKeys)
@@ -376,14 +371,14 @@ public final class Settings {
 
   /// Returns the settings from the file and the environment as arguments to prepend to the command
   /// line. The keys that `vexor proxy` reads from the file again on a reload
-  /// ([OptionTable#isReloadable]) are omitted if they come from the file, because as arguments
-  /// their old values would override the reloaded ones.
+  /// ([OptionTable#isDeclared]) are omitted if they come from the file, because as arguments their
+  /// old values would override the reloaded ones.
   public List<String> arguments() {
     return entries.entrySet().stream()
         .filter(
             each ->
                 switch (each.getValue().origin()) {
-                  case FILE -> !optionTable.isReloadable(each.getKey());
+                  case FILE -> !optionTable.isDeclared(each.getKey());
                   case ENVIRONMENT -> true;
                   case COMMAND_LINE -> false;
                 })
@@ -395,22 +390,24 @@ public final class Settings {
   ///
   /// @throws ConfigException if a value is invalid
   public MasqueConfig masque() throws ConfigException {
-    TomlTable values = withOverrides(VexorToml.masque(tomlRoot), OptionTable::masqueKey);
-    for (Entry entry : entries.values()) {
-      Setting setting = entry.setting();
-      if (OptionTable.isProxyShorthand(setting.option())) {
-        String url = setting.values().getLast();
-        if (!values.keys().contains("policy")) {
-          values = values.with("policy", MasqueConfig.Policy.REQUIRE.word(), setting.source());
-        }
-        values =
-            values
-                .with("enabled", true, setting.source())
-                .with("proxy_host", url.contains("://") ? url : "https://" + url, setting.source())
-                .with("proxy_port", (long) MasqueConfig.DEFAULT.port(), setting.source());
-      }
+    boolean hasPolicy = VexorToml.masque(tomlRoot).keys().contains("policy");
+    var reader = new ConfigReader(tomlRoot);
+    Optional<Setting> shorthand =
+        byKey().values().stream()
+            .filter(each -> OptionTable.isProxyShorthand(each.option()))
+            .findAny();
+    if (shorthand.isPresent() && !hasPolicy) {
+      reader.override("policy", List.of(MasqueConfig.Policy.REQUIRE.word()), "--proxy");
     }
-    return MasqueConfig.of(values);
+    addOverrides(reader, VexorToml.MASQUE);
+    if (shorthand.isPresent()) {
+      String url = shorthand.get().values().getLast();
+      reader
+          .override("enabled", List.of("true"), "--proxy")
+          .override("proxy_host", List.of(url.contains("://") ? url : "https://" + url), "--proxy")
+          .override("proxy_port", List.of(String.valueOf(MasqueConfig.DEFAULT.port())), "--proxy");
+    }
+    return reader.read(MasqueConfig.class);
   }
 
   /// Returns the configuration of `vexor proxy`. If the flag `--udp` or `--tcp` is set, the flags
@@ -418,30 +415,29 @@ public final class Settings {
   ///
   /// @throws ConfigException if a value is invalid
   public ProxyConfig proxy() throws ConfigException {
-    TomlTable values = withOverrides(readCommandTable(), OptionTable::proxyKey);
+    readCommandTable().table("limits").requireKnownKeys(VexorToml.keyNames(VexorToml.LIMITS));
+    var reader = new ConfigReader(tomlRoot);
+    addOverrides(reader, VexorToml.PROXY);
     List<String> transports = Stream.of("udp", "tcp").filter(this::isEnabled).toList();
-    return ProxyConfig.of(
-        transports.isEmpty() ? values : values.with("transports", transports, "--udp, --tcp"));
+    if (!transports.isEmpty()) {
+      reader.override("transports", transports, "--udp, --tcp");
+    }
+    return reader.read(ProxyConfig.class);
   }
 
   /// Whether the flag with the key `flag`, such as `udp` for `--udp`, is set to true.
   private boolean isEnabled(String flag) {
     Entry entry = entries.get(flag);
-    return entry != null && entry.setting().tomlValue().equals(true);
+    return entry != null && entry.setting().values().getLast().equals("true");
   }
 
-  /// Returns `fileValues` with the settings from the environment and the command line applied.
-  /// `keyOf` maps an option to its key in that table, or to empty if it has none.
-  private TomlTable withOverrides(
-      TomlTable fileValues, Function<OptionSpec, Optional<String>> keyOf) {
-    TomlTable values = fileValues;
+  /// Overrides the declared keys of `table` with the environment and the command line.
+  private void addOverrides(ConfigReader reader, String table) {
     for (Entry entry : entries.values()) {
       Setting setting = entry.setting();
-      Optional<String> key = keyOf.apply(setting.option());
-      if (key.isPresent() && entry.origin() != Origin.FILE) {
-        values = values.with(key.get(), setting.tomlValue(), setting.source());
-      }
+      OptionTable.declaredKey(setting.option())
+          .filter(key -> key.table().startsWith(table) && entry.origin() != Origin.FILE)
+          .ifPresent(key -> reader.override(key.name(), setting.values(), setting.source()));
     }
-    return values;
   }
 }

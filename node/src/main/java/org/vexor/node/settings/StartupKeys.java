@@ -37,7 +37,7 @@ public final class StartupKeys {
           table.options().keySet().stream()
               .filter(
                   key ->
-                      !table.isReloadable(key)
+                      !table.isDeclared(key)
                           && !Objects.equals(initialSettings.get(key), current.get(key)))
               .toList();
       return changed.isEmpty() ? "" : "; restart to apply " + String.join(", ", changed);

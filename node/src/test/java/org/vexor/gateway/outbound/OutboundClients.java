@@ -18,12 +18,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.vexor.base.net.Connector;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.node.process.SystemTrust;
+import org.vexor.node.settings.ConfigReader;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
@@ -68,7 +69,7 @@ final class OutboundClients {
     var router = new OutboundRouter(System.getenv());
     Connector.install(router);
     MasqueConfig masque =
-        MasqueConfig.of(TomlTable.read(directory.resolve("client.toml")).table("masque"));
+        new ConfigReader(TomlTable.read(directory.resolve("client.toml"))).read(MasqueConfig.class);
     if (masque.enabled()) {
       var proxy = new ProxyUse(MasqueNode.start(masque, Optional.empty(), (_, _) -> {}), _ -> {});
       router.useTunnel(CompletableFuture.completedFuture(proxy), masque.isRequired());

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.gossip.bootstrap.IpEchoServer;
@@ -39,6 +38,8 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.node.VexorProcess;
+import org.vexor.node.settings.ConfigReader;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TcpTlsContext;
@@ -253,9 +254,8 @@ final class OutboundRoutesTest {
         """
             .formatted(port);
     ProxyConfig config =
-        ProxyConfig.of(
-            TomlTable.read(Files.writeString(directory.resolve("proxy.toml"), table))
-                .table("proxy"));
+        new ConfigReader(TomlTable.read(Files.writeString(directory.resolve("proxy.toml"), table)))
+            .read(ProxyConfig.class);
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),

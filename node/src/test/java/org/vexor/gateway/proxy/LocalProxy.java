@@ -3,10 +3,11 @@ package org.vexor.gateway.proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.node.settings.ConfigReader;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.testkit.ProxyFiles;
 
 /// Starts MASQUE proxies in the test's own process, from a generated configuration file.
@@ -36,7 +37,7 @@ public final class LocalProxy {
   private static MasqueProxy start(
       Path directory, String listen, String allowedTargets, String extraConfig) throws Exception {
     Path file = ProxyFiles.write(directory, listen, allowedTargets, extraConfig);
-    ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
+    ProxyConfig config = new ConfigReader(TomlTable.read(file)).read(ProxyConfig.class);
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),

@@ -8,14 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.vexor.gateway.config.ConfigKey;
 import org.vexor.node.GeneratedPage;
 import org.vexor.node.manual.CommandTree;
-import org.vexor.node.settings.ConfigKey;
+import org.vexor.node.settings.ConfigTemplate;
+import org.vexor.node.settings.VexorToml;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -66,13 +67,15 @@ final class CommandReferenceTest {
   @Test
   void options() throws IOException {
     commands.forEach(this::appendCommand);
-    new TreeMap<>(ConfigKey.EXPLICIT_KEYS)
+    List.of(VexorToml.MASQUE, VexorToml.PROXY, VexorToml.LIMITS)
         .forEach(
-            (table, keys) -> {
+            table -> {
               page.paragraph("## Keys of `[" + table + "]`");
               page.table(
                   List.of("Key", "Description", "Default"),
-                  keys.stream().map(CommandReferenceTest::keyRow).toList());
+                  ConfigTemplate.fileKeys(table).stream()
+                      .map(CommandReferenceTest::keyRow)
+                      .toList());
             });
     page.verify("options.md", getClass());
   }
@@ -151,7 +154,7 @@ final class CommandReferenceTest {
 
   /// Returns the table row of a configuration key. A sample value with upper-case letters is a
   /// placeholder, and is not shown as the default.
-  private static List<String> keyRow(ConfigKey key) {
+  private static List<String> keyRow(ConfigTemplate.Entry key) {
     return row(
         key.name(), key.description(), key.sample().matches(".*[A-Z].*") ? "" : code(key.sample()));
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.config.ConfigKey;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.StartupKeys;
 import org.vexor.node.settings.VexorToml;
@@ -308,9 +308,9 @@ final class ConfigCommandTest {
     String template = CliRun.of("config", "init", "-").out();
     String table =
         template.substring(template.indexOf("[proxy]"), template.indexOf("[proxy.limits]"));
-    for (String key : ProxyConfig.KEYS) {
-      // `limits` is a table of its own, `[proxy.limits]`. The template comments out every key.
-      assertTrue(key.equals("limits") || table.contains("\n#" + key + " = "), key);
+    for (ConfigKey key : VexorToml.keys(VexorToml.PROXY)) {
+      // The template comments out every key.
+      assertTrue(table.contains("\n#" + key.name() + " = "), key.name());
     }
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.gateway.config.SecretFile;
+import org.vexor.node.settings.SecretFile;
 import org.vexor.node.settings.Secrets;
 
 final class MisplacedSecretsTest {

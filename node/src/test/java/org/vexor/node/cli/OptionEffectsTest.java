@@ -7,7 +7,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
-import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.VexorToml;
 import org.vexor.testkit.EffectOf;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -39,9 +37,7 @@ final class OptionEffectsTest {
 
   OptionEffectsTest() {
     addOptions(VexorCommand.commandLine(Map.of()).getCommandSpec());
-    addKeys("masque", MasqueConfig.KEYS);
-    addKeys("proxy", ProxyConfig.KEYS.stream().filter(key -> !key.equals("limits")).toList());
-    addKeys("proxy.limits", ProxyConfig.LIMITS);
+    List.of(VexorToml.MASQUE, VexorToml.PROXY, VexorToml.LIMITS).forEach(this::addKeys);
   }
 
   private void addOptions(CommandSpec command) {
@@ -85,8 +81,8 @@ final class OptionEffectsTest {
         || option.longestName().startsWith("--masque-");
   }
 
-  private void addKeys(String table, Collection<String> keys) {
-    keys.forEach(key -> settings.add(List.of("[" + table + "] " + key)));
+  private void addKeys(String table) {
+    VexorToml.keys(table).forEach(key -> settings.add(List.of("[" + table + "] " + key.name())));
   }
 
   /// Returns the values of the annotations in this module's tests, labs included.

@@ -139,7 +139,7 @@ final class PrecedenceTest {
     // The key `name` is the proxy's own name, which is unrelated to the certificate names.
     assertEquals("n", config.name());
     assertEquals(List.of("b"), config.names());
-    assertEquals(Set.of(TunnelProtocol.TCP), config.protocols());
+    assertEquals(Set.of(TunnelProtocol.TCP), config.transports());
   }
 
   @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.text.PathResolver;
-import org.vexor.gateway.config.SecretFile;
+import org.vexor.node.settings.SecretFile;
 import org.vexor.node.settings.ServiceLayout;
 import org.vexor.node.status.StatusServer;
 import org.vexor.solana.crypto.KeypairFile;

@@ -18,6 +18,7 @@ import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.node.log.ProcessLog;
+import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Spec;
 ///
 /// The started client is a [ProxyUse], and a [ProxyVerdict] is the result of its latest health
 /// check of the proxy.
-@SuppressWarnings("UnusedVariable") // Most fields are unread: Settings asks picocli for values.
+@SuppressWarnings("UnusedVariable") // Settings asks picocli for the value of --config.
 public final class MasqueOptions implements Validated {
   /// How long [#open] waits for the first health check of a proxy that is not required. This is
   /// long enough for most handshakes and the check.
@@ -52,66 +53,6 @@ public final class MasqueOptions implements Validated {
   private @Nullable String proxyUrl;
 
   @Option(
-      names = "--enable-masque",
-      description =
-          "Use the MASQUE proxy at --masque-proxy-host; --proxy implies this (default: off)")
-  private boolean enabled;
-
-  @Option(
-      names = "--masque-proxy-host",
-      paramLabel = "HOST|URL",
-      description =
-          "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT; with --enable-masque, an alternative to --proxy")
-  private @Nullable String proxyHost;
-
-  @Option(
-      names = "--masque-proxy-port",
-      paramLabel = "PORT",
-      description = "UDP and TCP port of --masque-proxy-host (default: 443)")
-  private @Nullable Integer proxyPort;
-
-  @Option(
-      names = "--masque-ca",
-      paramLabel = "FILE",
-      description =
-          "PEM file with the CAs of the MASQUE proxy's certificate (default: the CAs of the JVM "
-              + "and the system)")
-  private @Nullable Path caFile;
-
-  @Option(
-      names = "--masque-proxy-key",
-      paramLabel = "HEX",
-      description =
-          "Pin the Ed25519 public key of the MASQUE proxy's certificate instead of using --masque-ca")
-  private @Nullable String proxyPublicKeyHex;
-
-  @Option(
-      names = "--masque-auth",
-      paramLabel = "FILE|NAME:PASSWORD",
-      description =
-          "MASQUE credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
-  private @Nullable String credentials;
-
-  @Option(
-      names = "--masque-policy",
-      paramLabel = "direct|race|require",
-      description =
-          "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths) or require (always) (default: require with --proxy, otherwise direct)")
-  private @Nullable String policy;
-
-  @Option(
-      names = "--masque-bind",
-      description =
-          "Receive on public UDP ports of the MASQUE proxy (NAT traversal); works with any --masque-policy, and applies only to 'vexor run' (default: off)")
-  private boolean bindsPublicPorts;
-
-  @Option(
-      names = "--masque-echo",
-      paramLabel = "HOST:PORT",
-      description = "UDP echo server to contact through the MASQUE proxy as a health check")
-  private @Nullable String echoServer;
-
-  @Option(
       names = "--config",
       paramLabel = "FILE",
       description =
@@ -120,6 +61,12 @@ public final class MasqueOptions implements Validated {
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
+
+  /// Adds the options that [MasqueConfig] declares.
+  @Spec
+  void addDeclaredOptions(CommandSpec mixin) {
+    OptionTable.addOptions(mixin, MasqueConfig.class);
+  }
 
   /// Returns the configuration from the `[masque]` table, overridden by these options.
   public MasqueConfig config() throws ConfigException {
@@ -148,7 +95,7 @@ public final class MasqueOptions implements Validated {
     if (enabledConfig.isEmpty()) {
       return new Outbound(Egress.DIRECT, Optional.empty());
     }
-    if (bindsPublicPorts) {
+    if (isSet("--masque-bind")) {
       messages.println("warning: --masque-bind has no effect on this command");
     }
     MasqueConfig config = enabledConfig.get();
@@ -200,6 +147,11 @@ public final class MasqueOptions implements Validated {
     }
   }
 
+  private boolean isSet(String option) {
+    Object value = command.findOption(option).getValue();
+    return value != null && !value.equals(false);
+  }
+
   private boolean isProxyRequired() throws UserException {
     return enabledConfig().filter(MasqueConfig::isRequired).isPresent();
   }
@@ -215,7 +167,7 @@ public final class MasqueOptions implements Validated {
     try {
       var warnings = new ArrayList<>(config().warnings());
       warnings.addAll(Settings.unknownMasqueVariables(command));
-      if (proxyUrl != null && (proxyHost != null || proxyPort != null)) {
+      if (proxyUrl != null && (isSet("--masque-proxy-host") || isSet("--masque-proxy-port"))) {
         warnings.add("--masque-proxy-host and --masque-proxy-port have no effect with --proxy");
       }
       return warnings;

@@ -5,12 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.vexor.base.net.Target;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.ip.IpConfig;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.outbound.OutboundRouter;
+import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -118,7 +119,10 @@ public final class RequiredProxy {
     String policy = Settings.environment(command).get(POLICY_VARIABLE);
     return (policy == null || command.findOption("--masque-policy") != null)
         ? Settings.of(command).masque().isRequired()
-        : MasqueConfig.of(TomlTable.EMPTY.with("policy", policy, POLICY_VARIABLE)).isRequired();
+        : new ConfigReader(TomlTable.EMPTY)
+            .override("policy", List.of(policy), POLICY_VARIABLE)
+            .read(MasqueConfig.class)
+            .isRequired();
   }
 
   /// Whether each URL or `HOST:PORT` names this host. Does not resolve names.

@@ -1,7 +1,7 @@
 package org.vexor.node.cli.common;
 
 import java.nio.file.Path;
-import org.vexor.gateway.config.SecretFile;
+import org.vexor.node.settings.SecretFile;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

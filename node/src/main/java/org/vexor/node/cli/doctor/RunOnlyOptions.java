@@ -6,6 +6,7 @@ import java.util.List;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.manual.CommandTree;
+import org.vexor.node.settings.OptionTable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -27,7 +28,7 @@ public final class RunOnlyOptions {
       if (Arrays.stream(option.names()).anyMatch(doctor.optionsMap()::containsKey)) {
         continue;
       }
-      if (option.longestName().contains("masque")) {
+      if (OptionTable.masqueKey(option).isPresent()) {
         doctor.addOption(option.toBuilder().build());
       } else {
         doctor.addOption(

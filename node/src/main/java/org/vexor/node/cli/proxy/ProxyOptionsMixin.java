@@ -11,6 +11,7 @@ import org.vexor.masque.bind.proxy.BindAddress;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.node.cli.common.NodePortOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.status.ConfigException;
@@ -19,49 +20,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options of `vexor proxy`. An option that has a corresponding key in the `[proxy]` table of
-/// the configuration file overrides that key. Most fields only declare their option: [#config] gets
-/// the values from picocli's command model, not from the fields.
-@SuppressWarnings("UnusedVariable") // Most fields are only read through picocli.
+/// The options of `vexor proxy`: those that [ProxyConfig] declares, and those that only the command
+/// reads. [Settings] gets the values of `--udp` and `--tcp` from picocli's command model.
+@SuppressWarnings("UnusedVariable") // The fields of those two options are unread.
 final class ProxyOptionsMixin {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
-
-  @Option(
-      names = "--listen",
-      paramLabel = "ADDR:PORT",
-      description = "UDP and TCP listen address; authentication is required unless it is loopback")
-  private @Nullable String listen;
-
-  @Option(
-      names = "--cert",
-      paramLabel = "FILE",
-      description = "PEM file with the proxy's certificate chain; reloaded when it changes")
-  private @Nullable Path certificateFile;
-
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "PEM file with the proxy's private key (default: the --cert file)")
-  private @Nullable Path privateKeyFile;
-
-  @Option(
-      names = "--self-signed",
-      paramLabel = "DIR",
-      description = "Create a CA and certificate in this directory; clients need its ca.pem")
-  private @Nullable Path selfSignedDirectory;
-
-  @Option(
-      names = "--cert-name",
-      paramLabel = "HOST",
-      description = "Additional host name or address for the --self-signed certificate; repeatable")
-  private List<String> certificateNames = List.of();
-
-  @Option(
-      names = "--auth",
-      paramLabel = "FILE",
-      description =
-          "Credentials file, reloaded on change, with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME ED25519_KEY'; a secret may be hashed as sha256:HEX")
-  private @Nullable Path credentialsFile;
 
   @Option(
       names = "--stakes",
@@ -77,25 +40,6 @@ final class ProxyOptionsMixin {
       description =
           "Minimum stake in SOL that a validator needs to be admitted through --stakes (default: ${DEFAULT-VALUE})")
   private long minStakeSol;
-
-  @Option(
-      names = "--client-ca",
-      paramLabel = "FILE",
-      description = "PEM file with the CAs whose client certificates are admitted (mTLS)")
-  private @Nullable Path clientCaFile;
-
-  @Option(
-      names = "--allow",
-      paramLabel = "CIDR[:PORTS]",
-      description =
-          "Allow a private or special-purpose destination, such as 10.0.0.0/8:53,8000-8999 or [fd00::/8]:443; repeatable")
-  private List<String> allowedDestinations = List.of();
-
-  @Option(
-      names = "--deny",
-      paramLabel = "CIDR[:PORTS]",
-      description = "Deny a destination, such as 8.8.0.0/16 or *:25; overrides --allow; repeatable")
-  private List<String> deniedDestinations = List.of();
 
   @Option(names = "--udp", description = "Carry only UDP, unless --tcp is also given")
   private boolean udp;
@@ -119,62 +63,8 @@ final class ProxyOptionsMixin {
 
   @Mixin private UpstreamOptions upstreamOptions = new UpstreamOptions();
 
-  @Option(
-      names = "--ip-pool",
-      paramLabel = "CIDR",
-      description =
-          "Enable IP tunnels (CONNECT-IP) and assign client addresses from this network; at most one IPv4 and one IPv6 pool; needs CAP_NET_ADMIN")
-  private List<String> ipPool = List.of();
-
-  @Option(
-      names = "--ip-route",
-      paramLabel = "CIDR",
-      description = "Route to advertise to IP tunnel clients; repeatable (default: all addresses)")
-  private List<String> ipRoutes = List.of();
-
-  @Option(
-      names = "--ip-egress",
-      paramLabel = "kernel|nat|none",
-      description =
-          "Egress of IP tunnels: kernel (you configure forwarding), nat (automatic forwarding and masquerading) or none (only between clients) (default: kernel)")
-  private @Nullable String ipEgress;
-
-  @Option(
-      names = "--ip-addresses-per-client",
-      paramLabel = "N",
-      description = "Maximum IP tunnels of one client (default: a quarter of the pool, at least 2)")
-  private @Nullable Integer ipAddressesPerClient;
-
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
-
-  @Option(
-      names = "--cores",
-      paramLabel = "N",
-      description = "Number of packet event loops (default: 1)")
-  private @Nullable Integer cores;
-
-  @Option(
-      names = "--backend",
-      paramLabel = "BACKEND",
-      description =
-          "Packet I/O for HTTP/3: udp, io_uring, af_xdp (requires --cores 1) or auto (default: udp)")
-  private @Nullable String backend;
-
-  @Option(
-      names = "--interface",
-      paramLabel = "IF",
-      description = "Network interface for AF_XDP (default: that of the --listen address)")
-  private @Nullable String networkInterface;
-
-  @Option(
-      names = "--access-log",
-      paramLabel = "FILE",
-      description = "File for one JSON line per completed request; - for standard output")
-  private @Nullable String accessLog;
-
-  @Option(names = "--log-targets", description = "Include destinations in the access log")
-  private boolean logTargets;
 
   @Option(
       names = "--config",
@@ -191,6 +81,12 @@ final class ProxyOptionsMixin {
 
   @Option(names = "--json", description = "Print the start-up event and the summary as JSON lines")
   private boolean json;
+
+  /// Adds the options that [ProxyConfig] declares.
+  @Spec
+  void addDeclaredOptions(CommandSpec mixin) {
+    OptionTable.addOptions(mixin, ProxyConfig.class);
+  }
 
   /// Returns how long to run, in seconds; 0 means until stopped.
   int seconds() {

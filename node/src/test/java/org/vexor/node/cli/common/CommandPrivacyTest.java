@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.masque.proxy.MasqueProxy;
@@ -25,6 +24,8 @@ import org.vexor.masque.proxy.resolve.HostResolver;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.node.cli.CliRun;
+import org.vexor.node.settings.ConfigReader;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.packet.Endpoint;
 import org.vexor.testkit.ProxyFiles;
 import picocli.CommandLine;
@@ -146,7 +147,7 @@ final class CommandPrivacyTest {
   @Test
   void aRequiredProxyResolvesTheTargetsOfTpuSend() throws Exception {
     Path file = ProxyFiles.write(directory, "127.0.0.1:0", "[\"127.0.0.0/8\"]", "");
-    ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
+    ProxyConfig config = new ConfigReader(TomlTable.read(file)).read(ProxyConfig.class);
     HostResolver resolver =
         _ ->
             CompletableFuture.completedFuture(

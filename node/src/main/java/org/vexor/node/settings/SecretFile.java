@@ -1,4 +1,4 @@
-package org.vexor.gateway.config;
+package org.vexor.node.settings;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,5 +1,6 @@
-package org.vexor.gateway.proxy;
+package org.vexor.node.settings;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,19 +10,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.gateway.config.TomlTable;
+import org.vexor.gateway.config.ConfigKey;
+import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.TunnelProtocol;
+import org.vexor.node.cli.VexorCommand;
 import org.vexor.runtime.status.ConfigException;
 
-final class ProxyConfigTest {
+final class ConfigReaderTest {
+  private static final OptionTable PROXY =
+      OptionTable.of(
+          requireNonNull(VexorCommand.commandLine(Map.of(), "proxy").getSubcommands().get("proxy"))
+              .getCommandSpec());
+
   @TempDir private Path directory;
 
   private Path file(String text) throws IOException {
@@ -29,7 +38,7 @@ final class ProxyConfigTest {
   }
 
   private static ProxyConfig read(Path file) throws ConfigException {
-    return ProxyConfig.of(TomlTable.read(file).table("proxy").requireKnownKeys(ProxyConfig.KEYS));
+    return Settings.of(PROXY, Optional.of(file), Map.of()).proxy();
   }
 
   @Test
@@ -57,7 +66,7 @@ final class ProxyConfigTest {
     assertEquals(Optional.of("[::1]:4443"), config.listen());
     assertEquals(List.of(Rule.parse("10.0.0.0/8:53")), config.allow());
     assertEquals(List.of(Rule.parse("*:25")), config.deny());
-    assertEquals(Set.of(TunnelProtocol.UDP), config.protocols());
+    assertEquals(Set.of(TunnelProtocol.UDP), config.transports());
     assertEquals(2, config.cores());
     assertEquals(Duration.ofMillis(1_500), config.drain());
     assertEquals(7, config.limits().tunnels());
@@ -76,7 +85,29 @@ final class ProxyConfigTest {
 
   @Test
   void usesDefaultsForMissingKeys() throws Exception {
-    assertEquals(ProxyConfig.DEFAULT, read(file("[run]\nshred_version = 1\n")));
+    ProxyConfig config = read(file("[run]\nshred_version = 1\n"));
+    assertEquals(ConfigKey.createDefault(ProxyConfig.class), config);
+    assertEquals(ProxyLimits.DEFAULT, config.limits());
+    assertEquals(Set.of(TunnelProtocol.UDP, TunnelProtocol.TCP), config.transports());
+    assertEquals("vexor", config.name());
+  }
+
+  @Test
+  void noBreakSpacesAreWhitespaceInTomlExceptInStrings() throws Exception {
+    String text =
+        """
+        # a~remark, it's fine
+        [proxy]~
+        name~=~"a~\\"b~"
+        listen = 'c~'~# "
+        auth = \"""
+        d"~\"""
+        """
+            .replace('~', '\u00a0');
+    TomlTable table = TomlTable.read(file(text)).table("proxy");
+    assertEquals("a\u00a0\"b\u00a0", table.text("name").orElseThrow());
+    assertEquals("c\u00a0", table.text("listen").orElseThrow());
+    assertEquals("d\"\u00a0", table.text("auth").orElseThrow());
   }
 
   @ParameterizedTest

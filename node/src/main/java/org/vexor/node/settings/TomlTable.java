@@ -1,4 +1,4 @@
-package org.vexor.gateway.config;
+package org.vexor.node.settings;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,11 +7,8 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +25,7 @@ import org.vexor.runtime.status.ConfigException;
 public final class TomlTable {
   /// The root table of a command that has no file.
   public static final TomlTable EMPTY =
-      new TomlTable(
-          Path.of(""), PathResolver.PROCESS, "", JsonNodeFactory.instance.objectNode(), Map.of());
-
-  private static final int MILLIS_PER_SECOND = 1_000;
+      new TomlTable(Path.of(""), PathResolver.PROCESS, "", JsonNodeFactory.instance.objectNode());
 
   /// Matches a Unicode space that TOML rejects (group 1), or a string or comment, where it is
   /// allowed.
@@ -53,16 +47,11 @@ public final class TomlTable {
   private final String name;
   private final JsonNode values;
 
-  /// The source of each key that [#with] has set.
-  private final Map<String, String> sources;
-
-  private TomlTable(
-      Path file, PathResolver paths, String name, JsonNode values, Map<String, String> sources) {
+  private TomlTable(Path file, PathResolver paths, String name, JsonNode values) {
     this.file = file;
     this.paths = paths;
     this.name = name;
     this.values = values;
-    this.sources = sources;
   }
 
   /// Reads the root table.
@@ -78,8 +67,7 @@ public final class TomlTable {
   public static TomlTable read(Path file, PathResolver paths) throws ConfigException {
     String text = replaceUnicodeSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
-      return new TomlTable(
-          file, paths, "", normalizeKeys(file, new TomlMapper().readTree(text)), Map.of());
+      return new TomlTable(file, paths, "", normalizeKeys(file, new TomlMapper().readTree(text)));
     } catch (JsonProcessingException e) {
       // A violated limit of the parser, such as the nesting depth, has no location.
       int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
@@ -142,23 +130,13 @@ public final class TomlTable {
       throw new ConfigException(file + ": " + path + " is not a table; write [" + path + "]");
     }
     return new TomlTable(
-        file,
-        paths,
-        path,
-        inner.isObject() ? inner : JsonNodeFactory.instance.objectNode(),
-        Map.of());
+        file, paths, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode());
   }
 
-  /// A copy with a value that does not come from the file.
-  ///
-  /// @param value a `String`, `Long` or `Boolean`, or a list of these
-  /// @param source for messages, such as the name of an option
-  public TomlTable with(String key, Object value, String source) {
-    ObjectNode changed = values.deepCopy();
-    changed.set(key, node(value));
-    var allSources = new HashMap<>(sources);
-    allSources.put(key, source);
-    return new TomlTable(file, paths, name, changed, allSources);
+  /// Like [#table], for a dotted name such as `proxy.limits`.
+  TomlTable nested(String path) throws ConfigException {
+    int dot = path.indexOf('.');
+    return dot < 0 ? table(path) : table(path.substring(0, dot)).nested(path.substring(dot + 1));
   }
 
   /// A copy without some keys of the nested table `table`.
@@ -167,17 +145,7 @@ public final class TomlTable {
     if (changed.path(table) instanceof ObjectNode nested) {
       nested.remove(keys);
     }
-    return new TomlTable(file, paths, name, changed, sources);
-  }
-
-  private static JsonNode node(Object value) {
-    JsonNodeFactory nodes = JsonNodeFactory.instance;
-    return switch (value) {
-      case Boolean flag -> nodes.booleanNode(flag);
-      case Long number -> nodes.numberNode(number);
-      case List<?> list -> nodes.arrayNode().addAll(list.stream().map(TomlTable::node).toList());
-      default -> nodes.textNode(value.toString());
-    };
+    return new TomlTable(file, paths, name, changed);
   }
 
   public Path file() {
@@ -223,8 +191,8 @@ public final class TomlTable {
     return this;
   }
 
-  private String location(String key) {
-    return sources.getOrDefault(key, file + ": " + (name.isEmpty() ? "" : name + ".") + key);
+  String location(String key) {
+    return file + ": " + (name.isEmpty() ? "" : name + ".") + key;
   }
 
   private Optional<JsonNode> get(String key) {
@@ -249,58 +217,14 @@ public final class TomlTable {
     try {
       return text(key).map(parser);
     } catch (IllegalArgumentException e) {
-      throw invalid(key, e);
+      throw new ConfigException(location(key) + ": " + e.getMessage(), e);
     }
   }
 
-  /// An array of strings, each converted as in [#parse].
-  public <T> Optional<List<T>> parseEach(String key, Function<String, T> parser)
-      throws ConfigException {
-    try {
-      return texts(key).map(all -> all.stream().map(parser).toList());
-    } catch (IllegalArgumentException e) {
-      throw invalid(key, e);
-    }
-  }
-
-  private ConfigException invalid(String key, IllegalArgumentException cause) {
-    return new ConfigException(location(key) + ": " + cause.getMessage(), cause);
-  }
-
-  /// A path. A relative one from the file is looked up in the working directory, then next to the
-  /// file. A new one is placed next to the file unless that directory is read-only, as `/etc` is
-  /// for a service.
-  public Optional<Path> path(String key) throws ConfigException {
-    return parse(key, text -> resolve(key, text));
-  }
-
-  /// Like [#path], but rejects a value that may be the secret instead of its file.
-  public Optional<Path> secretPath(String key) throws ConfigException {
-    Optional<Path> path = path(key);
-    if (path.isPresent() && SecretFile.mayBeInline(text(key).orElseThrow(), path.get())) {
-      throw new ConfigException(location(key) + ": " + SecretFile.FILE_EXPECTED);
-    }
-    return path;
-  }
-
-  /// Credentials: the path of a file, resolved as in [#path], or an inline value with a colon.
-  public Optional<String> credentials(String key) throws ConfigException {
-    return text(key)
-        .map(
-            text -> {
-              try {
-                Path path = resolve(key, text);
-                return text.contains(":") && !Files.exists(path) ? text : path.toString();
-              } catch (InvalidPathException _) {
-                return text; // Its message would contain the credentials.
-              }
-            });
-  }
-
-  private Path resolve(String key, String text) {
-    if (sources.containsKey(key)) {
-      return PathResolver.PROCESS.resolve(text);
-    }
+  /// Resolves a path in the file. A relative one is looked up in the working directory, then next
+  /// to the file. A new one is placed next to the file unless that directory is read-only, as
+  /// `/etc` is for a service.
+  Path resolve(String text) {
     Path path = paths.resolve(text);
     Path sibling = text.startsWith("~") ? path : file.toAbsolutePath().resolveSibling(text);
     // A service cannot write next to its file, even if the user who checks the file can.
@@ -318,17 +242,8 @@ public final class TomlTable {
     return value.map(JsonNode::asBoolean);
   }
 
-  /// A non-negative `long`.
-  public Optional<Long> number(String key) throws ConfigException {
-    return number(key, Long.MAX_VALUE);
-  }
-
-  /// A non-negative `int`.
-  public Optional<Integer> integer(String key) throws ConfigException {
-    return number(key, Integer.MAX_VALUE).map(Long::intValue);
-  }
-
-  private Optional<Long> number(String key, long max) throws ConfigException {
+  /// An integer from 0 to `max`.
+  Optional<Long> number(String key, long max) throws ConfigException {
     Optional<JsonNode> value = get(key).map(TomlTable::unquoteInteger);
     if (value.isPresent()
         && !(value.get().canConvertToLong()
@@ -347,12 +262,12 @@ public final class TomlTable {
   }
 
   /// A duration in seconds, which may have a fraction.
-  public Optional<Duration> seconds(String key) throws ConfigException {
+  Optional<Double> seconds(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !(value.get().isNumber() && value.get().asDouble() >= 0)) {
       throw typeError(key, "a number of seconds");
     }
-    return value.map(each -> Duration.ofMillis(Math.round(each.asDouble() * MILLIS_PER_SECOND)));
+    return value.map(JsonNode::asDouble);
   }
 
   /// A scalar or an array of scalars, as command-line arguments.

@@ -1,5 +1,6 @@
 package org.vexor.gateway.proxy;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -17,15 +19,24 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.text.PathResolver;
 import org.vexor.gateway.config.FileWatcher;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.node.cli.VexorCommand;
+import org.vexor.node.settings.ConfigReader;
+import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.Settings;
+import org.vexor.node.settings.TomlTable;
 import org.vexor.runtime.status.ConfigException;
 
 @EnabledOnOs(OS.LINUX)
 final class ProxyReloadTest {
+  private static final OptionTable PROXY =
+      OptionTable.of(
+          requireNonNull(VexorCommand.commandLine(Map.of(), "proxy").getSubcommands().get("proxy"))
+              .getCommandSpec());
+
   @TempDir private Path directory;
   private long changes;
 
@@ -38,7 +49,7 @@ final class ProxyReloadTest {
   }
 
   private static ProxyConfig read(Path file) throws ConfigException {
-    return ProxyConfig.of(TomlTable.read(file).table("proxy").requireKnownKeys(ProxyConfig.KEYS));
+    return Settings.of(PROXY, Optional.of(file), Map.of()).proxy();
   }
 
   private Path writeCredentials(String name) throws Exception {
@@ -115,7 +126,8 @@ final class ProxyReloadTest {
     Path used = writeCredentials("state/clients");
     writeCredentials("clients");
     Path file = write("auth = 'clients'");
-    ProxyReload.Source source = () -> ProxyConfig.of(TomlTable.read(file, paths).table("proxy"));
+    ProxyReload.Source source =
+        () -> new ConfigReader(TomlTable.read(file, paths)).read(ProxyConfig.class);
     try (MasqueProxy proxy = start(source.read())) {
       var reload =
           new ProxyReload(
@@ -158,6 +170,10 @@ final class ProxyReloadTest {
       write("cores = 3\nname = \"other\"\n");
       String message = reload.poll().orElseThrow();
       assertTrue(message.endsWith("restart required for: cores, name"), message);
+
+      write("ip_egress = 'nat'\n[proxy.limits]\nconnections = 9\nidle_seconds = 200\n");
+      message = reload.poll().orElseThrow();
+      assertTrue(message.endsWith("restart required for: connections, ip_egress"), message);
 
       write("alow = []\n");
       assertTrue(reload.poll().orElseThrow().contains("did you mean 'allow'?"));
