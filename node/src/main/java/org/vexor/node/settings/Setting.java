@@ -1,5 +1,7 @@
 package org.vexor.node.settings;
 
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.Urls;
 import org.vexor.node.manual.CommandTree;
@@ -109,26 +112,29 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   }
 
   private boolean takesSecret() {
-    return !isFlag(option)
-        && option.longestName().matches(".*(auth\\b|creds|token|password|secret|header).*");
+    return annotation(option, Secret.class).isPresent()
+        || OptionTable.declaredKey(option).filter(key -> key.declaration().secret()).isPresent();
   }
 
-  /// Returns an option's default value: `false` for a flag, and otherwise picocli's `defaultValue`
-  /// or else a numeric default in the option's help text, such as `(default: 443)`. Some options
-  /// declare a `defaultValue` of -1 to mean "not set"; that value is ignored. Returns empty if
-  /// there is no default.
+  private static <A extends Annotation> Optional<A> annotation(OptionSpec option, Class<A> type) {
+    return Optional.ofNullable(
+        option.userObject() instanceof Field field ? field.getAnnotation(type) : null);
+  }
+
+  /// Returns an option's default value: `false` for a flag, and otherwise picocli's `defaultValue`,
+  /// its [ShownDefault], or the numeric default of its key. Some options declare a `defaultValue`
+  /// of -1 to mean "not set"; that value is ignored. Returns empty if there is no default.
   public static Optional<String> defaultOf(OptionSpec option) {
     if (isFlag(option)) {
       return Optional.of("false");
     }
     return Optional.ofNullable(option.defaultValue())
         .filter(value -> !value.equals("-1"))
+        .or(() -> annotation(option, ShownDefault.class).map(ShownDefault::value))
         .or(
             () ->
-                Pattern.compile("\\(default:? ([0-9][0-9.:-]*)[),;]")
-                    .matcher(String.join(" ", option.description()))
-                    .results()
-                    .map(match -> match.group(1))
-                    .findFirst());
+                OptionTable.declaredKey(option)
+                    .filter(key -> Number.class.isAssignableFrom(key.type()))
+                    .flatMap(key -> Stream.of(key.declaration().defaultValue()).findFirst()));
   }
 }

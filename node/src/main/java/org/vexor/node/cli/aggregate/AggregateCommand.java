@@ -26,6 +26,7 @@ import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HangupSignal;
 import org.vexor.node.process.HealthMonitor;
 import org.vexor.node.process.StopSignal;
+import org.vexor.node.settings.Secret;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
@@ -68,6 +69,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
               + " metrics; requires --token unless it is loopback (default ADDR: 127.0.0.1)")
   private String listenAddress = "";
 
+  @Secret
   @Option(
       names = "--token",
       paramLabel = "FILE",
@@ -76,6 +78,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
               + " --read-token it also grants access to the dashboard and metrics")
   private @Nullable Path reportTokenFile;
 
+  @Secret
   @Option(
       names = "--read-token",
       paramLabel = "FILE",

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.settings.ShownDefault;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Option;
 public final class NodePortOptions {
   private static final int DEFAULT_TVU_PORT = 9004;
 
+  @ShownDefault("0.0.0.0:9004")
   @Option(
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
@@ -22,6 +24,7 @@ public final class NodePortOptions {
           "UDP address on which the node receives shreds (the TVU); public clusters send shreds to only one node per IP address (default 0.0.0.0:9004, or a port of --dynamic-port-range)")
   private @Nullable String tvuBind;
 
+  @ShownDefault("0.0.0.0")
   @Option(
       names = "--bind-address",
       paramLabel = "IP",
@@ -29,6 +32,7 @@ public final class NodePortOptions {
           "IP address for the TVU, gossip and repair ports; an alternative to --tvu-bind (default 0.0.0.0)")
   private @Nullable String bindAddress;
 
+  @ShownDefault("9001")
   @Option(
       names = "--gossip-port",
       paramLabel = "PORT",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.node.settings.Secret;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
@@ -32,6 +33,7 @@ public final class ProxyAccessOptions implements Validated {
       description = "Pin the Ed25519 public key of the proxy's certificate instead of using --ca")
   private @Nullable String proxyPublicKeyHex;
 
+  @Secret
   @Option(
       names = "--auth",
       paramLabel = "FILE|NAME:PASSWORD",

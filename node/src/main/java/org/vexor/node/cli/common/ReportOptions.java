@@ -14,6 +14,7 @@ import org.vexor.base.net.Target;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.log.ProcessLog;
+import org.vexor.node.settings.Secret;
 import org.vexor.node.settings.SecretFile;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.aggregate.NodeRegistry;
@@ -36,6 +37,7 @@ public final class ReportOptions implements OptionEffects.Conditional {
       description = "Name of this node at the aggregator (default: the host name)")
   private @Nullable String configuredNodeName;
 
+  @Secret
   @Option(
       names = "--report-token",
       paramLabel = "FILE",

@@ -37,6 +37,7 @@ public final class RunOnlyOptions {
                 .type(option.arity().max() == 0 ? boolean.class : String[].class)
                 .negatable(option.negatable())
                 .hidden(true)
+                .userObject(option.userObject())
                 .description(IGNORED_MARKER)
                 .build());
       }

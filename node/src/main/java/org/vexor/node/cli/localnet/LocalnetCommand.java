@@ -18,6 +18,7 @@ import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
+import org.vexor.node.settings.ShownDefault;
 import org.vexor.packet.PortException;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.solana.vector.Sha256Lanes;
@@ -86,6 +87,7 @@ public final class LocalnetCommand implements Callable<Integer> {
           "Seed for identities, stakes, leader schedule, transfers and packet loss (default ${DEFAULT-VALUE})")
   private long seed;
 
+  @ShownDefault("8899")
   @Option(
       names = "--rpc-port",
       paramLabel = "PORT",

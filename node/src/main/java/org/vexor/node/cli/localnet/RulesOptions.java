@@ -15,6 +15,7 @@ import org.vexor.localnet.Fault;
 import org.vexor.localnet.LeaderFaults;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.ShownDefault;
 import picocli.CommandLine.Option;
 
 /// The consensus, slot duration, repair and fault injection options of `vexor localnet`. Fault
@@ -39,6 +40,7 @@ final class RulesOptions {
       description = "Consensus protocol: alpenglow or tower (default ${DEFAULT-VALUE})")
   private String consensus = "alpenglow";
 
+  @ShownDefault("250")
   @Option(
       names = "--slot-ms",
       paramLabel = "MS",

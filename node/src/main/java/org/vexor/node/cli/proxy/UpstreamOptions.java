@@ -8,6 +8,7 @@ import org.vexor.gateway.masque.CredentialReload;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
 import org.vexor.node.cli.common.Validated;
+import org.vexor.node.settings.Secret;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
@@ -27,6 +28,7 @@ final class UpstreamOptions implements Validated {
           "PEM file with the CAs of the upstream proxy's certificate (default: the CAs of the JVM and the system)")
   private @Nullable Path caFile;
 
+  @Secret
   @Option(
       names = "--upstream-auth",
       paramLabel = "FILE",

@@ -3,10 +3,12 @@ package org.vexor.node.cli.run;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.ShownDefault;
 import picocli.CommandLine.Option;
 
 /// The option that sizes the cache of address lookup tables.
 final class LookupTableOptions {
+  @ShownDefault("64")
   @Option(
       names = "--lookup-table-cache",
       paramLabel = "MIB",

@@ -16,6 +16,8 @@ import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
+import org.vexor.node.settings.Secret;
+import org.vexor.node.settings.ShownDefault;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.serve.stream.StreamBuffers;
@@ -76,6 +78,7 @@ final class StreamOptions implements Validated {
           "Keep ShredStream calls open after a gap, for clients that never reconnect. The node counts and logs the gap, but the client is not told")
   private boolean grpcEntriesIgnoreGaps;
 
+  @ShownDefault("4")
   @Option(
       names = "--grpc-max-request",
       paramLabel = "MIB",
@@ -100,6 +103,7 @@ final class StreamOptions implements Validated {
           "Web origins that may read server-sent events (CORS), or * for all (default: none)")
   private List<String> sseOrigins = List.of();
 
+  @Secret
   @Option(
       names = "--stream-tokens",
       paramLabel = "FILE",
@@ -109,6 +113,7 @@ final class StreamOptions implements Validated {
               + " clients; reloaded when it changes (default: no authentication)")
   private @Nullable Path tokensFile;
 
+  @ShownDefault("256")
   @Option(
       names = "--stream-max-subscribers",
       paramLabel = "N",
@@ -124,6 +129,7 @@ final class StreamOptions implements Validated {
       description = "Maximum number of filters in one gRPC request (default ${DEFAULT-VALUE})")
   private int maxFilters;
 
+  @ShownDefault("2500000")
   @Option(
       names = "--stream-max-accounts",
       paramLabel = "N",
@@ -160,6 +166,7 @@ final class StreamOptions implements Validated {
               + " (default ${DEFAULT-VALUE})")
   private String natsStream = "";
 
+  @Secret
   @Option(
       names = "--nats-creds",
       paramLabel = "FILE",

@@ -17,6 +17,7 @@ import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.node.sending.GossipOnlySender;
+import org.vexor.node.settings.ShownDefault;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
@@ -59,6 +60,7 @@ public final class LandingOptions {
 
   @Mixin private final RpcOptions rpcOptions = new RpcOptions();
 
+  @ShownDefault("2")
   @Option(
       names = "--leaders",
       paramLabel = "N",

@@ -31,6 +31,7 @@ import org.vexor.node.cli.common.ReportOptions;
 import org.vexor.node.cli.common.SecretFileConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
+import org.vexor.node.settings.Secret;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
@@ -85,6 +86,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
 
+  @Secret
   @Option(
       names = "--token-file",
       paramLabel = "FILE",

@@ -12,6 +12,7 @@ import org.vexor.masque.local.SocksLogin;
 import org.vexor.node.cli.common.Listeners;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
+import org.vexor.node.settings.Secret;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
@@ -36,6 +37,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
           "SOCKS5 listen address; needs --socks-auth unless it is loopback (default: ${DEFAULT-VALUE})")
   private String listen = "";
 
+  @Secret
   @Option(
       names = "--socks-auth",
       paramLabel = "FILE|NAME:PASSWORD",
