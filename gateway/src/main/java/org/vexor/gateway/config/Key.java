@@ -13,7 +13,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Key {
-  /// The key; by default that of [#option], such as `client_ca` for `--client-ca`.
+  /// The key. Omit it if it follows from [#option], as `client_ca` does from `--client-ca`.
   String name() default "";
 
   /// The command-line option; by default the key exists only in the file.

@@ -81,6 +81,8 @@ public record LimitsConfig(
             reloadable = true,
             help = "Idle timeout of UDP tunnels and HTTP/2 connections in seconds, at least 120")
         Duration idleTimeout) {
+  /// Converts the keys for the proxy library.
+  ///
   /// @throws IllegalArgumentException if a limit is out of range
   ProxyLimits limits() {
     return new ProxyLimits(

@@ -24,7 +24,7 @@ public final class ConfigReader {
   private final TomlTable root;
   private final Map<String, Values> overrides = new HashMap<>();
 
-  /// @param root the top-level table of the file
+  /// Creates a reader for the file whose top-level table is `root`.
   public ConfigReader(TomlTable root) {
     this.root = root;
   }
@@ -35,6 +35,8 @@ public final class ConfigReader {
     return this;
   }
 
+  /// Creates the record, with defaults for absent keys.
+  ///
   /// @throws ConfigException if a value is invalid
   public <R> R read(Class<R> record) throws ConfigException {
     try {
