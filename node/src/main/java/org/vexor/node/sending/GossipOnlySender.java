@@ -228,11 +228,6 @@ public final class GossipOnlySender implements LeaderSource, AutoCloseable {
         : resolveTargets(nextLeaders(newestSlot, schedule.get(), filter));
   }
 
-  /// The number of other nodes that advertise a TPU port.
-  public int tpuNodeCount() {
-    return link.tpuNodes().size();
-  }
-
   /// Returns the distinct leaders around `newestSlot`. The first is the next allowed one whose
   /// window cannot be over yet, so that any fanout includes it.
   static List<Pubkey> nextLeaders(
@@ -278,11 +273,6 @@ public final class GossipOnlySender implements LeaderSource, AutoCloseable {
         .filter(target -> !excludedAddresses.contains(target.address()));
   }
 
-  /// The number of voters, whether or not their TPU address is known.
-  public int voterCount() {
-    return link.voters().all().size();
-  }
-
   /// Starts connecting to the current targets, without waiting.
   ///
   /// @return whether there are targets, and all are already connected
@@ -298,9 +288,8 @@ public final class GossipOnlySender implements LeaderSource, AutoCloseable {
     return receivesBlocks;
   }
 
-  /// Whether a complete block has arrived; always true if the link has no TVU address.
-  public boolean hasReceivedBlock() {
-    return link.hasReceivedBlock();
+  public ClusterLink link() {
+    return link;
   }
 
   /// Sends a transaction.

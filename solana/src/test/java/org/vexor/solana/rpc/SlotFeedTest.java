@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Await;
 
@@ -24,7 +26,7 @@ final class SlotFeedTest {
         RpcUrl.of(URI.create("https://node.example.org/?key=k")).webSocket());
     assertThrows(
         IllegalArgumentException.class,
-        () -> new SlotFeed(URI.create("http://127.0.0.1:1"), slot -> {}).close());
+        () -> RpcUrl.parse("localhost").withWebSocket("http://127.0.0.1:1"));
   }
 
   @Test
@@ -33,7 +35,9 @@ final class SlotFeedTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = taken.getLocalPort();
     }
-    try (SlotFeed feed = new SlotFeed(URI.create("ws://127.0.0.1:" + port), slot -> {})) {
+    RpcUrl node = RpcUrl.parse("127.0.0.1:" + port).withWebSocket("ws://127.0.0.1:" + port);
+    try (var client = new RpcClient(List.of(node), Duration.ofSeconds(5));
+        SlotFeed feed = new SlotFeed(client, slot -> {})) {
       assertEquals(1, feed.doWork(0), "connects");
       Await.until(
           "a failure",

@@ -242,12 +242,14 @@ public final class LandingOptions {
       throw new UserException(
           leaderList
               .map(list -> "no node that the " + list + " allows was found in gossip")
-              .orElseGet(() -> noTargetMessage(sender.voterCount(), sender.tpuNodeCount())));
+              .orElseGet(() -> noTargetMessage(sender.link())));
     }
     return sender;
   }
 
-  private static String noTargetMessage(int voterCount, int tpuNodeCount) {
+  private static String noTargetMessage(ClusterLink link) {
+    int voterCount = link.voters().all().size();
+    int tpuNodeCount = link.tpuNodes().size();
     String hint = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
     return voterCount > 0
         ? "none of the " + voterCount + " voting nodes advertises a TPU port" + hint

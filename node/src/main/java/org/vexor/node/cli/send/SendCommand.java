@@ -159,7 +159,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
       boolean isSettled = broadcast.awaitEndings() == Set.copyOf(signatures).size();
       LandingReport report = new LandingReport(broadcast.history(), signatures, Optional.empty());
       printReport(report, signatures, out);
-      if (broadcast.receivesBlocks() && !broadcast.hasReceivedBlock()) {
+      if (broadcast.receivesBlocks() && !broadcast.link().hasReceivedBlock()) {
         messages.println(
             "no complete block arrived from turbine; the transactions may still have landed");
       } else if (!broadcast.receivesBlocks()) {
