@@ -118,7 +118,11 @@ public record ConfigKey(
 
   private static Object get(RecordComponent component, Object record) {
     try {
-      return component.getAccessor().invoke(record);
+      Object value = component.getAccessor().invoke(record);
+      // The same relative path resolves to another spelling once its file exists.
+      return value instanceof Optional<?> optional && optional.orElse(null) instanceof Path path
+          ? path.toAbsolutePath().normalize()
+          : value;
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

@@ -98,6 +98,9 @@ public final class ConfigReader {
       long max = value instanceof Long ? Long.MAX_VALUE : Integer.MAX_VALUE;
       throw new ConfigException(values.source + " is not an integer from 0 to " + max);
     }
+    if (value instanceof Duration duration && duration.isNegative()) {
+      throw new ConfigException(values.source + " is not a number of seconds");
+    }
     return value;
   }
 

@@ -1,6 +1,7 @@
 package org.vexor.node.settings;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -34,16 +35,26 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   private static final Set<String> OPTIONS_WITHOUT_KEY =
       Set.of("--help", "--version", CONFIG_OPTION);
 
-  /// The types of declared keys whose syntax picocli checks; [ConfigReader] checks the others.
-  private static final Set<Class<?>> PICOCLI_TYPES =
-      Set.of(Boolean.class, Integer.class, Long.class, Path.class);
+  /// The type as which picocli checks the option of a declared key. Other types are text to it.
+  private static final Map<Class<?>, Class<?>> PICOCLI_TYPES =
+      Map.of(
+          Boolean.class,
+          Boolean.class,
+          Integer.class,
+          Integer.class,
+          Long.class,
+          Long.class,
+          Duration.class,
+          Double.class,
+          Path.class,
+          Path.class);
 
   /// Adds the options of the keys that a record declares to a command or mixin.
   public static void addOptions(CommandSpec command, Class<?> record) {
     for (ConfigKey key : ConfigKey.allOf(record)) {
       Key declared = key.declaration();
       if (!declared.option().isEmpty()) {
-        Class<?> type = PICOCLI_TYPES.contains(key.type()) ? key.type() : String.class;
+        Class<?> type = PICOCLI_TYPES.getOrDefault(key.type(), String.class);
         command.addOption(
             OptionSpec.builder(declared.option())
                 .paramLabel(declared.label())

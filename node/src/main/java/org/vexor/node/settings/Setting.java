@@ -134,7 +134,7 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         .or(
             () ->
                 OptionTable.declaredKey(option)
-                    .filter(key -> Number.class.isAssignableFrom(key.type()))
+                    .filter(_ -> Number.class.isAssignableFrom(option.type()))
                     .flatMap(key -> Stream.of(key.declaration().defaultValue()).findFirst()));
   }
 }

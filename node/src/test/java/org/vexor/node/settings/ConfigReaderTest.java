@@ -110,6 +110,28 @@ final class ConfigReaderTest {
     assertEquals("d\"\u00a0", table.text("auth").orElseThrow());
   }
 
+  @Test
+  void anotherSpellingOfAPathNeedsNoRestart() throws Exception {
+    ProxyConfig absolute = withOverride("self_signed", Path.of("pki").toAbsolutePath().toString());
+    assertEquals(
+        List.of(), ConfigKey.changesNeedingRestart(absolute, withOverride("self_signed", "pki")));
+    assertEquals(
+        List.of("self_signed"),
+        ConfigKey.changesNeedingRestart(absolute, withOverride("self_signed", "other")));
+  }
+
+  @Test
+  void refusesANegativeDurationFromAnOption() {
+    var refused = assertThrows(ConfigException.class, () -> withOverride("drain_seconds", "-1"));
+    assertEquals("--option is not a number of seconds", refused.getMessage());
+  }
+
+  private static ProxyConfig withOverride(String key, String value) throws ConfigException {
+    return new ConfigReader(TomlTable.EMPTY)
+        .override(key, List.of(value), "--option")
+        .read(ProxyConfig.class);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
