@@ -1,5 +1,6 @@
 package org.vexor.tpu.send;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.vexor.base.ClientShare;
 
 /// A queue that serves the client with the fewest elements first. No single key identifies a
 /// client: one may use many fee payers or connections, and many may share a load balancer. So the
@@ -20,21 +22,31 @@ import java.util.function.Predicate;
 /// turn goes to the oldest element, so that a steady sender cannot starve a batch. Not thread-safe.
 public final class FairQueue<T> {
   private final Function<T, Origin> originOf;
-  private final Grouping byFeePayer = new Grouping(Origin::feePayer);
+  private final Grouping byFeePayer = new Grouping(origin -> Optional.of(origin.feePayer()));
   private final Grouping byConnection = new Grouping(Origin::connection);
-  private final Grouping byAddress =
-      new Grouping(origin -> origin.connection().map(InetSocketAddress::getAddress));
+  private final Grouping byAddress = new Grouping(FairQueue::addressOf);
+  private final Grouping all = new Grouping(_ -> Optional.of(this));
+  private final List<Grouping> turns = List.of(byFeePayer, byConnection, byAddress, all);
+
+  /// The last two find a flood's fee payer within a connection or an address that it shares.
   private final List<Grouping> groupings =
-      List.of(byFeePayer, byConnection, byAddress, new Grouping(_ -> this));
+      List.of(
+          byFeePayer,
+          byConnection,
+          byAddress,
+          all,
+          new Grouping(origin -> origin.connection().map(_ -> origin)),
+          new Grouping(origin -> addressOf(origin).map(host -> List.of(host, origin.feePayer()))));
 
   private long flowCount;
   private int turn;
-  private int size;
 
   private record Flow<T>(long number, SequencedSet<T> elements) {}
 
   private final class Grouping {
-    private final Function<Origin, Object> keyOf;
+    /// Returns empty for an element that is in none of the flows.
+    private final Function<Origin, Optional<?>> keyOf;
+
     private final Map<Object, Flow<T>> flows = new LinkedHashMap<>();
 
     /// The same flows by length, and then by age. A flow is removed while its length changes.
@@ -43,23 +55,24 @@ public final class FairQueue<T> {
             Comparator.<Flow<T>>comparingInt(flow -> flow.elements.size())
                 .thenComparingLong(Flow::number));
 
-    Grouping(Function<Origin, Object> keyOf) {
+    Grouping(Function<Origin, Optional<?>> keyOf) {
       this.keyOf = keyOf;
     }
 
-    /// Adds or removes an element, and returns whether that has changed the flow.
-    boolean update(T element, boolean isAdded) {
-      Object key = keyOf.apply(originOf.apply(element));
+    void update(T element, Origin origin, boolean isAdded) {
+      Optional<?> key = keyOf.apply(origin);
+      if (key.isEmpty()) {
+        return;
+      }
       Flow<T> flow =
           flows.computeIfAbsent(key, _ -> new Flow<>(flowCount++, new LinkedHashSet<>()));
       byLength.remove(flow);
-      boolean hasChanged = isAdded ? flow.elements.add(element) : flow.elements.remove(element);
+      boolean _ = isAdded ? flow.elements.add(element) : flow.elements.remove(element);
       if (flow.elements.isEmpty()) {
         flows.remove(key);
       } else {
         byLength.add(flow);
       }
-      return hasChanged;
     }
 
     int lengthOf(Origin origin) {
@@ -69,8 +82,8 @@ public final class FairQueue<T> {
 
     /// The origin of an element of the flow that has more than half of the queue, if any.
     Optional<Origin> majority() {
-      return Optional.of(byLength.last().elements)
-          .filter(elements -> 2 * elements.size() > size)
+      return Optional.ofNullable(byLength.isEmpty() ? null : byLength.last().elements)
+          .filter(elements -> 2 * elements.size() > size())
           .map(elements -> originOf.apply(elements.getFirst()));
     }
   }
@@ -80,31 +93,34 @@ public final class FairQueue<T> {
   }
 
   public int size() {
-    return size;
+    return all.byLength.isEmpty() ? 0 : all.byLength.first().elements.size();
   }
 
   public void add(T element) {
-    size += update(element, true) ? 1 : 0;
+    update(element, true);
   }
 
   /// Removes an element if it is present.
   public void remove(T element) {
-    size -= update(element, false) ? 1 : 0;
+    update(element, false);
   }
 
-  private boolean update(T element, boolean isAdded) {
-    boolean hasChanged = false;
+  private void update(T element, boolean isAdded) {
+    Origin origin = originOf.apply(element);
     for (Grouping grouping : groupings) {
-      hasChanged = grouping.update(element, isAdded);
+      grouping.update(element, origin, isAdded);
     }
-    return hasChanged;
+  }
+
+  private static Optional<InetAddress> addressOf(Origin origin) {
+    return origin.connection().map(InetSocketAddress::getAddress);
   }
 
   /// Returns the element to serve, and passes the turn on. The queue must not be empty.
   T next() {
-    T next = groupings.get(turn).byLength.first().elements.getFirst();
-    turn = (turn + 1) % groupings.size();
-    return next;
+    Grouping grouping = turns.get(turn);
+    turn = (turn + 1) % turns.size();
+    return (grouping.flows.isEmpty() ? byFeePayer : grouping).byLength.first().elements.getFirst();
   }
 
   /// Returns an element of the client that has most. The queue must not be empty.
@@ -112,36 +128,32 @@ public final class FairQueue<T> {
   /// @param pick selects an element of a flow, whose oldest is first
   T ofLargestClient(Function<SequencedSet<T>, T> pick) {
     return groupings.stream()
+        .filter(grouping -> !grouping.flows.isEmpty())
         .map(grouping -> pick.apply(grouping.byLength.last().elements))
-        .max(Comparator.comparingLong(element -> share(originOf.apply(element))))
+        .max(Comparator.comparingInt(element -> share(originOf.apply(element))))
         .orElseThrow();
   }
 
-  /// Returns [#ofLargestClient] if that is another client, which has more. One that has less in
-  /// both its fee payer's and its connection's flow may be one of many behind a proxy, and stays.
+  /// Returns [#ofLargestClient] if that is another client, which has more.
   public Optional<T> toDisplaceFor(Origin origin, Function<SequencedSet<T>, T> pick) {
-    if (size == 0) {
+    if (size() == 0) {
       return Optional.empty();
     }
     T element = ofLargestClient(pick);
     Origin largest = originOf.apply(element);
     boolean isSame =
         largest.feePayer().equals(origin.feePayer())
-            && byAddress.keyOf.apply(largest).equals(byAddress.keyOf.apply(origin));
-    boolean isSmaller =
-        byFeePayer.lengthOf(largest) < byFeePayer.lengthOf(origin)
-            && byConnection.lengthOf(largest) < byConnection.lengthOf(origin);
-    return !isSame && !isSmaller && share(largest) > share(origin) + 1
-        ? Optional.of(element)
-        : Optional.empty();
+            && addressOf(largest).equals(addressOf(origin));
+
+    return !isSame && share(largest) > share(origin) + 2 ? Optional.of(element) : Optional.empty();
   }
 
-  /// Ranks clients by their longest flow, since a flood may spread over the other keys, and then by
-  /// all their flows.
-  private long share(Origin origin) {
-    long longest = Math.max(byAddress.lengthOf(origin), byFeePayer.lengthOf(origin));
-    return (longest << Integer.SIZE)
-        + groupings.stream().mapToInt(grouping -> grouping.lengthOf(origin)).sum();
+  /// Ranks a client by its fee payer and its connection. An address may be that of a load balancer,
+  /// so it counts only once it leaves the other addresses less than a quarter.
+  private int share(Origin origin) {
+    return byFeePayer.lengthOf(origin)
+        + byConnection.lengthOf(origin)
+        + (byAddress.lengthOf(origin) > ClientShare.of(size()) ? size() / 2 : 0);
   }
 
   /// Names the fee payer, or else the address, that has more than half of the elements. The queue
