@@ -24,10 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.Metrics;
-import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.health.Problem;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.http.Refusals;
 
@@ -65,51 +63,33 @@ public final class AccessControl {
       long lagSlots,
       long queuedBytes) {}
 
-  private final Optional<Path> tokenFile;
+  private final Tokens tokens;
   private final StreamLimits limits;
   private final Usage totalUsage = new Usage();
   private final Map<String, Usage> usageByTokenName = new TreeMap<>();
   private final AtomicLong authenticationFailures = new AtomicLong();
   private final AtomicLong limitRefusals = new AtomicLong();
   private final Refusals refusals = new Refusals();
-  private volatile Map<String, Client> clientsByDigest = Map.of();
 
   /// Creates an instance and reads the token file.
   ///
   /// @param tokenFile the token file; empty to disable authentication
   /// @param limits the limits of the whole node, which are also the defaults for each token
   public AccessControl(Optional<Path> tokenFile, StreamLimits limits) throws IOException {
-    this.tokenFile = tokenFile;
+    tokens = new Tokens(tokenFile, limits);
     this.limits = limits;
-    reload();
-    // A file without tokens is an error only at start-up. On a reload, it revokes all tokens.
-    if (tokenFile.isPresent() && clientsByDigest.isEmpty()) {
-      throw new IOException(
-          "--stream-tokens " + tokenFile.get() + " has no tokens: add a line 'NAME TOKEN'");
-    }
   }
 
   /// Reads the token file again. After a failure the previous tokens stay valid.
   public void reload() throws IOException {
-    if (tokenFile.isPresent()) {
-      try {
-        clientsByDigest = TokenFile.parse(UserFile.SETTINGS.read(tokenFile.get()), limits);
-      } catch (IllegalArgumentException e) {
-        throw new IOException("--stream-tokens " + tokenFile.get() + ": " + e.getMessage(), e);
-      } catch (IOException e) {
-        throw new IOException(
-            "--stream-tokens " + tokenFile.get() + ": " + FileFailure.reason(e), e);
-      }
-    }
+    tokens.reload();
   }
 
   /// Returns the client with this token, or empty if authentication fails. If authentication is
   /// disabled, it always returns an anonymous client.
   public Optional<Client> authenticate(Optional<String> token) {
-    if (tokenFile.isEmpty()) {
-      return Optional.of(new Client("", "", limits));
-    }
-    Optional<Client> client = token.map(TokenFile::digest).map(clientsByDigest::get);
+
+    Optional<Client> client = tokens.find(token);
     if (client.isEmpty()) {
       authenticationFailures.incrementAndGet();
     }
@@ -257,7 +237,7 @@ public final class AccessControl {
               new ComponentStatus(
                   "token " + name, ComponentStatus.State.READY, "", summary, "", metrics));
         });
-    return tokenFile.isPresent() ? statuses : List.of();
+    return tokens.areRequired() ? statuses : List.of();
   }
 
   /// Tracks what one subscription counts against the limits, until it is released.
@@ -286,7 +266,7 @@ public final class AccessControl {
     /// Identifies the client: by the token's name, or else by the connection. An IP address would
     /// not do, since a load balancer has only one.
     public Object owner() {
-      return tokenFile.isPresent() ? usage : Objects.requireNonNullElse(address, this);
+      return tokens.areRequired() ? usage : Objects.requireNonNullElse(address, this);
     }
 
     private List<Permit> ownerPermits() {
@@ -318,7 +298,7 @@ public final class AccessControl {
                           .min()
                           .orElse(0)
                   >= excess;
-      String name = tokenFile.isPresent() ? top.client.name() : top.snapshot().address();
+      String name = tokens.areRequired() ? top.client.name() : top.snapshot().address();
       refusals.degrade(
           Refusals.Limit.SUBSCRIPTIONS,
           new Problem(
@@ -451,7 +431,7 @@ public final class AccessControl {
 
     /// Whether the client's token has been removed from the token file.
     public boolean isRevoked() {
-      return tokenFile.isPresent() && !clientsByDigest.containsKey(client.tokenDigest());
+      return tokens.isRevoked(client);
     }
 
     /// Records the subscription's current lag and queue size, for the metrics.
