@@ -1,41 +1,47 @@
 package org.vexor.base;
 
-import java.util.AbstractMap;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /// A snapshot of one component's metrics. Each call of [#counter] or [#gauge] is the only
 /// declaration of its metric: the status JSON, `/metrics` and docs/metrics.md derive from it.
 ///
 /// A name ends in its unit, such as `_ms`. docs/metrics.md is generated from the source code, so
 /// write the name and the help text in the call itself; a variable in them, as in `"dropped_" +
-/// reason`, is documented as a placeholder.
-///
-/// The `Map` view is read-only and in declaration order. Not thread-safe.
-public final class Metrics extends AbstractMap<String, Number> {
+/// reason`, is documented as a placeholder. Not thread-safe.
+public final class Metrics {
   /// The Prometheus type: a counter only grows, and a gauge can also decrease.
   public enum Type {
     COUNTER,
     GAUGE
   }
 
-  /// A metric's type, and its description for the Prometheus `HELP` line.
-  public record Declaration(Type type, String help) {}
+  /// @param help the description for the Prometheus `HELP` line
+  /// @param alias empty, or a second Prometheus name, followed by the names and values of its
+  ///   labels
+  public record Sample(String name, Type type, String help, Number value, List<String> alias) {}
 
-  private final Map<String, Number> values = new LinkedHashMap<>();
-  private final Map<String, Declaration> declarations = new HashMap<>();
+  private final Map<String, Sample> samples = new LinkedHashMap<>();
 
-  /// Copies `source`, with its declarations if it is a `Metrics`.
-  public static Metrics copyOf(Map<String, Number> source) {
-    return new Metrics().merge(source);
+  /// Declares values that have only a name: as a gauge if that ends in `_now`, or else as a
+  /// counter.
+  public static Metrics of(Map<String, Number> values) {
+    var metrics = new Metrics();
+    values.forEach(
+        (name, value) ->
+            metrics.add(
+                name,
+                name.endsWith("_now") ? Type.GAUGE : Type.COUNTER,
+                "See 'vexor status --json'",
+                value));
+    return metrics;
   }
 
-  public void counter(String name, String help, Number value) {
-    add(name, new Declaration(Type.COUNTER, help), value);
+  /// @param alias see [Sample#alias]
+  public void counter(String name, String help, Number value, String... alias) {
+    add(name, Type.COUNTER, help, value, alias);
   }
 
   /// Adds a counter that is omitted until its first event.
@@ -45,38 +51,40 @@ public final class Metrics extends AbstractMap<String, Number> {
     }
   }
 
-  public void gauge(String name, String help, Number value) {
-    add(name, new Declaration(Type.GAUGE, help), value);
+  /// @param alias see [Sample#alias]
+  public void gauge(String name, String help, Number value, String... alias) {
+    add(name, Type.GAUGE, help, value, alias);
   }
 
-  private void add(String name, Declaration declaration, Number value) {
-    values.put(name, value);
-    declarations.put(name, declaration);
+  private void add(String name, Type type, String help, Number value, String... alias) {
+    samples.put(name, new Sample(name, type, help, value, List.of(alias)));
   }
 
-  /// Adds the metrics of `other`, and returns this. Values of the same name are summed as integers.
-  public Metrics merge(Map<String, Number> other) {
-    other.forEach(
-        (name, value) -> {
-          Number own = values.get(name);
-          values.put(name, own == null ? value : (Number) (own.longValue() + value.longValue()));
-        });
-    if (other instanceof Metrics metrics) {
-      declarations.putAll(metrics.declarations);
+  /// Adds the metrics of `other`. Values of the same name are summed as integers.
+  public void addAll(Metrics other) {
+    for (Sample sample : other.samples()) {
+      samples.merge(
+          sample.name,
+          sample,
+          (a, b) ->
+              new Sample(
+                  a.name, a.type, a.help, a.value.longValue() + b.value.longValue(), a.alias));
     }
-    return this;
   }
 
-  /// The declaration of `name`; empty if `metrics` has none, as in the plain map of a user's
-  /// service.
-  public static Optional<Declaration> declaration(Map<String, Number> metrics, String name) {
-    return metrics instanceof Metrics declared
-        ? Optional.ofNullable(declared.declarations.get(name))
-        : Optional.empty();
+  /// The samples, in the order of their declaration.
+  public List<Sample> samples() {
+    return List.copyOf(samples.values());
   }
 
-  @Override
-  public Set<Entry<String, Number>> entrySet() {
-    return Collections.unmodifiableMap(values).entrySet();
+  public Map<String, Number> values() {
+    return valuesOf(samples());
+  }
+
+  /// The values by name, in the order of `samples`.
+  public static Map<String, Number> valuesOf(List<Sample> samples) {
+    Map<String, Number> values = new LinkedHashMap<>();
+    samples.forEach(sample -> values.put(sample.name, sample.value));
+    return Collections.unmodifiableMap(values);
   }
 }

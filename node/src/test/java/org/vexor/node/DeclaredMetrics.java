@@ -111,7 +111,7 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
           for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
             String source = Files.readString(file);
             // The exporters write to an Exposition, which has methods of the same names.
-            if (source.contains(Metrics.class.getName()) && !source.contains("new Exposition(")) {
+            if (source.contains(Metrics.class.getName()) && !source.contains("Exposition out")) {
               sources.add(file);
             }
           }
@@ -130,7 +130,7 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
   public Void visitMethodInvocation(MethodInvocationTree call, String className) {
     Matcher method = DECLARING_METHOD.matcher(call.getMethodSelect().toString());
     List<? extends ExpressionTree> arguments = call.getArguments();
-    if (method.find() && arguments.size() == 3) {
+    if (method.find() && arguments.size() >= 3) {
       var type = Metrics.Type.valueOf(method.group(1).toUpperCase(Locale.ROOT));
       byClass
           .computeIfAbsent(className, _ -> new ArrayList<>())

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.vexor.base.Metrics;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.finality.ChainLimits;
 import org.vexor.runtime.finality.ChainListener;
 import org.vexor.runtime.finality.FinalityRow;
 import org.vexor.runtime.finality.FinalityTracker;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.turbine.store.ChainEntry;
@@ -16,7 +18,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Runs the finalized chain. Its progress controls the receiver's slot window, repair, and which
 /// epochs are retained.
-final class FinalityService extends ReportingService {
+final class FinalityService extends ReportingService implements JobService {
   private final FinalityRow row;
   private final boolean isEnabled;
   private boolean hadFailure;
@@ -107,6 +109,10 @@ final class FinalityService extends ReportingService {
     return row.failure();
   }
 
+  Metrics metrics() {
+    return row.metrics();
+  }
+
   private void logFailure(NodeContext node) {
     Optional<String> failure = failure().filter(_ -> isEnabled);
     if (!hadFailure) {
@@ -117,7 +123,7 @@ final class FinalityService extends ReportingService {
   }
 
   @Override
-  public Optional<String> notReadyReason() {
-    return isEnabled ? row.notReadyReason() : Optional.empty();
+  public Optional<Problem> problem() {
+    return isEnabled ? row.readinessProblem() : Optional.empty();
   }
 }

@@ -11,9 +11,10 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.frame.ByteRing;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.Row;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -132,19 +133,16 @@ final class ForwardService implements Service {
     metrics.counter("packets", "Shreds sent to the targets of --forward", sent);
     metrics.counter("unsent", "Shreds that could not be sent", unsent);
     List<String> problems = targets.stream().flatMap(each -> each.problem().stream()).toList();
-    boolean isReady = problems.isEmpty();
-    var row =
-        new ComponentStatus(
-            "forward",
-            isReady ? State.READY : State.DEGRADED,
-            isReady
-                ? "to " + String.join(", ", targets.stream().map(ForwardTarget::toString).toList())
-                : String.join("; ", problems),
-            "%,d shreds sent, %,d not sent".formatted(sent, unsent),
-            isReady
-                ? ""
-                : "check the destination's name, its route (ip route get) and the firewall",
-            metrics);
-    return List.of(queueDrops.apply(row, "check the link, or use fewer --forward addresses"));
+
+    var unreachable =
+        new Problem(
+            String.join("; ", problems),
+            "check the destination's name, its route (ip route get) and the firewall");
+    return Row.named("forward")
+        .reason("to " + String.join(", ", targets.stream().map(ForwardTarget::toString).toList()))
+        .measured("%,d shreds sent, %,d not sent".formatted(sent, unsent), metrics)
+        .problem(Optional.of(unreachable).filter(_ -> !problems.isEmpty()))
+        .problem("; ", queueDrops.problem("check the link, or use fewer --forward addresses"))
+        .toList();
   }
 }

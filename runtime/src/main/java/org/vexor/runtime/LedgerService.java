@@ -19,7 +19,7 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Stores data shreds and the finalized chain.
-final class LedgerService extends ReportingService {
+final class LedgerService extends ReportingService implements JobService {
   private final Ledger ledger;
 
   /// Monitors an open ledger, and repairs its damaged blocks.
@@ -97,7 +97,7 @@ final class LedgerService extends ReportingService {
   }
 
   @Override
-  public Optional<String> notReadyReason() {
-    return ledger.problem().map(Problem::reason);
+  public Optional<Problem> problem() {
+    return ledger.problem();
   }
 }

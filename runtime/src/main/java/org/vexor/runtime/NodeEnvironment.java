@@ -13,7 +13,6 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.ProxyUsage;
-import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.SignatureVerifier;
@@ -62,13 +61,6 @@ public interface NodeEnvironment {
   /// How the engines of this environment use a proxy.
   default ProxyUsage proxyUsage() {
     return ProxyUsage.NONE;
-  }
-
-  /// Why the node's MASQUE proxy does not carry its traffic. Thread-safe; does not block.
-  ///
-  /// @hidden
-  default Optional<Problem> proxyOutage() {
-    return Optional.empty();
   }
 
   /// Called during start-up with what the node is waiting for, and with empty when it continues.

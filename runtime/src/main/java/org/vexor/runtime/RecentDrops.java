@@ -1,7 +1,8 @@
 package org.vexor.runtime;
 
+import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.health.Problem;
 
 /// Degrades a component's status while it drops more than 1 % of its work, over periods of 5 s.
 final class RecentDrops {
@@ -43,23 +44,10 @@ final class RecentDrops {
     return percent;
   }
 
-  /// Returns `row`, changed from ready to degraded with `action` as the remedy if packets are being
-  /// dropped. Thread-safe.
-  ComponentStatus apply(ComponentStatus row, String action) {
+  /// Present while packets are being dropped, with `action` as the remedy. Thread-safe.
+  Optional<Problem> problem(String action) {
     long now = percent;
-    return now == 0 ? row : degrade(row, "dropping " + now + " % of " + unit, action);
-  }
-
-  /// Returns `row`, changed to degraded if it is ready.
-  static ComponentStatus degrade(ComponentStatus row, String reason, String action) {
-    return row.state() != ComponentStatus.State.READY
-        ? row
-        : new ComponentStatus(
-            row.component(),
-            ComponentStatus.State.DEGRADED,
-            row.reason() + "; " + reason,
-            row.performance(),
-            action,
-            row.metrics());
+    return Optional.of(new Problem("dropping " + now + " % of " + unit, action))
+        .filter(_ -> now > 0);
   }
 }

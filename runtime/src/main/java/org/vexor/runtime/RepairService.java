@@ -11,8 +11,10 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.Row;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
@@ -106,25 +108,27 @@ final class RepairService extends ReportingService {
         "dropped",
         "Packets that could not be sent, matched no request or found a full queue",
         client.dropped());
-    boolean hasResponsivePeers = client.responsivePeers() > 0;
-    Optional<String> stall = client.stallReason();
+    int responsive = client.responsivePeers();
     String action =
-        hasResponsivePeers
-            ? stall.map(_ -> STALL_ADVICE).orElse("")
+        responsive > 0
+            ? STALL_ADVICE
             : "check the Gossip row, and that the firewall passes responses to outgoing UDP";
-    return new ComponentStatus(
-        "repair",
-        hasResponsivePeers && stall.isEmpty()
-            ? ComponentStatus.State.READY
-            : ComponentStatus.State.DEGRADED,
-        // During a stall, the number of responsive peers may be out of date.
-        "%,d peers serve repair".formatted(client.peers())
-            + stall
-                .map(reason -> "; " + reason)
-                .orElse(", %d active peers respond".formatted(client.responsivePeers())),
-        "%,d requests, %,d shreds received"
-            .formatted(client.requestsSent(), client.shredsReceived()),
-        action,
-        metrics);
+    String responders = "%d active peers respond".formatted(responsive);
+    // During a stall, the number of responsive peers may be out of date.
+    Optional<Problem> stall =
+        client.stallReason().map(reason -> new Problem(Problem.Kind.NO_RESPONSE, reason, action));
+    return Row.named("repair")
+        .reason("%,d peers serve repair".formatted(client.peers()))
+        .measured(
+            "%,d requests, %,d shreds received"
+                .formatted(client.requestsSent(), client.shredsReceived()),
+            metrics)
+        .problem("; ", stall)
+        .problem(
+            ", ",
+            Optional.of(new Problem(Problem.Kind.NO_RESPONSE, responders, action))
+                .filter(_ -> responsive == 0))
+        .reason(stall.isEmpty() && responsive > 0 ? ", " + responders : "")
+        .build();
   }
 }

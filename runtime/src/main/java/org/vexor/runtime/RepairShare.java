@@ -1,7 +1,8 @@
 package org.vexor.runtime;
 
+import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.health.Problem;
 import org.vexor.turbine.tvu.IntakeCounters;
 
 /// Degrades the TVU's status while repair supplies most shreds. Blocks still complete then, but
@@ -33,11 +34,10 @@ final class RepairShare {
     share.sample();
   }
 
-  /// Returns `row`, changed from ready to degraded if the share is too high. Thread-safe.
-  ComponentStatus apply(ComponentStatus row) {
+  /// Present if the share is too high. Thread-safe.
+  Optional<Problem> problem() {
     long percent = Math.min(share.percent(), 100);
-    return percent > MAX_PERCENT
-        ? RecentDrops.degrade(row, "repair supplies " + percent + " % of the shreds", ADVICE)
-        : row;
+    return Optional.of(new Problem("repair supplies " + percent + " % of the shreds", ADVICE))
+        .filter(_ -> percent > MAX_PERCENT);
   }
 }

@@ -15,9 +15,9 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.runtime.cluster.EpochStakes;
 import org.vexor.runtime.cluster.Membership;
-import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.Row;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
@@ -116,16 +116,16 @@ final class RetransmitService extends ReportingService {
       node.supervisor().everySecond(unsent::sample);
       rows.add(
           () ->
-              List.of(
-                  unsent.apply(
-                      row(retransmitter), "raise --retransmit-limit if the link allows it")));
+              row(retransmitter)
+                  .problem("; ", unsent.problem("raise --retransmit-limit if the link allows it"))
+                  .toList());
     } catch (PortException e) {
       engine.close();
       throw new ConfigException("cannot open the retransmit port: " + e.getMessage(), e);
     }
   }
 
-  private static ComponentStatus row(Retransmitter retransmitter) {
+  private static Row row(Retransmitter retransmitter) {
     var metrics = new Metrics();
     metrics.counter("shreds", "Shreds retransmitted", retransmitter.shreds());
     metrics.counter("packets", "Packets sent to turbine children", retransmitter.packets());
@@ -134,19 +134,25 @@ final class RetransmitService extends ReportingService {
         "withheld",
         "Packets for excluded addresses, and shreds of epochs with unknown stakes",
         retransmitter.withheld());
-    Retransmitter.Role role = retransmitter.role();
-    boolean lacksStakes = role == Retransmitter.Role.NO_STAKES;
-    return new ComponentStatus(
-        "retransmit",
-        lacksStakes ? State.DEGRADED : State.READY,
-        switch (role) {
-          case RELAY -> "to this node's children in the turbine tree";
-          case LEAF -> "idle: this node has no children in the turbine tree; only staked nodes do";
-          case NO_STAKES -> "paused: the validator set of this epoch is unknown";
-        },
-        "%,d shreds retransmitted in %,d packets, %,d not sent"
-            .formatted(retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
-        lacksStakes ? "check the RPC node (--rpc), or set --stakes" : "",
-        metrics);
+    Row row =
+        Row.named("retransmit")
+            .measured(
+                "%,d shreds retransmitted in %,d packets, %,d not sent"
+                    .formatted(
+                        retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
+                metrics);
+
+    return switch (retransmitter.role()) {
+      case RELAY -> row.reason("to this node's children in the turbine tree");
+      case LEAF ->
+          row.reason("idle: this node has no children in the turbine tree; only staked nodes do");
+      case NO_STAKES ->
+          row.problem(
+              Optional.of(
+                  new Problem(
+                      Problem.Kind.RPC_FAILURE,
+                      "paused: the validator set of this epoch is unknown",
+                      "check the RPC node (--rpc), or set --stakes")));
+    };
   }
 }

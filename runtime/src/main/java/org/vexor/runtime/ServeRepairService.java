@@ -1,6 +1,5 @@
 package org.vexor.runtime;
 
-import java.util.List;
 import java.util.function.IntFunction;
 import org.vexor.base.Metrics;
 import org.vexor.gossip.crds.SocketKey;
@@ -9,9 +8,9 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
-import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.RejectedSources;
+import org.vexor.runtime.status.Row;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairServer;
@@ -39,13 +38,10 @@ final class ServeRepairService extends ReportingService {
     node.advertise(SocketKey.SERVE_REPAIR, server.port()::localEndpoint);
     var shed = new RecentDrops(server::shed, server::responsesSent);
     node.supervisor().everySecond(shed::sample);
-    rows.add(
-        () ->
-            List.of(
-                shed.apply(
-                    row(server),
-                    "peers exceed a rate limit, or the ledger's disk is too slow for their requests;"
-                        + " --no-serve-repair turns the service off")));
+    String action =
+        "peers exceed a rate limit, or the ledger's disk is too slow for their requests;"
+            + " --no-serve-repair turns the service off";
+    rows.add(() -> row(server).problem("; ", shed.problem(action)).toList());
   }
 
   private RepairServer bind(NodeContext node, PacketEngine engine, Endpoint tvu) {
@@ -78,7 +74,7 @@ final class ServeRepairService extends ReportingService {
             host::currentTimeMillis));
   }
 
-  private static ComponentStatus row(RepairServer server) {
+  private static Row row(RepairServer server) {
     var metrics = new Metrics();
     metrics.counter("asked", "Repair requests received", server.requestsServed());
     metrics.counter("answered", "Responses sent", server.responsesSent());
@@ -87,14 +83,14 @@ final class ServeRepairService extends ReportingService {
         "shed",
         "Packets dropped at a rate limit or at the time limit for ledger reads",
         server.shed());
-    return new ComponentStatus(
-        "serve-repair",
-        ComponentStatus.State.READY,
-        "at "
-            + server.port().localEndpoint()
-            + RejectedSources.reasonSuffix(server::topRejectedSources),
-        "%,d requests, %,d responses".formatted(server.requestsServed(), server.responsesSent()),
-        "",
-        metrics);
+    return Row.named("serve-repair")
+        .reason(
+            "at "
+                + server.port().localEndpoint()
+                + RejectedSources.reasonSuffix(server::topRejectedSources))
+        .measured(
+            "%,d requests, %,d responses"
+                .formatted(server.requestsServed(), server.responsesSent()),
+            metrics);
   }
 }

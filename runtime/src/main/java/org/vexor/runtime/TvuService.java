@@ -47,7 +47,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Receives and verifies shreds, and assembles blocks.
-final class TvuService extends ReportingService {
+final class TvuService extends ReportingService implements JobService {
   /// Large enough for the backlog during JIT compilation at start-up. Without CAP_NET_ADMIN,
   /// net.core.rmem_max caps it.
   private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
@@ -183,16 +183,17 @@ final class TvuService extends ReportingService {
     node.supervisor().everySecond(repairShare::sample);
     rows.add(
         () ->
-            row.status().stream()
-                .map(each -> overload.apply(each, CpuShortage.ADD_CPU))
-                .map(repairShare::apply)
+            row.row()
+                .problem("; ", overload.problem(CpuShortage.ADD_CPU))
+                .problem("; ", repairShare.problem())
                 .toList());
     node.epochs()
         .ifPresent(
             epochs ->
                 monitor
                     .receiveHealth()
-                    .compareWith(() -> epochs.latestPoll().slot(), epochs::standstill));
+                    .compareWith(
+                        () -> epochs.latestPoll().slot(), epochs::standstill, epochs::isSilent));
   }
 
   private long bufferDrops() {
@@ -312,7 +313,7 @@ final class TvuService extends ReportingService {
   }
 
   @Override
-  public Optional<String> notReadyReason() {
-    return monitor.receiveHealth().problem().map(Problem::reason);
+  public Optional<Problem> problem() {
+    return monitor.receiveHealth().problem();
   }
 }

@@ -64,7 +64,7 @@ final class NodeCloseTest {
                       Await.until(
                           () ->
                               closer.getState() == Thread.State.TIMED_WAITING || !closer.isAlive());
-                      assertTrue(node.context().isRunning);
+                      assertTrue(node.context().health().isRunning);
                       return 0;
                     }),
                 () -> {}));

@@ -2,13 +2,10 @@ package org.vexor.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
 
 final class RepairShareTest {
-  private static final ComponentStatus READY =
-      new ComponentStatus("TVU", State.READY, "port 1", "", "");
 
   private long repaired;
   private long others;
@@ -26,11 +23,11 @@ final class RepairShareTest {
   void onlyALastingMajorityOfRepairedShredsDegradesTheRow() {
     run(10, 100);
     run(20, 10);
-    assertEquals(READY, share.apply(READY));
+    assertEquals(Optional.empty(), share.problem());
     run(30, 85);
-    assertEquals(State.DEGRADED, share.apply(READY).state());
-    assertEquals("port 1; repair supplies 85 % of the shreds", share.apply(READY).reason());
+
+    assertEquals("repair supplies 85 % of the shreds", share.problem().orElseThrow().reason());
     run(30, 37);
-    assertEquals(READY, share.apply(READY));
+    assertEquals(Optional.empty(), share.problem());
   }
 }

@@ -188,13 +188,17 @@ final class VexorNodeTest {
       assertEquals(Set.copyOf(THREADS), agents);
       blocked.await();
       skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
+      if (thread.equals("epochs")) {
+        // It may be waiting for a call, within that call's deadline.
+        Await.until(() -> row(node, "threads").state() == ComponentStatus.State.READY);
+        skippedNs.addAndGet(TimeUnit.MINUTES.toNanos(3));
+      }
       // Only the blocked thread is still reported as stalled.
       Await.until(() -> !row(node, "threads").reason().contains(";"));
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
       assertTrue(row.reason().contains("thread " + thread + " has been stalled"), row.reason());
-      boolean mayBlock =
-          Set.of("epochs", "ledger", "ledger-repair", "serve-repair").contains(thread);
+      boolean mayBlock = Set.of("ledger", "ledger-repair", "serve-repair").contains(thread);
       assertEquals(!mayBlock, node.notReadyReason().orElseThrow().contains("stalled"));
 
       killed.countDown();

@@ -8,7 +8,7 @@ import org.vexor.masque.client.ClientStatus;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Row;
 
 /// The status row of a MASQUE client.
 public final class ClientRow implements ComponentSource {
@@ -28,15 +28,13 @@ public final class ClientRow implements ComponentSource {
   public List<ComponentStatus> status() {
     ClientStatus status = health.client().status();
     Optional<Problem> failure = health.problem();
-    Optional<Problem> problem = failure.or(() -> limitation(status));
-    return List.of(
-        new ComponentStatus(
-            "MASQUE client",
-            failure.isPresent() ? State.OFF : problem.isPresent() ? State.DEGRADED : State.READY,
-            problem.map(Problem::reason).orElseGet(status::toString),
-            "since " + status.since().truncatedTo(ChronoUnit.SECONDS),
-            problem.map(Problem::action).orElse(""),
-            metrics(status)));
+
+    return Row.named("MASQUE client")
+        .reason(status.toString())
+        .measured("since " + status.since().truncatedTo(ChronoUnit.SECONDS), metrics(status))
+        .problem(failure.or(() -> limitation(status)))
+        .offIf(failure.isPresent())
+        .toList();
   }
 
   /// What is wrong with a client that has recently carried a tunnel.

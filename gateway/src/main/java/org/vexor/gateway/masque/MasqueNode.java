@@ -35,6 +35,7 @@ import org.vexor.runtime.route.ProxyPath;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.Row;
 import org.vexor.solana.crypto.Keypair;
 
 /// A node's MASQUE client with a continuous health check; creates the engines that tunnel its
@@ -163,14 +164,6 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return healthCheck.verdict();
   }
 
-  /// Why the proxy does not carry all of the node's traffic; empty if it does.
-  public Optional<Problem> outage() {
-    ProxyVerdict now = healthCheck.verdict();
-    return now.isUsable()
-        ? allocationProblem()
-        : Optional.of(new Problem("MASQUE proxy " + proxy + " " + now, action(now.kind())));
-  }
-
   /// The proxy's `HOST:PORT`.
   public String authority() {
     return proxy;
@@ -233,18 +226,31 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   @Override
   public List<ComponentStatus> status() {
     ProxyVerdict now = healthCheck.verdict();
-    Optional<Problem> problem =
-        allocationProblem().or(this::tvuProblem).or(drops::problem).filter(_ -> now.isUsable());
-    return List.of(
-        new ComponentStatus(
-            "MASQUE",
-            problem.isPresent() ? ComponentStatus.State.DEGRADED : state(now.kind()),
-            now + problem.map(each -> "; " + each.reason()).orElse(""),
-            healthCheck.roundTripNs().isPresent()
-                ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
-                : "",
-            problem.map(Problem::action).orElse(action(now.kind())),
-            metrics()));
+    Row row =
+        Row.named("MASQUE")
+            .reason(now.toString())
+            .measured(
+                healthCheck.roundTripNs().isPresent()
+                    ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
+                    : "",
+                metrics())
+            .state(
+                now.kind() == Kind.READY
+                    ? ComponentStatus.State.READY
+                    : ComponentStatus.State.DEGRADED,
+                action(now.kind()));
+    if (now.isUsable()) {
+      return row.problem("; ", allocationProblem().or(this::tvuProblem).or(drops::problem))
+          .toList();
+    }
+    Problem.Kind kind =
+        config.isRequired() || config.hasBoundPorts()
+            ? Problem.Kind.PROXY_OUTAGE
+            : Problem.Kind.FALLBACK_OUTAGE;
+    return row.problem(
+            Optional.of(new Problem(kind, "MASQUE proxy " + proxy + " " + now, action(now.kind()))))
+        .offIf(true)
+        .toList();
   }
 
   /// Reports a port without a public address. A fault of the TVU's connection is the better cause.
@@ -253,7 +259,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return boundEngines.stream()
         .flatMap(engine -> engine.allocationFailure().stream())
         .findFirst()
-        .map(reason -> tvuProblem().orElse(new Problem(reason, action)));
+        .map(reason -> tvuProblem().orElse(new Problem(reason, action)))
+        .map(found -> new Problem(Problem.Kind.PROXY_OUTAGE, found.reason(), found.action()));
   }
 
   /// Reports a fault of the TVU's connection that the health check does not show.
@@ -263,14 +270,6 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
         .filter(tvu -> tvu.phase() == Phase.DEGRADED || tvu.phase() == Phase.UNREACHABLE)
         .filter(tvu -> tvu.phase() != client.client().status().phase())
         .map(tvu -> new Problem("TVU connection " + tvu, action(Kind.DEGRADED)));
-  }
-
-  private static ComponentStatus.State state(Kind kind) {
-    return switch (kind) {
-      case READY -> ComponentStatus.State.READY;
-      case DEGRADED, SILENT -> ComponentStatus.State.DEGRADED;
-      case TRYING, REFUSED, UNREACHABLE -> ComponentStatus.State.OFF;
-    };
   }
 
   private String action(Kind kind) {

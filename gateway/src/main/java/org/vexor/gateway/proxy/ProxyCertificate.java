@@ -21,6 +21,7 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.CertificateExpiry;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
 
 /// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
 /// self-signed; open connections are unaffected. One thread calls [#poll].
@@ -183,18 +184,16 @@ public final class ProxyCertificate {
     reloadRequested = true;
   }
 
-  /// Reloads the certificate if it changed or is due, or if the last attempt failed.
-  ///
-  /// @return a message for the operator; empty if nothing changed. An unusable certificate leaves
-  ///   the old one in place
-  public Optional<String> poll() {
+  /// Reloads the certificate if it changed or is due, or if the last attempt failed, and logs the
+  /// result. An unusable certificate leaves the old one in place.
+  public void poll(NodeLog log) {
     boolean isDue =
         files.settled()
             || reloadRequested
             || System.nanoTime() - loadedNs >= RELOAD_INTERVAL.toNanos();
     // A failure is retried, because a change of permissions does not show as a changed file.
     if (!isDue && failure.isEmpty()) {
-      return Optional.empty();
+      return;
     }
     reloadRequested = false;
     loadedNs = System.nanoTime();
@@ -203,14 +202,15 @@ public final class ProxyCertificate {
     try {
       FileWatcher.requireRegularFiles(files(config));
       TlsIdentity now = read(false);
-      if (previousFailure.isEmpty() && now.certificates().equals(current.certificates())) {
-        return Optional.empty();
+      if (!previousFailure.isEmpty() || !now.certificates().equals(current.certificates())) {
+        current = now;
+        log.info("certificate reloaded: " + this);
       }
-      current = now;
-      return Optional.of("certificate reloaded: " + this);
     } catch (ConfigException e) {
-      failure = "warning: certificate not reloaded, keeping the previous one: " + e.getMessage();
-      return Optional.of(failure).filter(message -> isDue || !message.equals(previousFailure));
+      failure = "certificate not reloaded, keeping the previous one: " + e.getMessage();
+      if (isDue || !failure.equals(previousFailure)) {
+        log.warn(failure);
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package org.vexor.gateway.proxy;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.vexor.gateway.masque.DropHealth;
@@ -11,11 +10,11 @@ import org.vexor.masque.ip.proxy.IpCounters;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
-import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.CertificateExpiry;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 
 /// The proxy's row in `vexor status`.
 final class ProxyRow implements ComponentSource {
@@ -54,7 +53,7 @@ final class ProxyRow implements ComponentSource {
   Optional<Problem> problem() {
     int maxTunnels = proxy.settings().limits().tunnels();
     if (proxy.admission().isDraining()) {
-      return Optional.of(new Problem(JobHealth.DRAINING, ""));
+      return Optional.of(Problem.DRAINING);
     }
     if (proxy.admission().quotas().tunnels() >= maxTunnels) {
       return Optional.of(
@@ -65,23 +64,20 @@ final class ProxyRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    Map<String, Number> metrics = ProxyStatistics.of(proxy);
+
     long others = proxy.counters().open(TunnelKind.IP) + proxy.counters().open(TunnelKind.BIND);
-    Optional<Problem> problem = problem().or(listeners::quicProblem).or(drops::problem);
-    return List.of(
-        new ComponentStatus(
-            "MASQUE proxy",
-            problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
-            "port "
-                + proxy.localAddress().getPort()
-                + problem.map(each -> ", " + each.reason()).orElse(""),
+
+    return Row.named("MASQUE proxy")
+        .reason("port " + proxy.localAddress().getPort())
+        .measured(
             "%d UDP and %d TCP tunnels%s of %d clients"
                 .formatted(
                     proxy.counters().open(TunnelKind.UDP),
                     proxy.counters().open(TunnelKind.TCP),
                     others == 0 ? "" : ", " + others + " IP tunnels or bound ports,",
                     proxy.admission().quotas().clients()),
-            problem.map(Problem::action).orElse(""),
-            metrics));
+            ProxyStatistics.of(proxy))
+        .problem(", ", problem().or(listeners::quicProblem).or(drops::problem))
+        .toList();
   }
 }

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.vexor.gateway.config.FileWatcher;
 import org.vexor.gateway.ip.ForwardFirewall;
@@ -26,13 +25,13 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
 import org.vexor.runtime.health.Problem;
-import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
 
 /// A running proxy, with what it needs on its host: certificate renewal, reloads, and the interface
-/// of its IP tunnels. Not thread-safe, except for [#components], [#notReadyReason] and
-/// [#requestReload].
+/// of its IP tunnels. Not thread-safe, except for [#components], [#problem] and [#requestReload].
 public final class ProxyService implements AutoCloseable {
   private static final int POLLS_PER_SECOND = 5;
   private static final int FIREWALL_CHECK_SECONDS = 60;
@@ -49,7 +48,7 @@ public final class ProxyService implements AutoCloseable {
   private final ProxyRow row;
   private final Optional<TunnelHealth> upstream;
   private final Components components = new Components();
-  private final Consumer<String> messages;
+  private final NodeLog log;
   private List<String> firewallWarnings = List.of();
 
   /// What a proxy uses besides its configuration. None of it is closed with the proxy.
@@ -67,12 +66,12 @@ public final class ProxyService implements AutoCloseable {
 
   /// Validates the configuration, and then binds the ports.
   ///
-  /// @param messages receives lines for the operator
+  /// @param log receives lines for the operator
   /// @throws ConfigException if the configuration is invalid
-  public ProxyService(ProxyConfig config, Dependencies dependencies, Consumer<String> messages)
+  public ProxyService(ProxyConfig config, Dependencies dependencies, NodeLog log)
       throws ConfigException {
     this.config = config;
-    this.messages = messages;
+    this.log = log;
     staked = dependencies.staked();
     var watchedFiles = new FileWatcher(dependencies.watchedFiles());
     var credentials = new CredentialLoader(staked);
@@ -114,27 +113,15 @@ public final class ProxyService implements AutoCloseable {
     components.add(row);
     components.add(certificate.expiry());
     upstream.ifPresent(health -> components.add(new ClientRow(health)));
-    components.add(
-        () ->
-            hostProblem().stream()
-                .map(
-                    problem ->
-                        new ComponentStatus(
-                            "IP tunnels",
-                            ComponentStatus.State.DEGRADED,
-                            problem.reason(),
-                            "",
-                            problem.action()))
-                .toList());
+    components.add(() -> Row.ifPresent("IP tunnels", hostProblem()));
     listeners.start();
   }
 
   /// Why the proxy does not serve new clients; empty if it does.
-  public Optional<String> notReadyReason() {
+  public Optional<Problem> problem() {
     return row.problem()
-        .map(Problem::reason)
-        .or(() -> upstream.flatMap(TunnelHealth::problem).map(each -> "upstream: " + each.reason()))
-        .or(() -> hostProblem().map(Problem::reason));
+        .or(() -> upstream.flatMap(TunnelHealth::problem).map(each -> each.causing("upstream")))
+        .or(this::hostProblem);
   }
 
   public MasqueProxy proxy() {
@@ -176,8 +163,8 @@ public final class ProxyService implements AutoCloseable {
         if (staked.filter(StakedNodes::poll).isPresent()) {
           reload.requestReload();
         }
-        reload.poll().ifPresent(line -> messages.accept(line + reloadSuffix.get()));
-        certificate.poll().ifPresent(messages);
+        reload.poll((level, line) -> log.log(level, line + reloadSuffix.get()));
+        certificate.poll(log);
       }
     }
     listeners.close();
@@ -192,9 +179,7 @@ public final class ProxyService implements AutoCloseable {
   public void checkFirewall() {
     if (!config.ip().pool().isEmpty() && config.ip().hasEgress()) {
       List<String> current = ForwardFirewall.warnings(config.ip().pool());
-      current.stream()
-          .filter(each -> !firewallWarnings.contains(each))
-          .forEach(each -> messages.accept("warning: " + each));
+      current.stream().filter(each -> !firewallWarnings.contains(each)).forEach(log::warn);
       firewallWarnings = current;
     }
   }
@@ -208,7 +193,7 @@ public final class ProxyService implements AutoCloseable {
   private void drain() {
     int tunnels = proxy.admission().quotas().tunnels();
     if (tunnels > 0 && !config.drain().isZero()) {
-      messages.accept(
+      log.info(
           "draining; %d open tunnels may continue for %d s"
               .formatted(tunnels, config.drain().toSeconds()));
     }

@@ -2,7 +2,6 @@ package org.vexor.gateway.proxy;
 
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.vexor.base.Metrics;
@@ -47,7 +46,7 @@ public final class ProxyStatistics {
 
   /// All counters; the names of gauges end in `_now`. Error counters are omitted while they are
   /// zero.
-  public static Map<String, Number> of(MasqueProxy proxy) {
+  public static Metrics of(MasqueProxy proxy) {
     var metrics = new Metrics();
     ProxyCounters counters = proxy.counters();
     for (HttpVersion version : HttpVersion.values()) {

@@ -72,7 +72,7 @@ public final class IpMode implements TunnelMode {
   }
 
   @Override
-  public Map<String, Number> metrics() {
+  public Metrics metrics() {
     var metrics = new Metrics();
     metrics.counter("packets_out", "IP packets sent into the tunnel", tunnel.packetsOut());
     metrics.counter("packets_in", "IP packets received from the tunnel", tunnel.packetsIn());

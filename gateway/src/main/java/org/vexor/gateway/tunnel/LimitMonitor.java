@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 
 /// Reports a listener whose limit is costing traffic: refused connections, or UDP flows refused or
 /// evicted before their first response. One thread samples; [#status] is thread-safe.
@@ -18,7 +19,7 @@ final class LimitMonitor implements ComponentSource {
   private long refusedBefore;
   private long evictedBefore;
   private int secondsLeft;
-  private volatile Optional<String> problem = Optional.empty();
+  private volatile Optional<Problem> problem = Optional.empty();
 
   LimitMonitor(Consumer<String> warnings) {
     this.warnings = warnings;
@@ -34,7 +35,7 @@ final class LimitMonitor implements ComponentSource {
       if (problem.isEmpty()) {
         warnings.accept(reason + "; " + ACTION);
       }
-      problem = Optional.of(reason);
+      problem = Optional.of(new Problem(reason, ACTION));
       secondsLeft = REPORT_SECONDS;
     } else if (secondsLeft > 0 && --secondsLeft == 0) {
       problem = Optional.empty();
@@ -45,17 +46,11 @@ final class LimitMonitor implements ComponentSource {
 
   /// The problem, if the limit has cost traffic in the last few samples. Not thread-safe.
   Optional<Problem> currentProblem() {
-    return problem
-        .filter(_ -> secondsLeft > REPORT_SECONDS - CURRENT_SECONDS)
-        .map(reason -> new Problem(reason, ACTION));
+    return problem.filter(_ -> secondsLeft > REPORT_SECONDS - CURRENT_SECONDS);
   }
 
   @Override
   public List<ComponentStatus> status() {
-    return problem.stream()
-        .map(
-            reason ->
-                new ComponentStatus("Limits", ComponentStatus.State.DEGRADED, reason, "", ACTION))
-        .toList();
+    return Row.ifPresent("Limits", problem);
   }
 }

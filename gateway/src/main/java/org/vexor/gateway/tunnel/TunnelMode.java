@@ -1,7 +1,6 @@
 package org.vexor.gateway.tunnel;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.vexor.base.Metrics;
 import org.vexor.gateway.masque.ProxyProbe;
@@ -47,9 +46,9 @@ public interface TunnelMode extends AutoCloseable {
   }
 
   /// The metrics, summed over the listeners. Thread-safe.
-  default Map<String, Number> metrics() {
+  default Metrics metrics() {
     var sums = new Metrics();
-    counters().forEach(listener -> sums.merge(listener.metrics()));
+    counters().forEach(listener -> sums.addAll(listener.metrics()));
     return sums;
   }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.vexor.base.Metrics;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.gateway.masque.ClientRow;
 import org.vexor.gateway.masque.TunnelHealth;
@@ -14,11 +15,11 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.local.ListenerCounters;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.CertificateExpiry;
-import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.Row;
 
 /// A running tunnel: a proxy client, the mode that feeds it, and their status rows. Not
-/// thread-safe, except for [#components], [#metrics] and [#notReadyReason].
+/// thread-safe, except for [#components], [#metrics] and [#problem].
 public final class TunnelRunner implements AutoCloseable {
   private static final int POLLS_PER_SECOND = 5;
 
@@ -57,14 +58,7 @@ public final class TunnelRunner implements AutoCloseable {
     components.add(
         () ->
             mode.problem().stream()
-                .map(
-                    problem ->
-                        new ComponentStatus(
-                            "Tunnel",
-                            ComponentStatus.State.OFF,
-                            problem.reason(),
-                            "",
-                            problem.action()))
+                .map(each -> Row.named("Tunnel").problem(Optional.of(each)).offIf(true).build())
                 .toList());
     certificate.ifPresent(components::add);
     components.add(limits);
@@ -74,12 +68,12 @@ public final class TunnelRunner implements AutoCloseable {
     return components;
   }
 
-  public Map<String, Number> metrics() {
+  public Metrics metrics() {
     return mode.metrics();
   }
 
   /// Why the tunnel carries no traffic; empty if it does.
-  public Optional<String> notReadyReason() {
+  public Optional<Problem> problem() {
     String certificateNote =
         certificate
             .flatMap(CertificateExpiry::invalidity)
@@ -88,7 +82,7 @@ public final class TunnelRunner implements AutoCloseable {
     return health
         .problem()
         .or(() -> mode.problem().map(problem -> health.connectionProblem().orElse(problem)))
-        .map(problem -> problem.reason() + certificateNote);
+        .map(problem -> new Problem(problem.reason() + certificateNote, problem.action()));
   }
 
   /// Why the users' traffic is failing now, if that is known.

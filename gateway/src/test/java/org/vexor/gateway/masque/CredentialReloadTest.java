@@ -33,6 +33,7 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.runtime.health.Problem;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.ProxyFiles;
 
@@ -167,9 +168,9 @@ final class CredentialReloadTest {
     var runner =
         new TunnelRunner(proxyClient, new TunnelEvents("proxy", _ -> {}), (_, _) -> () -> {});
     resources.push(runner);
-    assertTrue(runner.notReadyReason().orElseThrow().contains("expired"));
+    assertTrue(runner.problem().map(Problem::reason).orElseThrow().contains("expired"));
     issue("client", Instant.now());
     poll(2);
-    assertFalse(runner.notReadyReason().orElseThrow().contains("expired"));
+    assertFalse(runner.problem().map(Problem::reason).orElseThrow().contains("expired"));
   }
 }

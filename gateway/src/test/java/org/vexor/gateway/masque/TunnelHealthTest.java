@@ -326,13 +326,13 @@ final class TunnelHealthTest {
     try (var runner =
         new TunnelRunner(client, new TunnelEvents("proxy", _ -> {}), (_, _) -> mode)) {
       Await.until(() -> client.client().status().version().isPresent());
-      runner.run(() -> runner.notReadyReason().isEmpty());
+      runner.run(() -> runner.problem().map(Problem::reason).isEmpty());
       isLost.set(true);
-      assertTrue(runner.notReadyReason().isPresent());
+      assertTrue(runner.problem().map(Problem::reason).isPresent());
 
       proxy.close();
       Await.until(() -> client.client().status().version().isEmpty());
-      String reason = runner.notReadyReason().orElseThrow();
+      String reason = runner.problem().map(Problem::reason).orElseThrow();
       assertTrue(reason.contains("unreachable: "), reason);
     }
   }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +19,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
 import org.vexor.testkit.Await;
 
 final class ProxyCertificateTest {
@@ -41,6 +45,13 @@ final class ProxyCertificateTest {
 
   private ProxyCertificate selfSigned(String listen, String more) throws Exception {
     return ProxyCertificate.open(config(listen, "self_signed = \"" + pki + "\"\n" + more));
+  }
+
+  /// Returns what one poll logs.
+  private static Optional<String> logged(Consumer<NodeLog> poll) {
+    var text = new StringWriter();
+    poll.accept(NodeLog.to(new PrintWriter(text)));
+    return Optional.of(text.toString().strip()).filter(line -> !line.isEmpty());
   }
 
   @Test
@@ -91,17 +102,17 @@ final class ProxyCertificateTest {
   @Test
   void retriesAFailedReloadAndWarnsOnce() throws Exception {
     ProxyCertificate certificate = selfSigned("127.0.0.1:1", "");
-    assertEquals(Optional.empty(), certificate.poll());
-    assertEquals(Optional.empty(), certificate.poll());
+    assertEquals(Optional.empty(), logged(certificate::poll));
+    assertEquals(Optional.empty(), logged(certificate::poll));
     Path key = pki.resolve("ca-key.pem");
     String pem = Files.readString(key);
     Files.writeString(key, "nothing");
     certificate.requestReload();
-    assertTrue(certificate.poll().orElseThrow().contains("keeping the previous one"));
-    assertEquals(Optional.empty(), certificate.poll());
+    assertTrue(logged(certificate::poll).orElseThrow().contains("keeping the previous one"));
+    assertEquals(Optional.empty(), logged(certificate::poll));
     Files.writeString(key, pem);
-    assertTrue(certificate.poll().orElseThrow().startsWith("certificate reloaded"));
-    assertEquals(Optional.empty(), certificate.poll());
+    assertTrue(logged(certificate::poll).orElseThrow().startsWith("certificate reloaded"));
+    assertEquals(Optional.empty(), logged(certificate::poll));
   }
 
   /// Directories written by older releases have no CA key.
@@ -123,22 +134,22 @@ final class ProxyCertificateTest {
                 "127.0.0.1:1",
                 "cert = \"%s/cert.pem\"\nkey = \"%s/key.pem\"\n".formatted(pki, pki)));
     var before = certificate.identity().certificates();
-    assertEquals(Optional.empty(), certificate.poll());
+    assertEquals(Optional.empty(), logged(certificate::poll));
 
     Path old = pki;
     pki = directory.resolve("next");
     ProxyCertificate _ = selfSigned("127.0.0.1:1", "");
     replace(old, "cert.pem");
-    assertEquals(Optional.empty(), certificate.poll(), "not settled yet");
+    assertEquals(Optional.empty(), logged(certificate::poll), "not settled yet");
     replace(old, "key.pem");
-    assertEquals(Optional.empty(), certificate.poll(), "not settled yet");
-    String message = certificate.poll().orElseThrow();
+    assertEquals(Optional.empty(), logged(certificate::poll), "not settled yet");
+    String message = logged(certificate::poll).orElseThrow();
     assertTrue(message.startsWith("certificate reloaded"), message);
     assertNotEquals(before, certificate.identity().certificates());
 
     Files.writeString(old.resolve("key.pem"), "nothing");
-    Optional<String> _ = certificate.poll();
-    assertTrue(certificate.poll().orElseThrow().contains("keeping the previous one"));
+    Optional<String> _ = logged(certificate::poll);
+    assertTrue(logged(certificate::poll).orElseThrow().contains("keeping the previous one"));
   }
 
   /// The certificate is a FIFO at first, so that the files change while the proxy reads it.
@@ -175,10 +186,10 @@ final class ProxyCertificateTest {
             Optional.empty(),
             Optional.empty());
     var messages = new ArrayList<String>();
-    try (var service = new ProxyService(config, dependencies, messages::add)) {
+    try (var service = new ProxyService(config, dependencies, (_, line) -> messages.add(line))) {
       assertTrue(writer.get(2, TimeUnit.MINUTES));
-      assertEquals(Optional.empty(), service.certificate().poll(), "not settled yet");
-      assertTrue(service.certificate().poll().orElse("").startsWith("certificate reloaded"));
+      assertEquals(Optional.empty(), logged(service.certificate()::poll), "not settled yet");
+      assertTrue(logged(service.certificate()::poll).orElse("").startsWith("certificate reloaded"));
       long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
       service.run(() -> !messages.isEmpty() || System.nanoTime() - deadlineNs > 0, () -> "");
       assertTrue(messages.toString().contains("settings reloaded"), messages.toString());
@@ -200,7 +211,7 @@ final class ProxyCertificateTest {
             Optional.empty(),
             Optional.empty());
     var messages = new ArrayList<String>();
-    try (var service = new ProxyService(before, dependencies, messages::add)) {
+    try (var service = new ProxyService(before, dependencies, (_, line) -> messages.add(line))) {
       long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
       service.run(() -> !messages.isEmpty() || System.nanoTime() - deadlineNs > 0, () -> "");
       assertTrue(messages.toString().contains("settings reloaded"), messages.toString());
@@ -232,10 +243,10 @@ final class ProxyCertificateTest {
     ProxyCertificate certificate =
         ProxyCertificate.open(
             config("127.0.0.1:0", "cert = \"%s/cert.pem\"\nkey = \"%s\"\n".formatted(pki, key)));
-    assertEquals(Optional.empty(), certificate.poll());
-    assertEquals(Optional.empty(), certificate.poll());
+    assertEquals(Optional.empty(), logged(certificate::poll));
+    assertEquals(Optional.empty(), logged(certificate::poll));
     certificate.requestReload();
-    String warning = certificate.poll().orElseThrow();
+    String warning = logged(certificate::poll).orElseThrow();
     assertTrue(warning.contains(key + " is not a regular file"), warning);
   }
 

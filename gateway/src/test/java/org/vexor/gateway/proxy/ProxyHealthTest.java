@@ -22,6 +22,7 @@ import org.vexor.masque.proxy.inbound.TcpListener;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.runtime.health.JobHealth;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.testkit.Await;
@@ -58,7 +59,7 @@ final class ProxyHealthTest {
         config,
         new ProxyService.Dependencies(
             () -> config, List.of(), AccessLog.NONE, Optional.empty(), Optional.empty(), upstream),
-        _ -> {});
+        (_, _) -> {});
   }
 
   private ProxyService service(int ageDays, String limits) throws Exception {
@@ -88,12 +89,13 @@ final class ProxyHealthTest {
   void isReadyAndDoesNotCountItsProbe() throws Exception {
     try (ProxyService service = service(0, "")) {
       Await.until(() -> row(service, "MASQUE proxy").state() == State.READY);
-      assertEquals(Optional.empty(), service.notReadyReason());
+      assertEquals(Optional.empty(), service.problem().map(Problem::reason));
       assertEquals(State.READY, row(service, "certificate").state());
       ProxyStatistics.of(service.proxy())
+          .values()
           .forEach((name, value) -> assertEquals(0, value.longValue(), name));
       service.proxy().admission().drain();
-      assertEquals(Optional.of("shutting down"), service.notReadyReason());
+      assertEquals(Optional.of("shutting down"), service.problem().map(Problem::reason));
     }
   }
 
@@ -101,18 +103,24 @@ final class ProxyHealthTest {
   void anApproachingExpiryOnlyDegradesTheRow() throws Exception {
     try (ProxyService service = service(815, "")) {
       assertEquals(State.DEGRADED, row(service, "certificate").state());
-      Await.until(() -> service.notReadyReason().isEmpty());
+      Await.until(() -> service.problem().map(Problem::reason).isEmpty());
     }
   }
 
   @Test
   void isNotReadyOutsideTheValidityPeriod() throws Exception {
     try (ProxyService service = service(821, "")) {
-      assertTrue(service.notReadyReason().orElseThrow().startsWith("the certificate expired at "));
+      assertTrue(
+          service
+              .problem()
+              .map(Problem::reason)
+              .orElseThrow()
+              .startsWith("the certificate expired at "));
       assertTrue(row(service, "MASQUE proxy").action().startsWith("renew "));
     }
     try (ProxyService service = service(-1, "")) {
-      assertTrue(service.notReadyReason().orElseThrow().contains("is not valid before"));
+      assertTrue(
+          service.problem().map(Problem::reason).orElseThrow().contains("is not valid before"));
     }
   }
 
@@ -121,7 +129,13 @@ final class ProxyHealthTest {
     try (var upstream =
             ProxyClient.start(ProxyAccess.of("127.0.0.1:" + FreePorts.reserve()).options());
         ProxyService service = service(0, "", Optional.of(upstream))) {
-      Await.until(() -> service.notReadyReason().orElseThrow().startsWith("upstream: no tunnel"));
+      Await.until(
+          () ->
+              service
+                  .problem()
+                  .map(Problem::reason)
+                  .orElseThrow()
+                  .startsWith("upstream: no tunnel"));
       assertEquals(State.OFF, row(service, "MASQUE client").state());
     }
   }

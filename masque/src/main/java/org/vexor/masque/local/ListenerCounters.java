@@ -1,6 +1,5 @@
 package org.vexor.masque.local;
 
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.base.Metrics;
 
@@ -72,7 +71,7 @@ public final class ListenerCounters {
   /// Returns the metrics by name. Names that end in `_now` are gauges, and the others are counters.
   /// Some error counters are omitted while they are zero, and the TCP connection metrics are
   /// omitted until the first connection arrives.
-  public Map<String, Number> metrics() {
+  public Metrics metrics() {
     var metrics = new Metrics();
     metrics.counter("tunnels_opened", "Tunnels opened", tunnelsOpened.sum());
     metrics.gauge("tunnels_now", "Open tunnels", tunnels());

@@ -284,7 +284,9 @@ final class SocksServerTest {
       writer.join();
       MasqueLab.await(
           "the SOCKS connection to close",
-          () -> front.counters().metrics().getOrDefault("connections_now", 1).longValue() == 0);
+          () ->
+              front.counters().metrics().values().getOrDefault("connections_now", 1).longValue()
+                  == 0);
     }
   }
 
@@ -329,7 +331,9 @@ final class SocksServerTest {
       }
       MasqueLab.await(
           "three datagrams to be counted as malformed",
-          () -> front.counters().metrics().getOrDefault("dropped_malformed", 0).longValue() == 3);
+          () ->
+              front.counters().metrics().values().getOrDefault("dropped_malformed", 0).longValue()
+                  == 3);
       assertEquals(2, front.counters().tunnels());
       secondControl.close();
       MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
@@ -358,7 +362,7 @@ final class SocksServerTest {
           assertEquals(-1, client.getInputStream().read());
         }
       }
-      assertEquals(2L, front.counters().metrics().get("log_ins_refused"));
+      assertEquals(2L, front.counters().metrics().values().get("log_ins_refused"));
     }
   }
 

@@ -73,8 +73,10 @@ final class UdpForwarderTest {
         assertEquals(4, ListenerLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
       }
       assertEquals(
-          11L, front.counters().metrics().get("tunnels_opened"), "one for the steady flow");
-      assertEquals(9L, front.counters().metrics().get("tunnels_evicted"));
+          11L,
+          front.counters().metrics().values().get("tunnels_opened"),
+          "one for the steady flow");
+      assertEquals(9L, front.counters().metrics().values().get("tunnels_evicted"));
       MasqueLab.await(
           "evicted tunnels to close", () -> lab.proxy.admission().quotas().tunnels() == 2);
     }
@@ -122,7 +124,7 @@ final class UdpForwarderTest {
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
       MasqueLab.await("the proxy to see it", () -> lab.proxy.admission().quotas().tunnels() == 0);
       assertEquals(4, ListenerLab.exchange(application, front.address(), new byte[4]).length);
-      assertEquals(2L, front.counters().metrics().get("tunnels_opened"), "opened again");
+      assertEquals(2L, front.counters().metrics().values().get("tunnels_opened"), "opened again");
     }
   }
 
@@ -157,7 +159,7 @@ final class UdpForwarderTest {
       MasqueLab.await("the drop report", () -> !dropped.isEmpty());
       Dropped first = dropped.remove();
       assertEquals(2_000, first.bytes());
-      assertEquals(1L, front.counters().metrics().get("dropped_too_large"));
+      assertEquals(1L, front.counters().metrics().values().get("dropped_too_large"));
       // Path MTU discovery may have raised the limit since the drop was reported.
       assertTrue(first.largest() >= 1_000 && first.largest() <= lab.client.maxPayloadBytes());
       byte[] largest = RecordedTunnel.bytes(first.largest());

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.ConfigTemplate;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.RoleTemplate;
@@ -114,7 +115,7 @@ final class ConfigCommand implements Runnable {
                     new UserException(
                         "no configuration file: name one, as in 'vexor config check vexor.toml'"));
     for (String warning : ConfigCheck.run(spec.root(), file).warnings()) {
-      spec.commandLine().getErr().println("warning: " + warning);
+      ProcessLog.of(spec.commandLine().getErr()).warn(warning);
     }
     spec.commandLine().getOut().println(file + " is valid");
     return 0;

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.base.text.PathResolver;
 import org.vexor.node.cli.common.ErrorLine;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.ServiceLayout;
@@ -171,10 +172,9 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
         if (isReadable && table.name().equals("doctor")) {
           throw e;
         }
-        getErr()
-            .println(
-                "warning: "
-                    + e.getMessage()
+        ProcessLog.of(getErr())
+            .warn(
+                e.getMessage()
                     + "; continuing without this file"
                     + (isReadable ? "" : "; use sudo to check the service's node"));
       }

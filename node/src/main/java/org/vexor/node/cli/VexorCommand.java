@@ -13,6 +13,7 @@ import org.vexor.node.cli.common.RequiredProxy;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.doctor.RunOnlyOptions;
 import org.vexor.node.cli.run.RunCommand;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.ServiceLayout;
@@ -115,7 +116,7 @@ public final class VexorCommand implements Callable<Integer> {
         Settings.current(command.getCommandSpec())
             .map(Settings::renameWarnings)
             .orElse(List.of())) {
-      command.getErr().println("warning: " + warning);
+      ProcessLog.of(command.getErr()).warn(warning);
     }
     try {
       RequiredProxy.enforce(command.getCommandSpec());

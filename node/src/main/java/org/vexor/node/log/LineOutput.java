@@ -14,14 +14,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.vexor.base.Metrics;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
+import org.vexor.runtime.status.RowDetails;
 
 /// Writes lines to a file or a standard stream on its own thread. Thread-safe.
 ///
@@ -348,15 +351,13 @@ public final class LineOutput implements AutoCloseable {
     metrics.counter("dropped", "Lines dropped at a full queue", droppedLines);
     metrics.counter("lines", "Lines offered to the output", offeredLines);
     metrics.gauge("pending", "Lines waiting to be written", offeredLines - completedLines);
-    return new ComponentStatus(
-        "output " + name,
-        reason.isEmpty() ? State.READY : State.DEGRADED,
-        reason,
-        offeredLines + " lines, " + droppedLines + " dropped",
-        reason.isEmpty()
-            ? ""
-            : "check the free disk space, the permissions, or the program that reads this output",
-        metrics);
+    String action =
+        "check the free disk space, the permissions, or the program that reads this output";
+    return Row.instance(RowDetails.Kind.OUTPUT, name)
+        .measured(offeredLines + " lines, " + droppedLines + " dropped", metrics)
+        .problem(
+            Optional.of(new Problem(reason, action)).filter(problem -> !problem.fact().isEmpty()))
+        .build();
   }
 
   private void flushOrWarn() {

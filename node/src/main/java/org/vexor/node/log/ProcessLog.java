@@ -46,8 +46,8 @@ public final class ProcessLog extends Handler {
   }
 
   /// Installs this log in place of the JDK's console handler, and returns the writer for the
-  /// command's own messages. That writer logs lines that start with `vexor: ` as errors, lines that
-  /// start with `warning: ` as warnings, and all others at the info level.
+  /// command's own messages, which logs each line at the info level. For other levels, use [#of] or
+  /// [#printError].
   ///
   /// @param file the log file; empty for standard error
   public static PrintWriter install(Optional<Path> file, LogFormat format, LogLevels levels)
@@ -126,12 +126,12 @@ public final class ProcessLog extends Handler {
     }
   }
 
-  /// The writer for the command's own messages. It passes each line to [#logMessageLine].
+  /// The writer for the command's own messages.
   private static final class MessageWriter extends PrintWriter {
     private final ProcessLog log;
 
     MessageWriter(ProcessLog log) {
-      super(new LineSplitter(log::logMessageLine, () -> {}));
+      super(new LineSplitter(line -> log.write(Level.INFO, "", line, null), () -> {}));
       this.log = log;
     }
 
@@ -143,17 +143,18 @@ public final class ProcessLog extends Handler {
     }
   }
 
-  private void logMessageLine(String line) {
-    if (line.startsWith("vexor: ")) {
-      write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
-      if (logsToFile) {
+  /// Prints an error of the command after the program's name. If `messages` is the writer from
+  /// [#install], it logs the error instead.
+  public static void printError(PrintWriter messages, String text) {
+    if (messages instanceof MessageWriter writer) {
+      writer.log.write(Level.SEVERE, "", text, null);
+      if (writer.log.logsToFile) {
         // An error may explain why the process exits, so also show it in the terminal or journal.
-        System.err.println(Printable.line(line));
+        System.err.println("vexor: " + Printable.line(text));
       }
-    } else if (line.startsWith("warning: ")) {
-      write(Level.WARNING, "", line.substring("warning: ".length()), null);
     } else {
-      write(Level.INFO, "", line, null);
+      messages.println("vexor: " + text);
+      messages.flush();
     }
   }
 

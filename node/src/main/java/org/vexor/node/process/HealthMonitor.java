@@ -12,13 +12,11 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.dashboard.MonitoringSources;
-import org.vexor.serve.dashboard.PartsJson;
 import org.vexor.serve.metrics.ComponentMetrics;
 
-/// Logs when a component stays unhealthy and when it recovers, and notifies systemd's watchdog as
-/// long as no thread that the [Supervisor] watches is stalled or has failed. A component is
-/// unhealthy if it is degraded, or if it is off and needs an action by the operator (an unused
-/// packet I/O backend does not count).
+/// Logs when a component stays [unhealthy][ComponentStatus#isHealthy] and when it recovers, unless
+/// another component reports the cause. It notifies systemd's watchdog as long as no thread that
+/// the [Supervisor] watches is stalled or has failed.
 ///
 /// The watchdog is notified even if the node is not ready, since a restart would not help. Not
 /// thread-safe.
@@ -95,20 +93,23 @@ public final class HealthMonitor {
     boolean isStalledOrFailed = supervisor.notReadyReason().isPresent();
     String status =
         sources
-            .notReadyReason()
+            .problem()
             .get()
-            .map(reason -> "not ready: " + Printable.line(reason))
+            .map(problem -> "not ready: " + Printable.line(problem.reason()))
             .orElse("ready");
     systemdNotifier.accept((isStalledOrFailed ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
   }
 
   private void checkComponent(ComponentStatus componentStatus) {
     String name = componentStatus.component();
-    NodeLog componentLog = log.named(ComponentMetrics.kind(componentStatus));
+    NodeLog componentLog = log.named(ComponentMetrics.identifier(componentStatus));
     componentLog.log(
         System.Logger.Level.DEBUG,
         name + " " + componentStatus.state().label() + " " + componentStatus.metrics());
-    if (PartsJson.isUnhealthy(componentStatus)) {
+    if (componentStatus.details().isConsequence()) {
+      return;
+    }
+    if (!componentStatus.isHealthy()) {
       if (failedChecks.merge(name, 1, Integer::sum) == CHECKS_UNTIL_WARNING) {
         componentLog.warn(
             "%s is %s: %s%s"

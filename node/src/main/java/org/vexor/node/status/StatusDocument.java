@@ -11,7 +11,6 @@ import org.vexor.node.json.StatusJson;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
-import org.vexor.serve.dashboard.PartsJson;
 
 /// Generates the JSON response of the status socket, which `vexor status` queries. It describes the
 /// process, the status of each component, and the packet engine (the UDP I/O layer) if there is
@@ -59,7 +58,7 @@ public final class StatusDocument implements Supplier<String> {
       ObjectNode row = rows.addObject();
       row.put("component", status.component());
       row.put("state", status.state().label());
-      row.put("healthy", !PartsJson.isUnhealthy(status));
+      row.put("healthy", status.isHealthy());
       row.put("why", status.reason());
       row.put("performance", status.performance());
       row.put("action", status.action());

@@ -177,7 +177,7 @@ final class OutboundClients {
     var feed = new PageFeed("run", "1", new Components());
     var _ =
         Uplink.start(
-            destination, new MonitoringSources(feed, () -> "", Optional::empty), (_, _) -> {});
+            destination, new MonitoringSources(feed, _ -> {}, Optional::empty), (_, _) -> {});
     return () -> {
       ComponentStatus uplinkStatus = feed.components().status().getFirst();
       if (uplinkStatus.state() != ComponentStatus.State.READY) {

@@ -97,7 +97,7 @@ final class KilledClientTest {
           () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       Await.until("the removal of the connection", () -> proxy.connections() == 0);
       Await.until(() -> ProxyStatistics.totals(proxy).tunnels() == 0);
-      assertEquals(1L, ProxyStatistics.of(proxy).get("clients_http3_lost"));
+      assertEquals(1L, ProxyStatistics.of(proxy).values().get("clients_http3_lost"));
     }
   }
 }

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,6 +32,7 @@ import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
 import org.vexor.node.settings.TomlTable;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
 
 @EnabledOnOs(OS.LINUX)
 final class ProxyReloadTest {
@@ -65,6 +69,13 @@ final class ProxyReloadTest {
         AccessLog.NONE);
   }
 
+  /// Returns what one poll logs.
+  private static Optional<String> logged(Consumer<NodeLog> poll) {
+    var text = new StringWriter();
+    poll.accept(NodeLog.to(new PrintWriter(text)));
+    return Optional.of(text.toString().strip()).filter(line -> !line.isEmpty());
+  }
+
   @Test
   void watchesTheCurrentCredentialsFileAndReportsItsDeletion() throws Exception {
     Path first = writeCredentials("first");
@@ -79,24 +90,24 @@ final class ProxyReloadTest {
               new CredentialLoader(Optional.empty()));
       Path second = writeCredentials("second");
       write("auth = 'second'");
-      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+      assertTrue(logged(reload::poll).orElseThrow().startsWith("settings reloaded"));
       Files.delete(first);
-      assertEquals(Optional.empty(), reload.poll());
-      assertEquals(Optional.empty(), reload.poll());
+      assertEquals(Optional.empty(), logged(reload::poll));
+      assertEquals(Optional.empty(), logged(reload::poll));
       writeCredentials("second");
-      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+      assertTrue(logged(reload::poll).orElseThrow().startsWith("settings reloaded"));
 
       Path replacement = writeCredentials("replacement");
       Files.setLastModifiedTime(replacement, Files.getLastModifiedTime(second));
       Files.move(replacement, second, StandardCopyOption.ATOMIC_MOVE);
-      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"), "same time");
+      assertTrue(logged(reload::poll).orElseThrow().startsWith("settings reloaded"), "same time");
 
       Files.delete(second);
-      assertEquals(Optional.empty(), reload.poll(), "an editor may be replacing it");
-      assertTrue(reload.poll().orElseThrow().endsWith(second + " is missing"));
-      assertEquals(Optional.empty(), reload.poll());
+      assertEquals(Optional.empty(), logged(reload::poll), "an editor may be replacing it");
+      assertTrue(logged(reload::poll).orElseThrow().endsWith(second + " is missing"));
+      assertEquals(Optional.empty(), logged(reload::poll));
       writeCredentials("second");
-      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
+      assertTrue(logged(reload::poll).orElseThrow().startsWith("settings reloaded"));
     }
   }
 
@@ -112,11 +123,11 @@ final class ProxyReloadTest {
               new FileWatcher(List.of(file)),
               new CredentialLoader(Optional.empty()));
       write("auth = 'clients2'");
-      assertTrue(reload.poll().orElseThrow().startsWith("warning"));
-      assertEquals(Optional.empty(), reload.poll());
+      assertTrue(logged(reload::poll).orElseThrow().startsWith("warning"));
+      assertEquals(Optional.empty(), logged(reload::poll));
       writeCredentials("clients2");
-      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"));
-      assertEquals(Optional.empty(), reload.poll());
+      assertTrue(logged(reload::poll).orElseThrow().startsWith("settings reloaded"));
+      assertEquals(Optional.empty(), logged(reload::poll));
     }
   }
 
@@ -137,13 +148,14 @@ final class ProxyReloadTest {
               new FileWatcher(List.of(file, used)),
               new CredentialLoader(Optional.empty()));
       Files.delete(used);
-      assertEquals(Optional.empty(), reload.poll());
-      assertTrue(reload.poll().orElseThrow().endsWith(used + " is missing"));
-      assertEquals(Optional.empty(), reload.poll());
+      assertEquals(Optional.empty(), logged(reload::poll));
+      assertTrue(logged(reload::poll).orElseThrow().endsWith(used + " is missing"));
+      assertEquals(Optional.empty(), logged(reload::poll));
       reload.requestReload();
-      assertTrue(reload.poll().isPresent());
+      assertTrue(logged(reload::poll).isPresent());
       writeCredentials("state/clients");
-      assertTrue(reload.poll().orElseThrow().startsWith("settings reloaded"), "still watched");
+      assertTrue(
+          logged(reload::poll).orElseThrow().startsWith("settings reloaded"), "still watched");
     }
   }
 
@@ -159,28 +171,29 @@ final class ProxyReloadTest {
               () -> read(file),
               new FileWatcher(List.of(file)),
               new CredentialLoader(Optional.empty()));
-      assertEquals(Optional.empty(), reload.poll());
+      assertEquals(Optional.empty(), logged(reload::poll));
 
       write("allow = [\"10.0.0.0/8\"]\n[proxy.limits]\ntunnels = 7\n");
-      assertEquals("settings reloaded; permitted tunnels continue", reload.poll().orElseThrow());
+      assertEquals(
+          "settings reloaded; permitted tunnels continue", logged(reload::poll).orElseThrow());
       assertEquals(List.of(Rule.parse("10.0.0.0/8")), proxy.settings().policy().allow());
       assertEquals(7, proxy.settings().limits().tunnels());
-      assertEquals(Optional.empty(), reload.poll());
+      assertEquals(Optional.empty(), logged(reload::poll));
 
       write("cores = 3\nname = \"other\"\n");
-      String message = reload.poll().orElseThrow();
+      String message = logged(reload::poll).orElseThrow();
       assertTrue(message.endsWith("restart required for: cores, name"), message);
 
       write("ip_egress = 'nat'\n[proxy.limits]\nconnections = 9\nidle_seconds = 200\n");
-      message = reload.poll().orElseThrow();
+      message = logged(reload::poll).orElseThrow();
       assertTrue(message.endsWith("restart required for: connections, ip_egress"), message);
 
       write("alow = []\n");
-      assertTrue(reload.poll().orElseThrow().contains("did you mean 'allow'?"));
+      assertTrue(logged(reload::poll).orElseThrow().contains("did you mean 'allow'?"));
       assertEquals(List.of(), proxy.settings().policy().allow(), "the old settings hold");
 
       reload.requestReload();
-      assertTrue(reload.poll().isPresent(), "a requested reload runs without a change");
+      assertTrue(logged(reload::poll).isPresent(), "a requested reload runs without a change");
     }
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
@@ -33,7 +34,7 @@ final class HealthMonitorTest {
         var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
       var monitor =
           new HealthMonitor(
-              new MonitoringSources(feed, () -> "", () -> Optional.of("no shreds")),
+              new MonitoringSources(feed, _ -> {}, () -> Optional.of(Problem.of("no shreds"))),
               supervisor,
               (level, line) -> {
                 if (level != System.Logger.Level.DEBUG) {
@@ -67,7 +68,7 @@ final class HealthMonitorTest {
         var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
       var monitor =
           new HealthMonitor(
-              new MonitoringSources(feed, () -> "", Optional::empty),
+              new MonitoringSources(feed, _ -> {}, Optional::empty),
               supervisor,
               (_, _) -> {},
               systemdMessages::add,

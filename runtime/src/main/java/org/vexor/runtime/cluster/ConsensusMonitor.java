@@ -9,6 +9,7 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
 import org.vexor.solana.Epochs;
 
 /// Detects the cluster's consensus protocol from the RPC node, or else from received blocks. One
@@ -105,13 +106,10 @@ public final class ConsensusMonitor implements ComponentSource {
       metrics.gauge("alpenglow_since_slot", "First slot of Alpenglow consensus", since);
     }
     slotMs.ifPresent(ms -> metrics.gauge("slot_ms", "Slot duration", ms));
-    return List.of(
-        new ComponentStatus(
-            "Consensus",
-            isKnown ? State.READY : State.OFF,
-            describe(),
-            slotMs.isPresent() ? "slots of " + slotMs.getAsLong() + " ms" : "",
-            isKnown ? "" : "wait for a block, or set --rpc URL",
-            metrics));
+    Row row =
+        Row.named("Consensus")
+            .reason(describe())
+            .measured(slotMs.isPresent() ? "slots of " + slotMs.getAsLong() + " ms" : "", metrics);
+    return (isKnown ? row : row.state(State.OFF, "wait for a block, or set --rpc URL")).toList();
   }
 }

@@ -8,8 +8,8 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.RejectedSources;
+import org.vexor.runtime.status.Row;
 
 /// The status of gossip: degraded without peers, without traffic, or with a known fault.
 public final class GossipRow implements ComponentSource {
@@ -23,46 +23,49 @@ public final class GossipRow implements ComponentSource {
   public List<ComponentStatus> status() {
     List<KnownContact> contacts = membership.node().contacts();
     long staked = contacts.stream().filter(contact -> contact.stakeLamports() > 0).count();
-    State state = State.READY;
-    String reason = "port " + membership.node().port().localEndpoint();
-    String action = "";
-    Optional<Problem> diagnosis = membership.diagnosis();
-    if (!membership.isRunning()) {
-      state = State.OFF;
-      reason = "the gossip service failed; see the log";
-      action = "restart the node";
-    } else if (diagnosis.isPresent()) {
-      state = State.DEGRADED;
-      reason += ", " + diagnosis.get().reason();
-      action = diagnosis.get().action();
-    } else if (contacts.isEmpty() || membership.isSilent()) {
-      state = State.DEGRADED;
-      reason += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
-      action = "check that UDP passes between this port and the entrypoints, and the system time";
-    }
-    reason += membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse("");
-    reason += RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources);
     // A pong stays valid for minutes, so the number of verified peers outlives the peers.
     String activity =
         membership.isSilent() && !contacts.isEmpty()
             ? "all stale"
             : membership.node().peerCount() + " verified by ping";
-    String performance = "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity);
-    return List.of(
-        new ComponentStatus(
-            "Gossip", state, reason, performance, action, metrics(contacts, staked)));
+    var stopped = new Problem("the gossip service failed; see the log", "restart the node");
+    var silence =
+        new Problem(
+            Problem.Kind.NO_GOSSIP,
+            contacts.isEmpty() ? "no entrypoint answered yet" : "no updates from any peer",
+            "check that UDP passes between this port and the entrypoints, and the system time");
+    boolean isRunning = membership.isRunning();
+    return Row.named("Gossip")
+        .reason("port " + membership.node().port().localEndpoint())
+        .measured(
+            "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity),
+            metrics(contacts, staked))
+        .problem(Optional.of(stopped).filter(_ -> !isRunning))
+        .offIf(!isRunning)
+        .problem(", ", membership.diagnosis())
+        .problem(
+            ", ", Optional.of(silence).filter(_ -> contacts.isEmpty() || membership.isSilent()))
+        .reason(membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse(""))
+        .reason(RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources))
+        .toList();
   }
 
   private Metrics metrics(List<KnownContact> contacts, long staked) {
     var metrics = new Metrics();
     GossipCounters counters = membership.node().counters();
-    metrics.gauge("peers", "Known peers", contacts.size());
+    metrics.gauge("peers", "Known gossip peers", contacts.size(), "vexor_gossip_peers");
     metrics.gauge("staked_peers", "Known peers with stake", staked);
     counters
         .snapshot()
         .forEach(
             (event, count) ->
-                metrics.counter(event, "A gossip counter, as in vexor_gossip_events_total", count));
+                metrics.counter(
+                    event,
+                    "Gossip counters by name",
+                    count,
+                    "vexor_gossip_events_total",
+                    "name",
+                    event));
     return metrics;
   }
 }

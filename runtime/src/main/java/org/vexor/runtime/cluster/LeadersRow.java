@@ -10,7 +10,7 @@ import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Row;
 import org.vexor.tpu.leader.SlotClock;
 
 /// The status of the leader schedule: degraded while the RPC node fails, stalls, lags behind the
@@ -52,27 +52,24 @@ public final class LeadersRow implements ComponentSource {
       metrics.gauge("rpc_lag_slots", "Slots by which the RPC node lags behind the shreds", lag);
       performance += ", RPC lag " + lag + " slots";
     }
-    Optional<String> problem = known.failing().or(this::problem).or(follower::scheduleProblem);
-    String detail =
-        problem
-            .or(() -> follower.endpointFailures().stream().findFirst())
-            .map(reason -> "; " + reason)
-            .orElse("");
-    return List.of(
-        new ComponentStatus(
-            "Leaders",
-            problem.isEmpty() ? State.READY : State.DEGRADED,
-            "epoch %d, leaders known to slot %d%s"
-                .formatted(known.epoch(), known.lastSlot(), detail),
-            performance,
-            problem.isEmpty() ? "" : follower.advice(),
-            metrics));
+    Optional<Problem> problem = problem(known);
+    Optional<String> skippedUrl =
+        follower.endpointFailures().stream().findFirst().filter(_ -> problem.isEmpty());
+    return Row.named("Leaders")
+        .reason("epoch %d, leaders known to slot %d".formatted(known.epoch(), known.lastSlot()))
+        .measured(performance, metrics)
+        .problem("; ", problem)
+        .reason(skippedUrl.map("; "::concat).orElse(""))
+        .toList();
   }
 
-  private Optional<String> problem() {
-    return follower
-        .problem()
-        .map(Problem::reason)
+  private Optional<Problem> problem(EpochFollower.Known known) {
+    Optional<Problem> outage = follower.problem();
+    Problem.Kind failureKind = outage.map(Problem::kind).orElse(Problem.Kind.RPC_FAILURE);
+    return known
+        .failing()
+        .map(reason -> new Problem(failureKind, reason, follower.advice()))
+        .or(() -> outage)
         .or(
             () ->
                 follower
@@ -80,7 +77,18 @@ public final class LeadersRow implements ComponentSource {
                     .filter(time -> time.compareTo(JobHealth.TIMEOUT) >= 0)
                     .map(
                         time ->
-                            "the cluster's slot has not advanced for " + time.toSeconds() + " s"))
-        .or(() -> follower.lacksRankMethod() ? follower.ranksFailure() : Optional.empty());
+                            new Problem(
+                                Problem.Kind.CLUSTER_HALT,
+                                "the cluster's slot has not advanced for "
+                                    + time.toSeconds()
+                                    + " s",
+                                follower.advice())))
+        .or(
+            () ->
+                follower
+                    .ranksFailure()
+                    .filter(_ -> follower.lacksRankMethod())
+                    .or(follower::scheduleProblem)
+                    .map(reason -> new Problem(reason, follower.advice())));
   }
 }

@@ -73,8 +73,11 @@ public final class CpuShortage {
               : "shreds were dropped at a full buffer";
       problem =
           throttling
-              .map(limit -> new Problem(effect + "; " + describe(limit), RAISE_LIMIT))
-              .or(() -> Optional.of(new Problem(effect, ADD_CPU)));
+              .map(
+                  limit ->
+                      new Problem(
+                          Problem.Kind.BAD_SHREDS, effect + "; " + describe(limit), RAISE_LIMIT))
+              .or(() -> Optional.of(new Problem(Problem.Kind.BAD_SHREDS, effect, ADD_CPU)));
     }
   }
 

@@ -20,9 +20,6 @@ public final class JobHealth {
   /// A result that is more slots behind its input is too late to be a success.
   public static final long MAX_LAG_SLOTS = 32;
 
-  /// The reason for which the health checks of a program fail while it finishes its work.
-  public static final String DRAINING = "shutting down";
-
   /// Shorter than the timeout, so that a probe can follow a single failure in time.
   private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -140,10 +137,8 @@ public final class JobHealth {
     String what =
         missingResult
             + (hasSucceeded ? " for " + TimeUnit.NANOSECONDS.toSeconds(ageNs()) + " s" : " yet");
-    Problem known = cause.get();
-    return Optional.of(
-        new Problem(
-            known.reason().isEmpty() ? what : what + ": " + known.reason(), known.action()));
+
+    return Optional.of(cause.get().causing(what));
   }
 
   private long ageNs() {

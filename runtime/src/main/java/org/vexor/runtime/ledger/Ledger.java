@@ -17,7 +17,7 @@ import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Row;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Hash;
@@ -352,21 +352,15 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         repair.map(LedgerRepair::lost).orElse(0L));
     String performance =
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);
-    return List.of(
-        failure.isEmpty()
-            ? new ComponentStatus(
-                "ledger",
-                State.READY,
-                "in "
-                    + directory
-                    + (limitBytes < maxBytes
-                        ? ", limited by the disk to %,d MiB".formatted(limitBytes >> 20)
-                        : ""),
-                performance,
-                "",
-                metrics)
-            : new ComponentStatus(
-                "ledger", State.DEGRADED, failure, performance, advice(), metrics));
+    return Row.named("ledger")
+        .reason("in " + directory)
+        .reason(
+            limitBytes < maxBytes
+                ? ", limited by the disk to %,d MiB".formatted(limitBytes >> 20)
+                : "")
+        .measured(performance, metrics)
+        .problem(Optional.of(new Problem(failure, advice())).filter(_ -> !failure.isEmpty()))
+        .toList();
   }
 
   /// Writes pending shreds and closes a ledger that runs its own thread.

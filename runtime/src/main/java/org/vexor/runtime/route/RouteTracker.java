@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.vexor.base.BoundedMaps;
 import org.vexor.base.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.path.RouteAttempt;
 import org.vexor.quic.path.RouteDecision;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 
 /// Remembers the last route to each recent peer, logs changes and provides the `routes` status row.
 /// Thread-safe.
@@ -136,26 +139,22 @@ public final class RouteTracker implements RouteListener, ComponentSource {
     metrics.counter("tunnel_decisions", "Connections through the proxy", tunnelDecisions);
     metrics.counter(
         "unreached_decisions", "Connection attempts that failed on every route", failedDecisions);
-    return List.of(
-        new ComponentStatus(
-            "routes",
-            unreachable > 0 && directPeers + tunnelled == 0
-                ? ComponentStatus.State.OFF
-                : unreachable > 0 ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
-            turns.isEmpty() ? "" : turns.getFirst().line(),
-            "leaders: "
-                + directPeers
-                + " direct, "
-                + tunnelled
-                + " tunnelled, "
-                + unreachable
-                + " unreachable"
-                + String.join(
-                    "",
-                    roles.entrySet().stream()
-                        .map(role -> "; " + role.getKey() + " " + role.getValue())
-                        .toList()),
-            "",
-            metrics));
+    String latest = turns.isEmpty() ? "" : turns.getFirst().line();
+    String leaders =
+        "leaders: %s direct, %s tunnelled, %s unreachable"
+            .formatted(directPeers, tunnelled, unreachable);
+    return Row.named("routes")
+        .reason(latest)
+        .measured(
+            leaders
+                + roles.entrySet().stream()
+                    .map(role -> "; " + role.getKey() + " " + role.getValue())
+                    .collect(Collectors.joining()),
+            metrics)
+        .problem(
+            Optional.of(new Problem(Problem.Kind.NO_RESPONSE, latest, ""))
+                .filter(_ -> unreachable > 0))
+        .offIf(unreachable > 0 && directPeers + tunnelled == 0)
+        .toList();
   }
 }

@@ -116,16 +116,19 @@ final class LeaderHealth {
     LeaderPlan plan = service.plan();
     String checkSources = "check the TVU, Gossip and Leaders rows";
     if (slotAgeNs() > MAX_SLOT_AGE_NS) {
-      return new Problem(new LeaderProblem.Coasting(slotAgeNs()).toString(), checkSources);
+      return new Problem(
+          Problem.Kind.NO_SLOTS, new LeaderProblem.Coasting(slotAgeNs()).toString(), checkSources);
     }
     List<TpuTarget> targets = PlannedTargets.of(plan.targets());
     if (targets.isEmpty()) {
-      return new Problem(
-          plan.problem().orElse("no upcoming leader has a TPU address"),
-          service.exclusions().isEmpty() ? checkSources : "check the leader list");
+      String reason = plan.problem().orElse("no upcoming leader has a TPU address");
+      return service.exclusions().isEmpty()
+          ? new Problem(Problem.Kind.NO_RESPONSE, reason, checkSources)
+          : new Problem(reason, "check the leader list");
     }
     TpuTarget first = targets.getFirst();
     return new Problem(
+        Problem.Kind.NO_RESPONSE,
         first + ": " + sender.link(first).map(LeaderLink::failure).orElse("not connected"),
         "check that the firewall passes outgoing UDP and its responses, or use a MASQUE proxy");
   }

@@ -7,6 +7,7 @@ import java.util.StringJoiner;
 import org.vexor.base.Metrics;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.EndReason;
@@ -46,14 +47,14 @@ final class SendingRow {
         "Attempts dropped at a leader's full queue",
         service.history().droppedAttempts());
     metrics.counter("dropped_block_events", "Block events dropped at a full queue", droppedEvents);
-    return new ComponentStatus(
-        "TPU client",
-        problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
-        problem.map(Problem::reason).or(plan::problem).orElseGet(() -> describe(plan)),
-        "%d transactions, %d landed, %d pending"
-            .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
-        problem.map(Problem::action).orElse(""),
-        metrics);
+    return Row.named("TPU client")
+        .reason(plan.problem().orElseGet(() -> describe(plan)))
+        .measured(
+            "%d transactions, %d landed, %d pending"
+                .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
+            metrics)
+        .problem(problem)
+        .build();
   }
 
   /// Describes the transactions that have ended without landing between two readings of

@@ -46,19 +46,17 @@ public final class BackendRows implements ComponentSource {
     }
     for (Attempt attempt : report.attempts()) {
       if (attempt.backend() == backend && !attempt.isInUse()) {
-        return new ComponentStatus(
-            backend.label(),
-            State.OFF,
-            attempt.outcome(),
-            "",
-            CapabilityRemedy.update(attempt.remedy()));
+        return Row.backend(backend.label())
+            .reason(attempt.outcome())
+            .state(State.OFF, CapabilityRemedy.update(attempt.remedy()))
+            .build();
       }
     }
     String reason =
         backend.compareTo(report.backend()) > 0
             ? report.backend().label() + " is used instead"
             : "not tried";
-    return new ComponentStatus(backend.label(), State.OFF, reason, "", "");
+    return Row.backend(backend.label()).reason(reason).offIf(true).build();
   }
 
   /// The row of the backend in use, which is degraded if packets bypass it.
@@ -69,13 +67,11 @@ public final class BackendRows implements ComponentSource {
             .deviceInUse()
             .map(device -> device.networkInterface() + ", " + device.modeObtained())
             .orElse(report.mode());
-    return new ComponentStatus(
-        report.backend().label(),
-        report.notes().stream().anyMatch(Note::idle) ? State.DEGRADED : State.READY,
-        on + ", since " + report.since().truncatedTo(ChronoUnit.SECONDS) + notes(report),
-        performance(status),
-        "",
-        metrics(status));
+    return Row.backend(report.backend().label())
+        .reason(on + ", since " + report.since().truncatedTo(ChronoUnit.SECONDS) + notes(report))
+        .measured(performance(status), metrics(status))
+        .state(report.notes().stream().anyMatch(Note::idle) ? State.DEGRADED : State.READY, "")
+        .build();
   }
 
   private static String notes(BackendReport report) {

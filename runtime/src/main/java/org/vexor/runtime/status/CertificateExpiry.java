@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.base.Metrics;
 import org.vexor.runtime.health.Problem;
-import org.vexor.runtime.status.ComponentStatus.State;
 
 /// The status row `certificate`, for a TLS certificate that this process presents. It is degraded
 /// in the last sixth of the certificate's lifetime, but for at most [#MAX_WARNING], and outside its
@@ -100,13 +99,10 @@ public final class CertificateExpiry implements ComponentSource {
         "remaining_seconds",
         "Time until the TLS certificate expires; negative once it has expired",
         remaining.toSeconds());
-    return List.of(
-        new ComponentStatus(
-            "certificate",
-            problem.isPresent() ? State.DEGRADED : State.READY,
-            problem.map(Problem::reason).orElse("valid until " + end),
-            "",
-            problem.map(Problem::action).orElse(""),
-            metrics));
+    return Row.named("certificate")
+        .reason("valid until " + end)
+        .measured("", metrics)
+        .problem(problem)
+        .toList();
   }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import org.vexor.base.Metrics;
+import org.vexor.runtime.health.Problem;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryRefusal;
 import org.vexor.turbine.block.BlockListener;
@@ -143,15 +144,12 @@ public final class FormatMonitor implements BlockListener, ComponentSource {
         "broken_root_chains",
         "Blocks whose Merkle roots are not chained",
         count(Fault.BROKEN_ROOT_CHAINS));
-    Optional<Finding> current = problem;
-    return List.of(
-        new ComponentStatus(
-            "formats",
-            current.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            current.map(Finding::describe).orElse("no invalid or unknown block in the last minute"),
-            "",
-            current.map(each -> each.fault().advice()).orElse(""),
-            metrics));
+
+    return Row.named("formats")
+        .reason("no invalid or unknown block in the last minute")
+        .measured("", metrics)
+        .problem(problem.map(each -> new Problem(each.describe(), each.fault().advice())))
+        .toList();
   }
 
   private long count(Fault fault) {

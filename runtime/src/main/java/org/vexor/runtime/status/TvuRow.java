@@ -12,7 +12,6 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
 import org.vexor.runtime.health.Problem;
-import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.ShedReason;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -46,34 +45,39 @@ public final class TvuRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
+    return row().toList();
+  }
+
+  /// Returns the row, to which the caller may add a lesser problem.
+  public Row row() {
     EngineStatus now = engine.get();
     BackendReport report = now.backend();
     double dropsPerSecond = now.lastMinute().map(Rates::drops).orElse(0.0);
-    State state = State.READY;
-    String reason = "port " + receiver.port().localEndpoint() + " on " + report.backend().label();
-    String action = "";
-    var problem = trouble.get();
-    if (report.backend().compareTo(initialBackend) > 0) {
-      state = State.DEGRADED;
-      Attempt lost = attempt(report, initialBackend);
-      reason += ", fell back from " + initialBackend.label() + ": " + lost.outcome();
-      action = lost.remedy();
-    } else if (problem.isPresent()) {
-      state = State.DEGRADED;
-      reason += ", " + problem.get().reason();
-      action = problem.get().action();
-    } else if (dropsPerSecond > 0) {
+    Row row =
+        Row.named("TVU")
+            .reason("port " + receiver.port().localEndpoint() + " on " + report.backend().label())
+            .measured(performance(now), metrics(receiver.counters()));
+    Optional<Problem> problem = fallback(report).or(trouble);
+    if (problem.isEmpty() && dropsPerSecond > 0) {
       Map<DropReason, Long> drops = recentDrops.get();
       DropAdvice advice = DropAdvice.of(drops);
       double rate = dropsPerSecond * (advice.isLoss() ? DropAdvice.lossShare(drops) : 1);
-      state = advice.isLoss() ? State.DEGRADED : State.READY;
-      reason += ", %.1f datagrams/s %s in the last minute".formatted(rate, advice.what());
-      action = advice.action();
+      String fact = "%.1f datagrams/s %s in the last minute".formatted(rate, advice.what());
+      problem = Optional.of(new Problem(fact, advice.action())).filter(_ -> advice.isLoss());
+      row.reason(advice.isLoss() ? "" : ", " + fact);
     }
-    reason += RejectedSources.reasonSuffix(receiver.counters()::topRejectedSources);
-    return List.of(
-        new ComponentStatus(
-            "TVU", state, reason, performance(now), action, metrics(receiver.counters())));
+    return row.problem(", ", problem)
+        .reason(RejectedSources.reasonSuffix(receiver.counters()::topRejectedSources));
+  }
+
+  private Optional<Problem> fallback(BackendReport report) {
+    if (report.backend().compareTo(initialBackend) <= 0) {
+      return Optional.empty();
+    }
+    Attempt lost = attempt(report, initialBackend);
+    return Optional.of(
+        new Problem(
+            "fell back from " + initialBackend.label() + ": " + lost.outcome(), lost.remedy()));
   }
 
   private static Attempt attempt(BackendReport report, Backend of) {
@@ -91,13 +95,21 @@ public final class TvuRow implements ComponentSource {
 
   private Metrics metrics(IntakeCounters counters) {
     var metrics = new Metrics();
-    metrics.counter("datagrams", "Packets that reached the shred filter", counters.datagrams());
+    metrics.counter(
+        "datagrams",
+        "Packets that reached the shred filter",
+        counters.datagrams(),
+        "vexor_tvu_datagrams_total");
     metrics.counter(
         "filtered_in_xdp", "Packets that the XDP program dropped", counters.droppedInXdp());
-    metrics.counter("kept", "Shreds accepted", counters.kept());
-    metrics.counter("duplicates", "Duplicate shreds", counters.duplicates());
+    metrics.counter("kept", "Shreds accepted", counters.kept(), "vexor_tvu_kept_total");
     metrics.counter(
-        "surplus", "Shreds that arrived after their slot was complete", counters.surplus());
+        "duplicates", "Duplicate shreds", counters.duplicates(), "vexor_tvu_duplicates_total");
+    metrics.counter(
+        "surplus",
+        "Shreds that arrived after their slot was complete",
+        counters.surplus(),
+        "vexor_tvu_surplus_total");
     for (ShedReason reason : ShedReason.values()) {
       metrics.counter(
           "shed_" + reason.label(), "Packets dropped under load", counters.shedCount(reason));
@@ -110,8 +122,16 @@ public final class TvuRow implements ComponentSource {
                     "dropped_" + reason,
                     "Packets dropped by the shred filter, by signature verification or under load",
                     count));
-    metrics.counter("blocks_complete", "Blocks completed", receiver.finishedBlocks());
-    metrics.counter("slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
+    metrics.counter(
+        "blocks_complete",
+        "Blocks completed",
+        receiver.finishedBlocks(),
+        "vexor_tvu_blocks_complete_total");
+    metrics.counter(
+        "slots_abandoned",
+        "Slots abandoned",
+        receiver.abandonedSlots(),
+        "vexor_tvu_slots_abandoned_total");
     return metrics;
   }
 }

@@ -14,17 +14,25 @@ final class Heartbeat {
   /// How long an exception stays in the status, and the minimum interval between logged exceptions.
   private static final long ERROR_NS = TimeUnit.SECONDS.toNanos(30);
 
+  /// What a thread may wait for. A call has its own deadline and reports its own failure, but a
+  /// slow disk shows only here.
+  enum Wait {
+    NOTHING,
+    DISK,
+    CALLS
+  }
+
   private final String name;
-  private final boolean mayBlock;
+  private final Wait waitsFor;
   private final AtomicLong beatNs;
   private final AtomicLong errors = new AtomicLong();
   private volatile String lastError = "";
   private volatile long errorNs;
   private long loggedNs;
 
-  Heartbeat(String name, boolean mayBlock, long nowNs) {
+  Heartbeat(String name, Wait waitsFor, long nowNs) {
     this.name = name;
-    this.mayBlock = mayBlock;
+    this.waitsFor = waitsFor;
     beatNs = new AtomicLong(nowNs);
     errorNs = nowNs - ERROR_NS;
     loggedNs = errorNs;
@@ -53,12 +61,12 @@ final class Heartbeat {
   }
 
   boolean isStalled(long nowNs) {
-    return nowNs - beatNs.getAcquire() > (mayBlock ? BLOCKING_STALL_NS : STALL_NS);
+    return nowNs - beatNs.getAcquire() > (waitsFor == Wait.NOTHING ? STALL_NS : BLOCKING_STALL_NS);
   }
 
   Optional<String> problem(long nowNs) {
     long silentNs = nowNs - beatNs.getAcquire();
-    if (silentNs > STALL_NS) {
+    if (silentNs > (waitsFor == Wait.CALLS ? BLOCKING_STALL_NS : STALL_NS)) {
       return Optional.of(
           "thread %s has been stalled for %d s"
               .formatted(name, TimeUnit.NANOSECONDS.toSeconds(silentNs)));

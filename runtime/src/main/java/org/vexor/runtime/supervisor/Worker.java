@@ -24,7 +24,7 @@ public record Worker(Agent agent, IntConsumer idle, Runnable wakeup, Policy poli
     /// An exception may have corrupted its state, and fails the node.
     CRITICAL,
     /// As `RESUME`, for an agent that makes blocking calls: it is interrupted at shutdown, and only
-    /// a long stall affects readiness.
+    /// a wait of three minutes counts as a stall.
     BLOCKING
   }
 

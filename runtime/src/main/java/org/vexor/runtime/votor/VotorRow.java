@@ -11,6 +11,7 @@ import org.vexor.quic.admission.AdmissionOutcome;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Row;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.votor.VotorNode;
 import org.vexor.votor.transport.VotorClose;
@@ -54,13 +55,13 @@ public final class VotorRow implements ComponentSource {
                     "refused_" + reason.toLowerCase(Locale.ROOT), "Invalid messages", count));
     Optional<RankMap> map = ranks.get();
     if (map.isEmpty()) {
-      return List.of(
-          row(
+      return Row.named("Votor")
+          .reason("the validator set is unknown, so all connections are rejected")
+          .measured("", metrics)
+          .state(
               State.OFF,
-              "the validator set is unknown, so all connections are rejected",
-              "",
-              "use --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
-              metrics));
+              "use --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE")
+          .toList();
     }
     VoterTable.Participation now = monitor.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.votedStake() / map.get().totalStake();
@@ -91,15 +92,11 @@ public final class VotorRow implements ComponentSource {
           "this heap allows %,d connections, so other validators are refused; add RAM or raise -Xmx"
               .formatted(limit);
     }
-    return List.of(
-        row(
-            action.isEmpty() ? State.READY : State.DEGRADED,
-            silent.isEmpty()
-                ? participationText
-                : participationText + "; no votes from: " + silent + more,
-            latencyText,
-            action,
-            metrics));
+    return Row.named("Votor")
+        .reason(participationText + (silent.isEmpty() ? "" : "; no votes from: " + silent + more))
+        .measured(latencyText, metrics)
+        .state(action.isEmpty() ? State.READY : State.DEGRADED, action)
+        .toList();
   }
 
   private String remedy() {
@@ -114,10 +111,5 @@ public final class VotorRow implements ComponentSource {
             : "check the finality row, because this node admits only the validators of its last"
                 + " finalized slot (connections refused: %,d); ".formatted(notAdmitted);
     return refusals + "ask a validator operator to add this node's identity as a Votor peer";
-  }
-
-  private static ComponentStatus row(
-      State state, String reason, String performance, String action, Metrics metrics) {
-    return new ComponentStatus("Votor", state, reason, performance, action, metrics);
   }
 }

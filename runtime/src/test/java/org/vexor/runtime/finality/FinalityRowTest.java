@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.vexor.runtime.health.Problem;
 import org.vexor.solana.entry.BlockComponent;
 
 /// Tests when finality counts as working, and when consumers must not wait for it.
@@ -15,11 +16,11 @@ final class FinalityRowTest extends FinalityFixture {
     receive(block(10, forgedCertificate(9)));
     receive(11, 12);
     advanceMs(14_000);
-    assertEquals(Optional.empty(), row.notReadyReason());
+    assertEquals(Optional.empty(), row.readinessProblem().map(Problem::reason));
     advanceMs(60_000);
     assertEquals(
         Optional.of("no current block finalized for 74 s: no new certificate has arrived"),
-        row.notReadyReason());
+        row.readinessProblem().map(Problem::reason));
     assertEquals(Optional.empty(), row.failure(), "consumers wait through an outage");
   }
 
@@ -45,7 +46,7 @@ final class FinalityRowTest extends FinalityFixture {
     assertEquals(
         Optional.of(
             "no current block finalized for 17 s: finalized blocks are 401 slots behind the cluster"),
-        row.notReadyReason());
+        row.readinessProblem().map(Problem::reason));
   }
 
   @Test
@@ -55,7 +56,7 @@ final class FinalityRowTest extends FinalityFixture {
       receive(block(slot, new BlockComponent.Unknown(9, 0)));
     }
     assertEquals(Optional.of("blocks have a format that this release cannot read"), row.failure());
-    assertTrue(row.notReadyReason().isPresent());
+    assertTrue(row.readinessProblem().map(Problem::reason).isPresent());
     assertEquals("upgrade Vexor", row().action());
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.certificate.BlockRef;
@@ -22,10 +23,14 @@ final class FinalityTrackerTest extends FinalityFixture {
   @Test
   void towerBlocksHaveNoFinality() {
     var row = new FinalityRow(tracker.metrics(), source, () -> head, Optional::empty);
-    assertTrue(row.notReadyReason().orElseThrow().startsWith("no current block finalized yet"));
+    assertTrue(
+        row.readinessProblem()
+            .map(Problem::reason)
+            .orElseThrow()
+            .startsWith("no current block finalized yet"));
     receive(block(7, new BlockComponent.Entries(1, 0)));
     assertEquals(List.of(), row.status());
-    assertEquals(Optional.empty(), row.notReadyReason());
+    assertEquals(Optional.empty(), row.readinessProblem().map(Problem::reason));
     for (long slot = 8; slot <= 15; slot++) {
       assertEquals(Optional.empty(), row.failure(), "eight blocks may be a faulty leader's");
       receive(block(slot, new BlockComponent.Entries(1, 0)));

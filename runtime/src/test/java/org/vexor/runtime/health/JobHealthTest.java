@@ -18,8 +18,7 @@ class JobHealthTest {
   @Test
   void isNotWorkingBeforeItsFirstSuccess() {
     assertEquals(
-        Optional.of(new Problem("no block stored yet", "")),
-        job.problem(() -> new Problem("", "")));
+        Optional.of("no block stored yet"), job.problem(() -> Problem.of("")).map(Problem::reason));
   }
 
   @Test
@@ -29,9 +28,9 @@ class JobHealthTest {
     assertEquals(Optional.empty(), job.problem(() -> CAUSE));
 
     nowNs++;
-    assertEquals(
-        Optional.of(new Problem("no block stored for 15 s: the disk is full", "free some space")),
-        job.problem(() -> CAUSE));
+    Problem problem = job.problem(() -> CAUSE).orElseThrow();
+    assertEquals("no block stored for 15 s: the disk is full", problem.reason());
+    assertEquals("free some space", problem.action());
 
     job.succeeded();
     assertEquals(Optional.empty(), job.problem(() -> CAUSE));

@@ -134,11 +134,11 @@ final class TvuMonitorTest {
                     receiver.port().localEndpoint())));
     runOneSecond(0);
     ReceiveHealth health = monitor.receiveHealth();
-    health.compareWith(() -> 10, Optional::empty);
+    health.compareWith(() -> 10, Optional::empty, () -> false);
     assertEquals(100, health.clusterSlot(), "a lagging RPC node has no effect");
     health.includeQueues(() -> 115, Optional::empty);
     assertEquals(115, health.clusterSlot());
-    health.compareWith(() -> 120, Optional::empty);
+    health.compareWith(() -> 120, Optional::empty, () -> false);
     assertEquals(120, health.clusterSlot());
   }
 
@@ -196,7 +196,7 @@ final class TvuMonitorTest {
 
   private Problem diagnose(Optional<Boolean> portCheck, Duration standstill) {
     monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty(), portCheck));
-    monitor.receiveHealth().compareWith(() -> 0, () -> Optional.of(standstill));
+    monitor.receiveHealth().compareWith(() -> 0, () -> Optional.of(standstill), () -> false);
     for (int i = 0; i < 30; i++) {
       runOneSecond(0);
     }

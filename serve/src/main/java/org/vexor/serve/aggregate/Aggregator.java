@@ -64,7 +64,7 @@ public final class Aggregator {
   /// Returns the monitoring sources of the aggregator itself. They have only the metrics that every
   /// program has, and always report that the aggregator is ready.
   public MonitoringSources ownSources() {
-    return new MonitoringSources(overview, () -> "", Optional::empty);
+    return new MonitoringSources(overview, _ -> {}, Optional::empty);
   }
 
   private ArrayNode rows() {

@@ -24,6 +24,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
 
 /// The nodes that an aggregator knows, including those that have stopped reporting. Thread-safe,
 /// but [#tick] and [#save] each have one caller.
@@ -142,13 +143,10 @@ public final class NodeRegistry implements ComponentSource {
     var metrics = new Metrics();
     metrics.gauge("known", "Nodes that the aggregator expects", nodes.size());
     metrics.gauge("down", "Nodes that are not reporting", downNames.size());
-    return List.of(
-        new ComponentStatus(
-            "nodes",
-            reason.isEmpty() ? State.READY : State.DEGRADED,
-            reason,
-            "%d known, %d down".formatted(nodes.size(), downNames.size()),
-            action,
-            metrics));
+    return Row.named("nodes")
+        .reason(reason)
+        .measured("%d known, %d down".formatted(nodes.size(), downNames.size()), metrics)
+        .state(reason.isEmpty() ? State.READY : State.DEGRADED, action)
+        .toList();
   }
 }

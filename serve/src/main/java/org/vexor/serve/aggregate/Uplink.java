@@ -19,9 +19,11 @@ import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.base.net.Target;
 import org.vexor.base.net.WebSocketServer;
 import org.vexor.base.text.Urls;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.dashboard.MonitoringSources;
 
 /// Reports a program's dashboard topics and metrics to an aggregator over one outbound WebSocket,
@@ -211,20 +213,23 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   @Override
   public List<ComponentStatus> status() {
-    String reason = socket.status().failure().map(Uplink::withFix).orElse("");
+    Optional<Problem> problem =
+        socket
+            .status()
+            .failure()
+            .map(
+                reason ->
+                    new Problem(
+                        "cannot report to " + server + ": " + withFix(reason),
+                        "check --report-to, the aggregator, and any proxy in between"));
     var metrics = new Metrics();
     metrics.counter(
         "connections", "Connections that the aggregator accepted", socket.connections());
-    return List.of(
-        new ComponentStatus(
-            COMPONENT,
-            reason.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            reason.isEmpty()
-                ? "reporting to " + server + " as " + destination.name()
-                : "cannot report to " + server + ": " + reason,
-            "",
-            reason.isEmpty() ? "" : "check --report-to, the aggregator, and any proxy in between",
-            metrics));
+    return Row.named(COMPONENT)
+        .reason("reporting to " + server + " as " + destination.name())
+        .measured("", metrics)
+        .problem(problem)
+        .toList();
   }
 
   @Override

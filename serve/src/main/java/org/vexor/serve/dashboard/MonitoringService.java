@@ -1,6 +1,7 @@
 package org.vexor.serve.dashboard;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,14 +9,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.NodeHealth;
+import org.vexor.runtime.NodeHealth.Scope;
 import org.vexor.runtime.Service;
-import org.vexor.runtime.finality.FinalityStatistics;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.metrics.ChainPosition;
+import org.vexor.serve.metrics.MetricsSource;
 import org.vexor.serve.metrics.NodeMetrics;
+import org.vexor.serve.metrics.RefusalMetrics;
+import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import org.vexor.serve.stream.StreamService;
 import org.vexor.serve.stream.history.GapLog;
@@ -113,11 +119,9 @@ public final class MonitoringService implements Service {
   private MonitoringSources monitoringSources(NodeContext node, Components components)
       throws ConfigException {
     TvuReceiver receiver = node.receiver();
-    FinalityStatistics finality = node.finality().metrics();
-    var metrics = new NodeMetrics(node::engineStatus, receiver);
-    metrics.add(finality);
+    List<MetricsSource> metrics = new ArrayList<>(List.of(new NodeMetrics(node)));
     var position = new ChainPosition(node);
-    metrics.add(position);
+
     // The second argument of each feed.add call is the polling interval, in ticks of 500 ms.
     PageFeed feed = publisher.createFeed(components);
     feed.add(
@@ -138,41 +142,30 @@ public final class MonitoringService implements Service {
         2,
         () -> TrafficJson.of(node.engineStatus(), receiver.counters(), publisher.countersByRole()));
     node.membership()
-        .ifPresent(
-            gossip -> {
-              metrics.add(gossip.node());
-              feed.add("gossip", 20, () -> GossipJson.of(gossip.node().contacts()));
-            });
-    rpcProxy.flatMap(RpcProxyService::refusals).ifPresent(metrics::add);
+        .ifPresent(gossip -> feed.add("gossip", 20, () -> GossipJson.of(gossip.node().contacts())));
+    rpcProxy.flatMap(RpcProxyService::refusals).map(RefusalMetrics::ofRpc).ifPresent(metrics::add);
     rpcProxy
         .flatMap(RpcProxyService::transactions)
         .ifPresent(
             history -> {
-              metrics.add(history);
+              metrics.add(new TransactionMetrics(history));
               feed.add("transactions", 2, () -> TransactionsJson.of(history));
             });
-    return new MonitoringSources(feed, metrics, node::notReadyReason, portVerdicts(node));
+    return new MonitoringSources(
+        feed,
+        out -> metrics.forEach(source -> source.write(out)),
+        () -> node.health().check(Scope.ALL),
+        portChecks(node.health()));
   }
 
-  private Map<String, Supplier<Optional<String>>> portVerdicts(NodeContext node) {
-    Map<String, Supplier<Optional<String>>> ports = new HashMap<>();
+  private Map<String, Supplier<Optional<Problem>>> portChecks(NodeHealth health) {
+    Map<String, Supplier<Optional<Problem>>> ports = new HashMap<>();
     streams.ifPresent(
-        service ->
-            ports.put(
-                "streams",
-                () ->
-                    node.chainProblem()
-                        .or(() -> service.portProblem().map(node::withProxyOutage))));
+        service -> ports.put("streams", () -> health.check(Scope.CHAIN, service::portProblem)));
     rpcProxy.ifPresent(
         proxy -> {
-          ports.put(
-              "rpc",
-              () -> node.processProblem().or(() -> proxy.rpcProblem().map(node::withProxyOutage)));
-          ports.put(
-              "websocket",
-              () ->
-                  node.processProblem()
-                      .or(() -> proxy.webSocketProblem().map(node::withProxyOutage)));
+          ports.put("rpc", () -> health.check(Scope.PROCESS, proxy::rpcProblem));
+          ports.put("websocket", () -> health.check(Scope.PROCESS, proxy::webSocketProblem));
         });
     return ports;
   }

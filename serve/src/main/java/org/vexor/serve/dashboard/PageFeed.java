@@ -11,12 +11,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.metrics.ComponentMetrics;
+import org.vexor.serve.metrics.Exposition;
 
 /// The dashboard's event stream, which consists of topics. A topic is a named JSON value, such as
 /// `traffic`. While the feed has subscribers, it polls the topics on its own thread and sends those
@@ -73,17 +75,16 @@ public final class PageFeed implements EventSource, AutoCloseable {
     components.add(source);
   }
 
-  /// The build, readiness and component metrics, which every program has, in the Prometheus text
-  /// format.
-  String metrics(boolean isReady) {
-    return ComponentMetrics.text(program, version, isReady, components.status());
+  /// Writes the build, readiness and component metrics, which every program has.
+  void writeMetrics(Exposition out, boolean isReady) {
+    ComponentMetrics.write(out, program, version, isReady, components.status());
   }
 
   /// Starts recording the topic `history`, and adds the topic `ready`, which mirrors `/readyz`.
   /// Further calls have no effect.
-  void startSampling(Supplier<Optional<String>> notReadyReason) {
+  void startSampling(Supplier<Optional<Problem>> problem) {
     if (!isRecording.getAndSet(true)) {
-      add("ready", 2, () -> readiness(notReadyReason.get()));
+      add("ready", 2, () -> readiness(problem.get()));
       var history = new TimeSeries();
       add("history", 2 * TimeSeries.PERIOD_SECONDS, history::json);
       var _ =
@@ -101,11 +102,11 @@ public final class PageFeed implements EventSource, AutoCloseable {
     }
   }
 
-  private static JsonNode readiness(Optional<String> notReadyReason) {
+  private static JsonNode readiness(Optional<Problem> problem) {
     return JsonNodeFactory.instance
         .objectNode()
-        .put("ready", notReadyReason.isEmpty())
-        .put("reason", notReadyReason.orElse(""));
+        .put("ready", problem.isEmpty())
+        .put("reason", problem.map(Problem::reason).orElse(""));
   }
 
   private JsonNode currentValue(String name) {

@@ -3,12 +3,11 @@ package org.vexor.serve.dashboard;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import org.vexor.packet.Backend;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.serve.metrics.ComponentMetrics;
 
 /// Builds the JSON of the dashboard topic `parts`, which lists the program's components as `vexor
 /// status` does. Each component is one object, whose field `now` is true if the dashboard should
@@ -17,7 +16,7 @@ public final class PartsJson {
   /// The components whose metrics are included in the JSON, because the dashboard's Tunnels and
   /// Gaps panels show them.
   private static final Set<String> COMPONENTS_WITH_METRICS =
-      Set.of("MASQUE", "routes", "ledger", "nats");
+      Set.of("masque", "routes", "ledger", "nats");
 
   private PartsJson() {}
 
@@ -33,28 +32,14 @@ public final class PartsJson {
               .put("action", status.action())
               .put(
                   "now",
-                  isUnhealthy(status)
-                      || (status.state() == State.READY && !status.action().isEmpty()));
-      if (COMPONENTS_WITH_METRICS.contains(status.component())) {
+                  status.isHealthy()
+                      ? status.state() == State.READY && !status.action().isEmpty()
+                      : !status.details().isConsequence());
+      if (COMPONENTS_WITH_METRICS.contains(ComponentMetrics.identifier(status))) {
         ObjectNode metrics = componentJson.putObject("figures");
         status.metrics().forEach((name, value) -> metrics.put(name, value.longValue()));
       }
     }
     return json;
-  }
-
-  /// Whether the component is a packet backend that is off. Such a backend raises no alert, because
-  /// another one is used instead.
-  private static boolean isUnusedBackend(ComponentStatus status) {
-    return status.state() == State.OFF
-        && Arrays.stream(Backend.values())
-            .anyMatch(backend -> backend.label().equals(status.component()));
-  }
-
-  /// Whether a component is degraded, or is off and suggests an action to the operator. An unused
-  /// packet backend does not count.
-  public static boolean isUnhealthy(ComponentStatus status) {
-    return status.state() == State.DEGRADED
-        || (status.state() == State.OFF && !status.action().isEmpty() && !isUnusedBackend(status));
   }
 }

@@ -19,19 +19,18 @@ public record ChainPosition(NodeContext node) {
   void write(Exposition out) {
     long newestSlot = node.receiver().newestSlot();
     if (newestSlot >= 0) {
-      out.gauge("vexor_newest_slot", "Highest slot of a verified shred", newestSlot);
+      out.gauge("vexor_newest_slot", "Highest slot of a verified shred").add(newestSlot);
       out.gauge(
-          "vexor_slot_lag_slots",
-          "Slots from the newest verified shred to the cluster's slot",
-          Math.max(0, node.clusterSlot() - newestSlot));
+              "vexor_slot_lag_slots", "Slots from the newest verified shred to the cluster's slot")
+          .add(Math.max(0, node.clusterSlot() - newestSlot));
     }
     finalityLag()
         .ifPresent(
             lag ->
                 out.gauge(
-                    "vexor_finality_lag_slots",
-                    "Slots from the last finalized block to the cluster's slot",
-                    lag));
+                        "vexor_finality_lag_slots",
+                        "Slots from the last finalized block to the cluster's slot")
+                    .add(lag));
   }
 
   /// A one-line summary of the node's progress and readiness, for the log.

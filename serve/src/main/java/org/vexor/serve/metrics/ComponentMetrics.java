@@ -1,97 +1,77 @@
 package org.vexor.serve.metrics;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.vexor.base.Metrics;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.RowDetails;
 import org.vexor.serve.version.BuildInfo;
 
 /// Exports the status of a program's components as Prometheus metrics, with the names and types
 /// that they declare. A row is the status of one component, as `vexor status` lists it.
 public final class ComponentMetrics {
-  /// The kinds of component that can have several instances. An instance is named after its kind,
-  /// such as `source NAME`. The instances of a kind share their metric names, and a label such as
-  /// `source="NAME"` distinguishes them.
-  private static final List<String> LABELLED_KINDS = List.of("source", "output", "token");
-
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
-
-  /// A metric and its samples, keyed by their labels.
-  private record Family(Metric metric, Map<Map<String, String>, Double> samples) {}
 
   private ComponentMetrics() {}
 
-  /// Formats a program's build information, readiness and component values in the Prometheus text
-  /// format.
-  public static String text(
-      String program, String version, boolean isReady, List<ComponentStatus> rows) {
-    var out = new Exposition();
+  /// Writes a program's build information, readiness and component values.
+  public static void write(
+      Exposition out, String program, String version, boolean isReady, List<ComponentStatus> rows) {
     out.gauge("vexor_build_info", "Command, version, commit and Java version")
-        .sample(
-            "vexor_build_info",
+        .add(
             1,
-            new TreeMap<>(
-                Map.of(
-                    "program",
-                    program,
-                    "version",
-                    version,
-                    "commit",
-                    BuildInfo.CURRENT.commit(),
-                    "java",
-                    Runtime.version().toString())));
-    out.gauge("vexor_ready", "1 if /readyz succeeds", isReady ? 1 : 0);
-    out.gauge("vexor_component_state", "1 for the current state of each component");
-    rows.stream()
-        .map(
-            row ->
-                new TreeMap<>(Map.of("component", row.component(), "state", row.state().label())))
-        .distinct()
-        .forEach(labels -> out.sample("vexor_component_state", 1, labels));
-    Map<String, Family> families = new TreeMap<>();
+            "commit",
+            BuildInfo.CURRENT.commit(),
+            "java",
+            Runtime.version().toString(),
+            "program",
+            program,
+            "version",
+            version);
+    out.gauge("vexor_ready", "1 if /readyz succeeds").add(isReady ? 1 : 0);
+    var states = out.gauge("vexor_component_state", "1 for the current state of each component");
     for (ComponentStatus row : rows) {
-      String kind = kind(row);
-      Map<String, String> labels =
-          LABELLED_KINDS.contains(kind)
-              ? Map.of(kind, row.component().substring(kind.length()).strip())
-              : Map.of();
-      row.metrics()
-          .forEach(
-              (field, value) -> {
-                Metric metric = Metric.of(row.metrics(), field);
-                families
-                    .computeIfAbsent(
-                        metric.componentMetricName(kind),
-                        _ -> new Family(metric, new LinkedHashMap<>()))
-                    .samples()
-                    .putIfAbsent(labels, metric.inBaseUnit(value));
-              });
+      states.add(1, "component", row.component(), "state", row.state().label());
+      RowDetails details = row.details();
+      List<String> labels =
+          details.instance().isEmpty()
+              ? List.of()
+              : List.of(details.kind().label(), details.instance());
+      for (Metrics.Sample sample : details.samples()) {
+        Metric metric = Metric.of(sample);
+        // Counters are exported as untyped, because some collectors append _total to the name of
+        // a counter, which would rename these released metrics.
+        out.family(
+                metric.componentMetricName(identifier(row)),
+                metric.help(),
+                metric.type() == Metrics.Type.COUNTER ? "untyped" : "gauge")
+            .add("", metric.inBaseUnit(sample.value()).doubleValue(), labels);
+        writeAlias(out, sample, labels);
+      }
     }
-    families.forEach(
-        (name, family) -> {
-          // Counters are exported as untyped, because some collectors append _total to the name of
-          // a counter, which would rename these released metrics.
-          if (family.metric().type() == Metrics.Type.COUNTER) {
-            out.untyped(name, family.metric().help());
-          } else {
-            out.gauge(name, family.metric().help());
-          }
-          family.samples().forEach((labels, value) -> out.sample(name, value, labels));
-        });
-    return out.text();
+  }
+
+  /// Writes a sample under its second name, if it has one.
+  static void writeAlias(Exposition out, Metrics.Sample sample, List<String> rowLabels) {
+    if (!sample.alias().isEmpty()) {
+      Metric metric = Metric.of(sample);
+      metric
+          .declare(out, sample.alias().getFirst())
+          .add(
+              "",
+              metric.inBaseUnit(sample.value()),
+              Stream.concat(rowLabels.stream(), sample.alias().stream().skip(1)).toList());
+    }
   }
 
   /// The identifier of a component in metric names and log-level settings, such as `serve_repair`.
   /// For a row named `source NAME` it is `source`.
-  public static String kind(ComponentStatus row) {
-    return LABELLED_KINDS.stream()
-        .filter(kind -> row.component().startsWith(kind + " "))
-        .findFirst()
-        .orElseGet(() -> toIdentifier(row.component()));
+  public static String identifier(ComponentStatus row) {
+    return row.details().instance().isEmpty()
+        ? toIdentifier(row.component())
+        : row.details().kind().label();
   }
 
   static String toIdentifier(String text) {

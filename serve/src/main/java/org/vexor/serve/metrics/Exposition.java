@@ -1,103 +1,81 @@
 package org.vexor.serve.metrics;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.vexor.tpu.history.LatencyCounts;
 
-/// Builds a response in the Prometheus text exposition format 0.0.4. To write a metric, first begin
-/// it, which writes its `HELP` and `TYPE` lines, and then write its samples. Not thread-safe.
-final class Exposition {
+/// Builds a response in the Prometheus text exposition format 0.0.4. Not thread-safe.
+public final class Exposition {
   private static final double NS_PER_SECOND = 1e9;
 
-  private final StringBuilder text = new StringBuilder();
+  private final Map<String, Family> families = new LinkedHashMap<>();
 
-  /// Begins a counter. Its name should end in `_total`.
-  Exposition counter(String name, String help) {
-    return begin(name, help, "counter");
-  }
+  /// A metric and its samples. Labels are passed as alternating names and values. Of two samples
+  /// with the same labels, the first counts.
+  static final class Family {
+    private final String name;
+    private final String header;
+    private final Map<String, Number> samples = new LinkedHashMap<>();
 
-  /// Begins a gauge.
-  Exposition gauge(String name, String help) {
-    return begin(name, help, "gauge");
-  }
-
-  /// Writes a complete gauge that has one sample and no labels.
-  void gauge(String name, String help, long value) {
-    gauge(name, help).sample(name, value, Map.of());
-  }
-
-  /// Begins an untyped metric.
-  Exposition untyped(String name, String help) {
-    return begin(name, help, "untyped");
-  }
-
-  /// Begins a histogram of durations; see [#buckets].
-  Exposition histogram(String name, String help) {
-    return begin(name, help, "histogram");
-  }
-
-  private Exposition begin(String name, String help, String type) {
-    text.append("# HELP ").append(name).append(' ').append(help).append('\n');
-    text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-    return this;
-  }
-
-  /// Writes an integer sample.
-  Exposition sample(String name, long value, Map<String, String> labels) {
-    return sample(name, Long.toString(value), labels);
-  }
-
-  /// Writes a floating-point sample.
-  Exposition sample(String name, double value, Map<String, String> labels) {
-    return sample(name, Double.toString(value), labels);
-  }
-
-  /// Writes the buckets, the sum and the count of a histogram, with times in seconds.
-  Exposition buckets(String name, LatencyCounts latencies, Map<String, String> labels) {
-    for (int i = 0; i < LatencyCounts.BOUNDS_NS.size(); i++) {
-      double bound = LatencyCounts.BOUNDS_NS.get(i) / NS_PER_SECOND;
-      bucket(name, Double.toString(bound), latencies.upTo().get(i), labels);
+    private Family(String name, String help, String type) {
+      this.name = name;
+      header = "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
     }
-    bucket(name, "+Inf", latencies.count(), labels);
-    sample(name + "_sum", latencies.sumNs() / NS_PER_SECOND, labels);
-    return sample(name + "_count", latencies.count(), labels);
-  }
 
-  private void bucket(String name, String bound, long count, Map<String, String> labels) {
-    var bucketLabels = new LinkedHashMap<>(labels);
-    bucketLabels.put("le", bound);
-    sample(name + "_bucket", count, bucketLabels);
-  }
+    void add(Number value, String... labels) {
+      add("", value, List.of(labels));
+    }
 
-  private Exposition sample(String name, String value, Map<String, String> labels) {
-    text.append(name);
-    if (!labels.isEmpty()) {
-      String separator = "{";
-      for (Map.Entry<String, String> label : labels.entrySet()) {
-        text.append(separator).append(label.getKey()).append("=\"");
-        escape(label.getValue());
-        text.append('"');
-        separator = ",";
+    /// Adds the buckets, the sum and the count of a histogram, with times in seconds.
+    void addBuckets(LatencyCounts latencies, String label, String value) {
+      for (int i = 0; i < LatencyCounts.BOUNDS_NS.size(); i++) {
+        String bound = Double.toString(LatencyCounts.BOUNDS_NS.get(i) / NS_PER_SECOND);
+        add("_bucket", latencies.upTo().get(i), List.of(label, value, "le", bound));
       }
-      text.append('}');
+      add("_bucket", latencies.count(), List.of(label, value, "le", "+Inf"));
+      add("_sum", latencies.sumNs() / NS_PER_SECOND, List.of(label, value));
+      add("_count", latencies.count(), List.of(label, value));
     }
-    text.append(' ').append(value).append('\n');
-    return this;
-  }
 
-  private void escape(String value) {
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '\\' -> text.append("\\\\");
-        case '"' -> text.append("\\\"");
-        case '\n' -> text.append("\\n");
-        default -> text.append(c);
+    void add(String suffix, Number value, List<String> labels) {
+      var text = new StringJoiner(",", "{", "}").setEmptyValue("");
+      for (int i = 0; i < labels.size(); i += 2) {
+        String escaped =
+            labels.get(i + 1).replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+        text.add(labels.get(i) + "=\"" + escaped + "\"");
       }
+      samples.putIfAbsent(name + suffix + text, value);
     }
   }
 
-  String text() {
+  private Exposition() {}
+
+  /// Returns the current metrics of `sources` as text.
+  public static String of(MetricsSource... sources) {
+    var out = new Exposition();
+    for (MetricsSource source : sources) {
+      source.write(out);
+    }
+    var text = new StringBuilder();
+    for (Family family : out.families.values()) {
+      text.append(family.header);
+      family.samples.forEach((key, value) -> text.append(key + " " + value + "\n"));
+    }
     return text.toString();
+  }
+
+  /// Declares a counter. Its name should end in `_total`.
+  Family counter(String name, String help) {
+    return family(name, help, "counter");
+  }
+
+  Family gauge(String name, String help) {
+    return family(name, help, "gauge");
+  }
+
+  Family family(String name, String help, String type) {
+    return families.computeIfAbsent(name, _ -> new Family(name, help, type));
   }
 }

@@ -1,7 +1,6 @@
 package org.vexor.serve.metrics;
 
 import java.util.Arrays;
-import java.util.Map;
 import org.vexor.base.Metrics;
 
 /// Maps one value of a component's [Metrics] to its Prometheus name and unit.
@@ -9,9 +8,6 @@ import org.vexor.base.Metrics;
 /// @param fieldName the value's field name in `vexor status --json`; it ends in the unit, if any
 /// @param help the description for the Prometheus `HELP` line
 public record Metric(String fieldName, Metrics.Type type, String help) {
-
-  /// The help text of a value without a declaration.
-  private static final String UNDECLARED = "See 'vexor status --json'";
 
   /// Maps the unit suffix of a field name to the base unit that Prometheus expects.
   private enum Unit {
@@ -32,18 +28,12 @@ public record Metric(String fieldName, Metrics.Type type, String help) {
     }
   }
 
-  /// Returns the metric for the value `key` of `metrics`. A value without a declaration is still
-  /// exported: as a gauge if its name ends in `_now`, and otherwise as a counter.
-  static Metric of(Map<String, Number> metrics, String key) {
-    String fieldName = ComponentMetrics.toIdentifier(key);
-    return Metrics.declaration(metrics, key)
-        .map(declared -> new Metric(fieldName, declared.type(), declared.help()))
-        .orElseGet(
-            () ->
-                new Metric(
-                    fieldName,
-                    fieldName.endsWith("_now") ? Metrics.Type.GAUGE : Metrics.Type.COUNTER,
-                    UNDECLARED));
+  static Metric of(Metrics.Sample sample) {
+    return new Metric(ComponentMetrics.toIdentifier(sample.name()), sample.type(), sample.help());
+  }
+
+  Exposition.Family declare(Exposition out, String name) {
+    return type == Metrics.Type.COUNTER ? out.counter(name, help) : out.gauge(name, help);
   }
 
   /// Returns the Prometheus name of this value when it is part of the status of `component`. The
@@ -70,8 +60,8 @@ public record Metric(String fieldName, Metrics.Type type, String help) {
   }
 
   /// Converts a value to its Prometheus base unit, such as milliseconds to seconds.
-  double inBaseUnit(Number value) {
-    return value.doubleValue() / unit().divisor;
+  Number inBaseUnit(Number value) {
+    return unit() == Unit.BASE ? value : (Number) (value.doubleValue() / unit().divisor);
   }
 
   private Unit unit() {

@@ -1,8 +1,7 @@
 package org.vexor.serve.metrics;
 
-/// A component that writes its own Prometheus metrics. [#write] may be called from any thread, and
-/// must not block.
+/// Adds current metrics to an [Exposition]. Implementations are thread-safe.
 @FunctionalInterface
-interface MetricsSource {
+public interface MetricsSource {
   void write(Exposition out);
 }

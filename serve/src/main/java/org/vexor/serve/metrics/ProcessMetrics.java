@@ -5,8 +5,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.vexor.base.host.FileDescriptors;
@@ -17,59 +16,41 @@ public final class ProcessMetrics implements MetricsSource {
   private static final Path PROC_SELF = Path.of("/proc/self");
   private static final int KIB = 1_024;
 
-  /// Returns the current metrics in the Prometheus text format. Thread-safe.
-  public static String text() {
-    var out = new Exposition();
-    new ProcessMetrics().write(out);
-    return out.text();
-  }
-
   @Override
   public void write(Exposition out) {
     ProcessHandle.Info info = ProcessHandle.current().info();
-    String cpuMetric = "process_cpu_seconds_total";
-    out.counter(cpuMetric, "User and system CPU time");
     info.totalCpuDuration()
-        .ifPresent(cpuTime -> out.sample(cpuMetric, cpuTime.toMillis() / 1e3, Map.of()));
-    String startMetric = "process_start_time_seconds";
-    out.gauge(startMetric, "Process start time as Unix time");
+        .map(cpuTime -> cpuTime.toMillis() / 1e3)
+        .ifPresent(out.counter("process_cpu_seconds_total", "User and system CPU time")::add);
     info.startInstant()
-        .ifPresent(startTime -> out.sample(startMetric, startTime.getEpochSecond(), Map.of()));
-    String residentMetric = "process_resident_memory_bytes";
-    out.gauge(residentMetric, "Resident memory, heap and native");
-    residentBytes().ifPresent(bytes -> out.sample(residentMetric, bytes, Map.of()));
-    String descriptorsMetric = "process_open_fds";
-    out.gauge(descriptorsMetric, "Open file descriptors");
-    openDescriptorCount().ifPresent(count -> out.sample(descriptorsMetric, count, Map.of()));
-    String limitMetric = "process_max_fds";
-    out.gauge(limitMetric, "Limit of open file descriptors");
-    FileDescriptors.limit().ifPresent(limit -> out.sample(limitMetric, limit, Map.of()));
-    String failuresMetric = "vexor_out_of_fds_total";
-    out.counter(failuresMetric, "Attempts to accept or open a socket that got no file descriptor");
-    out.sample(failuresMetric, FileDescriptors.PROCESS.failures(), Map.of());
-    String heapMetric = "jvm_memory_used_bytes";
+        .map(Instant::getEpochSecond)
+        .ifPresent(out.gauge("process_start_time_seconds", "Process start time as Unix time")::add);
+    residentBytes()
+        .ifPresent(
+            out.gauge("process_resident_memory_bytes", "Resident memory, heap and native")::add);
+    openDescriptorCount().ifPresent(out.gauge("process_open_fds", "Open file descriptors")::add);
+    FileDescriptors.limit()
+        .ifPresent(out.gauge("process_max_fds", "Limit of open file descriptors")::add);
+    out.counter(
+            "vexor_out_of_fds_total",
+            "Attempts to accept or open a socket that got no file descriptor")
+        .add(FileDescriptors.PROCESS.failures());
     Runtime jvm = Runtime.getRuntime();
-    out.gauge(heapMetric, "JVM memory in use, including garbage")
-        .sample(heapMetric, jvm.totalMemory() - jvm.freeMemory(), Map.of("area", "heap"));
-    out.gauge("jvm_memory_max_bytes", "Heap limit")
-        .sample("jvm_memory_max_bytes", jvm.maxMemory(), Map.of("area", "heap"));
-    out.gauge(
-        "jvm_threads_current",
-        "Live platform threads",
-        ManagementFactory.getThreadMXBean().getThreadCount());
-    writeGarbageCollections(out);
-  }
-
-  private static void writeGarbageCollections(Exposition out) {
-    List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
-    String countMetric = "jvm_gc_collections_total";
-    out.counter(countMetric, "Garbage collections or pauses, by collector");
-    collectors.forEach(
-        gc -> out.sample(countMetric, gc.getCollectionCount(), Map.of("gc", gc.getName())));
-    String timeMetric = "jvm_gc_collection_seconds_total";
-    out.counter(timeMetric, "Time spent in garbage collections or pauses, by collector");
-    collectors.forEach(
-        gc -> out.sample(timeMetric, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
+    out.gauge("jvm_memory_used_bytes", "JVM memory in use, including garbage")
+        .add(jvm.totalMemory() - jvm.freeMemory(), "area", "heap");
+    out.gauge("jvm_memory_max_bytes", "Heap limit").add(jvm.maxMemory(), "area", "heap");
+    out.gauge("jvm_threads_current", "Live platform threads")
+        .add(ManagementFactory.getThreadMXBean().getThreadCount());
+    var counts =
+        out.counter("jvm_gc_collections_total", "Garbage collections or pauses, by collector");
+    var times =
+        out.counter(
+            "jvm_gc_collection_seconds_total",
+            "Time spent in garbage collections or pauses, by collector");
+    for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
+      counts.add(gc.getCollectionCount(), "gc", gc.getName());
+      times.add(gc.getCollectionTime() / 1e3, "gc", gc.getName());
+    }
   }
 
   /// The resident set size in bytes; empty on systems other than Linux.

@@ -15,6 +15,8 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.Row;
+import org.vexor.runtime.status.RowDetails;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.SourceText;
@@ -139,24 +141,28 @@ public final class Sources implements Service {
   private static ComponentStatus toStatus(
       SourceStatistics stats, Condition condition, long droppedByKernel) {
     var metrics = new Metrics();
-    metrics.counter("shreds", "Distinct shreds from this source", stats.shreds());
-    metrics.counter("first", "Shreds that this source delivered first", stats.first());
+    metrics.counter(
+        "shreds", "Distinct shreds from this source", stats.shreds(), "vexor_source_shreds_total");
+    metrics.counter(
+        "first",
+        "Shreds that this source delivered first",
+        stats.first(),
+        "vexor_source_first_total");
     stats
         .medianLeadNs()
         .ifPresent(
             ns ->
                 metrics.gauge(
                     "ahead_median_us", "Median lead over the next source", ns / NS_PER_US));
-    metrics.counter("lost", "Packets dropped at a full queue", stats.lost());
+    metrics.counter(
+        "lost", "Packets dropped at a full queue", stats.lost(), "vexor_source_lost_total");
     metrics.counter(
         "dropped_by_kernel", "Packets dropped at a full socket buffer", droppedByKernel);
-    return new ComponentStatus(
-        "source " + stats.name(),
-        condition.state(),
-        condition.description(),
-        SourceText.of(stats),
-        condition.action(),
-        metrics);
+    return Row.instance(RowDetails.Kind.SOURCE, stats.name())
+        .reason(condition.description())
+        .measured(SourceText.of(stats), metrics)
+        .state(condition.state(), condition.action())
+        .build();
   }
 
   @Override

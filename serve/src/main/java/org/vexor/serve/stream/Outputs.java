@@ -17,6 +17,7 @@ import org.vexor.runtime.Subscriptions;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.geyser.FinalitySource;
@@ -288,14 +289,13 @@ final class Outputs implements ComponentSource {
                         reason -> new Problem(reason, "fix the file; the node retries")));
     List<ComponentStatus> statuses = new ArrayList<>();
     statuses.add(
-        new ComponentStatus(
-            "streams",
-            problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            problem.map(Problem::reason).orElse(""),
-            "%d subscribers, %,d shreds dropped, %,d gaps"
-                .formatted(subscribers, entryStream.dropped(), history.gaps().count()),
-            problem.map(Problem::action).orElse(""),
-            metrics));
+        Row.named("streams")
+            .measured(
+                "%d subscribers, %,d shreds dropped, %,d gaps"
+                    .formatted(subscribers, entryStream.dropped(), history.gaps().count()),
+                metrics)
+            .problem(problem)
+            .build());
     statuses.addAll(access.status());
     nats.ifPresent(feed -> statuses.addAll(feed.status()));
     statuses.addAll(history.tables().status());
@@ -303,20 +303,18 @@ final class Outputs implements ComponentSource {
   }
 
   /// Why the node's blocks do not reach the outputs; empty if they do.
-  Optional<String> streamingProblem() {
-    return history.problem().map(Problem::reason);
+  Optional<Problem> streamingProblem() {
+    return history.problem();
   }
 
   /// Why Yellowstone's account filters are stalled; empty if they are not.
-  Optional<String> tableProblem() {
-    return geyser.flatMap(_ -> history.tables().problem()).map(Problem::reason);
+  Optional<Problem> tableProblem() {
+    return geyser.flatMap(_ -> history.tables().problem());
   }
 
   /// Why an output does not work; empty if all do.
-  Optional<String> notReadyReason() {
-    return streamingProblem()
-        .or(this::tableProblem)
-        .or(() -> nats.flatMap(NatsFeed::notReadyReason));
+  Optional<Problem> readinessProblem() {
+    return streamingProblem().or(this::tableProblem).or(() -> nats.flatMap(NatsFeed::problem));
   }
 
   private Optional<Problem> problem() {

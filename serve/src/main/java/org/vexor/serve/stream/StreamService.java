@@ -9,9 +9,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.JobService;
 import org.vexor.runtime.NodeContext;
-import org.vexor.runtime.Service;
+import org.vexor.runtime.NodeHealth;
 import org.vexor.runtime.finality.RankSource;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ComponentStatus;
@@ -25,7 +27,7 @@ import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 
 /// Streams a node's entries and finality over gRPC, server-sent events and NATS.
-public final class StreamService implements Service {
+public final class StreamService implements JobService {
   private final StreamConfig config;
   private volatile Optional<Streams> streams = Optional.empty();
 
@@ -42,7 +44,9 @@ public final class StreamService implements Service {
     streams = Optional.of(newStreams);
     newStreams.outputs.subscribe(node.subscriptions());
     node.supervisor().watch("streams", newStreams::execute);
-    node.supervisor().everySecond(() -> newStreams.setReady(node.chainProblem().isEmpty()));
+    node.supervisor()
+        .everySecond(
+            () -> newStreams.setReady(node.health().check(NodeHealth.Scope.CHAIN).isEmpty()));
     String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
     newStreams
         .sseAddress()
@@ -153,13 +157,13 @@ public final class StreamService implements Service {
   }
 
   /// Why subscribers do not get the blocks that the node has; empty if they do.
-  public Optional<String> portProblem() {
+  public Optional<Problem> portProblem() {
     return streams.flatMap(Streams::portProblem);
   }
 
   @Override
-  public Optional<String> notReadyReason() {
-    return streams.flatMap(Streams::notReadyReason);
+  public Optional<Problem> problem() {
+    return streams.flatMap(Streams::problem);
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.vexor.base.DiskThreads;
 import org.vexor.base.MemoryBudget;
 import org.vexor.netty.EventLoops;
 import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcServer;
@@ -210,18 +211,18 @@ final class Streams implements ComponentSource, AutoCloseable {
                     isServing && (hasTables || name.equals(ShredstreamProxyGrpc.SERVICE_NAME))));
   }
 
-  private Optional<String> certificateProblem() {
-    return grpc.flatMap(GrpcServer::certificateProblem).map(problem -> "gRPC: " + problem.reason());
+  private Optional<Problem> certificateProblem() {
+    return grpc.flatMap(GrpcServer::certificateProblem).map(problem -> problem.causing("gRPC"));
   }
 
   /// Why subscribers do not get the blocks that the node has.
-  Optional<String> portProblem() {
+  Optional<Problem> portProblem() {
     return certificateProblem().or(outputs::streamingProblem).or(outputs::tableProblem);
   }
 
   /// Why an output does not work, although the node may deliver blocks to it.
-  Optional<String> notReadyReason() {
-    return certificateProblem().or(outputs::notReadyReason);
+  Optional<Problem> problem() {
+    return certificateProblem().or(outputs::readinessProblem);
   }
 
   Optional<InetSocketAddress> grpcAddress() {

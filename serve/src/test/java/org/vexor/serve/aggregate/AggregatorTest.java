@@ -14,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,11 +23,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.base.Metrics;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.metrics.ProxyMetrics;
 import org.vexor.testkit.net.FreePorts;
 
 final class AggregatorTest {
@@ -71,7 +74,7 @@ final class AggregatorTest {
             .add("greeting", 1, () -> TextNode.valueOf("by " + name));
     var sources =
         new MonitoringSources(
-            feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
+            feed, new ProxyMetrics("proxy", () -> Metrics.of(Map.of("a", 3))), Optional::empty);
     return Uplink.start(
         new Uplink.Destination(url, name, Optional.of(token), proxy),
         sources,
@@ -123,11 +126,13 @@ final class AggregatorTest {
           "data: \"by other\"", awaitEvent("/events?node=other", line -> line.contains("\"by ")));
       String metrics = "";
       while (!Stream.of("one", "other", "third")
-          .map("a_total{node=\"%s\"} 3\n"::formatted)
+          .map("vexor_proxy_a_total{node=\"%s\"} 3\n"::formatted)
           .allMatch(metrics::contains)) {
         metrics = get("/metrics", "Bearer " + READ_TOKEN, BodyHandlers.ofString()).body();
       }
-      assertEquals(metrics.indexOf("# TYPE a_total"), metrics.lastIndexOf("# TYPE a_total"));
+      assertEquals(
+          metrics.indexOf("# TYPE vexor_proxy_a_total"),
+          metrics.lastIndexOf("# TYPE vexor_proxy_a_total"));
       assertTrue(metrics.contains("vexor_node_up{node=\"third\"} 1\n"), metrics);
       assertTrue(metrics.contains("\nprocess_open_fds{node=\"third\"} "), metrics);
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.http.SocketClient;
 
 final class PageFeedTest {
@@ -93,7 +94,7 @@ final class PageFeedTest {
     components.add(
         () ->
             List.of(
-                new ComponentStatus("AF_XDP", State.OFF, "no rights", "", "setcap"),
+                Row.backend("AF_XDP").reason("no rights").state(State.OFF, "setcap").build(),
                 new ComponentStatus("TVU", State.DEGRADED, "drops", "", "more memory")));
     var json = PartsJson.of(components.status());
     // The field `now` is true for a component that the dashboard shows as an alert.
@@ -106,6 +107,6 @@ final class PageFeedTest {
 
   @Test
   void thePageResourcesLoad() throws IOException {
-    assertTrue(new MonitoringSources(feed, () -> "", Optional::empty).site() != null);
+    assertTrue(new MonitoringSources(feed, _ -> {}, Optional::empty).site() != null);
   }
 }

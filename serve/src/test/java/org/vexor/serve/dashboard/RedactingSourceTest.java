@@ -46,7 +46,7 @@ final class RedactingSourceTest {
 
   @Test
   void theMetricsPortNamesClientsOnlyToLocalRequests() throws IOException {
-    try (HttpPort port = start(new MonitoringSources(feed, () -> "", Optional::empty).site())) {
+    try (HttpPort port = start(new MonitoringSources(feed, _ -> {}, Optional::empty).site())) {
       for (String topic : List.of("subscribers", "clients")) {
         assertEquals(COMPLETE, event(port, topic, LOCAL));
         assertEquals(REDACTED, event(port, topic, FOREIGN));

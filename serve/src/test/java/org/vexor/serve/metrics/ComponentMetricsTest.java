@@ -10,25 +10,22 @@ import org.junit.jupiter.api.Test;
 import org.vexor.base.Metrics;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Row;
+import org.vexor.runtime.status.RowDetails;
 
 final class ComponentMetricsTest {
-  private static ComponentStatus componentStatus(String name) {
-    return new ComponentStatus(
-        name, State.READY, "", "", "", Map.of("age_ms", 500, "sent_bits_per_second", 16));
+  private static ComponentStatus measured(Row row) {
+    return row.measured("", Metrics.of(Map.of("age_ms", 500, "sent_bits_per_second", 16))).build();
   }
 
   @Test
   void exportsEveryValueOnceInBaseUnits() {
     List<String> lines =
-        ComponentMetrics.text(
-                "run",
-                "1",
-                false,
-                List.of(
-                    componentStatus("serve-repair"),
-                    componentStatus("source a"),
-                    componentStatus("source b"),
-                    componentStatus("source b")))
+        export(
+                measured(Row.named("serve-repair")),
+                measured(Row.instance(RowDetails.Kind.SOURCE, "a")),
+                measured(Row.instance(RowDetails.Kind.SOURCE, "b")),
+                measured(Row.instance(RowDetails.Kind.SOURCE, "b")))
             .lines()
             .toList();
     assertTrue(
@@ -42,27 +39,29 @@ final class ComponentMetricsTest {
     assertEquals(lines.stream().distinct().toList(), lines);
   }
 
-  private static String export(Map<String, Number> metrics) {
-    return ComponentMetrics.text(
-        "run", "1", true, List.of(new ComponentStatus("a", State.READY, "", "", "", metrics)));
+  private static String export(ComponentStatus... rows) {
+    return Exposition.of(out -> ComponentMetrics.write(out, "run", "1", false, List.of(rows)));
   }
 
   @Test
-  void exportsTheDeclaredTypeAndHelpAlsoFromACopiedStatus() {
+  void exportsTheDeclaredTypeAndHelpAndAlias() {
     var metrics = new Metrics();
-    metrics.gauge("age_ms", "Age", 500);
+    metrics.gauge("age_ms", "Age", 500, "vexor_age_seconds", "of", "b");
     metrics.counterIfPositive("errors", "Errors", 0);
-    var status = new ComponentStatus("a", State.READY, "", "", "", metrics);
+    var status = Row.named("a").measured("", metrics).build();
     metrics.counter("late", "Added after the snapshot", 1);
     assertEquals(Map.of("age_ms", 500), status.metrics());
     assertThrows(UnsupportedOperationException.class, status.metrics()::clear);
-    String text = export(status.metrics());
+    String text = export(status);
+    assertTrue(text.contains("\nvexor_age_seconds{of=\"b\"} 0.5\n"), text);
     assertTrue(text.contains("_age_seconds Age\n# TYPE vexor_component_a_age_seconds gauge"), text);
   }
 
   @Test
   void infersTheTypesOfAPlainMapFromItsNames() {
-    String text = export(Map.of("Open now", 1, "opened", 2));
+    String text =
+        export(
+            new ComponentStatus("a", State.READY, "", "", "", Map.of("open_now", 1, "opened", 2)));
     assertTrue(text.contains("# TYPE vexor_component_a_open_now gauge"), text);
     assertTrue(text.contains("# TYPE vexor_component_a_opened untyped"), text);
   }

@@ -9,10 +9,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.vexor.runtime.health.Problem;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 
@@ -26,7 +26,7 @@ final class MetricsSiteTest {
 
   @Test
   void servesMetricsAndHealthChecks() throws Exception {
-    var notReadyReason = new AtomicReference<>(Optional.<String>empty());
+    var notReadyReason = new AtomicReference<>(Optional.<Problem>empty());
     HttpSite site = MetricsSite.addRoutes(new HttpSite(), () -> "x 1\n", notReadyReason::get);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (var port = HttpPort.start(site, address)) {
@@ -39,12 +39,14 @@ final class MetricsSiteTest {
           "text/plain; version=0.0.4",
           metricsResponse.headers().firstValue("Content-Type").orElse(""));
       assertEquals(200, get(port, "/readyz").statusCode());
-      notReadyReason.set(Optional.of("nobody sends shreds"));
+      notReadyReason.set(Optional.of(Problem.of("nobody sends shreds")));
       HttpResponse<String> notReadyResponse = get(port, "/readyz");
       assertEquals(503, notReadyResponse.statusCode());
       assertEquals("nobody sends shreds\n", notReadyResponse.body());
       assertEquals(503, get(port, "/readyz?draining=404").statusCode());
-      notReadyReason.set(Optional.of("shutting down"));
+      notReadyReason.set(Optional.of(Problem.of(Problem.DRAINING.reason())));
+      assertEquals(503, get(port, "/readyz?draining=404").statusCode());
+      notReadyReason.set(Optional.of(Problem.DRAINING));
       assertEquals(503, get(port, "/readyz").statusCode());
       assertEquals(404, get(port, "/readyz?draining=404").statusCode());
       assertEquals(200, get(port, "/livez").statusCode());
@@ -54,15 +56,17 @@ final class MetricsSiteTest {
 
   @Test
   void exportsProcessMetrics() {
-    String text = ProcessMetrics.text();
+    String text = Exposition.of(new ProcessMetrics());
     assertTrue(text.matches("(?s).*\nprocess_open_fds [1-9].*"), text);
   }
 
   @Test
   void writesThePrometheusTextFormat() {
-    var out = new Exposition();
-    out.counter("a_total", "things").sample("a_total", 3, Map.of());
-    out.gauge("b", "more").sample("b", 5, Map.of("why", "a \"b\" \\ c\nd"));
+    MetricsSource source =
+        out -> {
+          out.counter("a_total", "things").add(3);
+          out.gauge("b", "more").add(5, "why", "a \"b\" \\ c\nd");
+        };
     assertEquals(
         """
         # HELP a_total things
@@ -72,6 +76,6 @@ final class MetricsSiteTest {
         # TYPE b gauge
         b{why="a \\"b\\" \\\\ c\\nd"} 5
         """,
-        out.text());
+        Exposition.of(source));
   }
 }

@@ -50,7 +50,7 @@ final class TransactionMetricsTest {
     nowNs.addAndGet(700 * NS_PER_MS);
     history.seen(
         signature(3), new Sighting(5, Sighting.Via.TURBINE, nowNs.get(), Optional.empty()));
-    List<String> lines = new TransactionMetrics(history).get().lines().toList();
+    List<String> lines = Exposition.of(new TransactionMetrics(history)).lines().toList();
     String leaderLabel = "leader=\"" + leader.identity() + "\"";
     for (String line :
         List.of(

@@ -172,7 +172,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       IntSupplier cycle =
           () -> {
             int work = node.doWork();
-            readiness.check(sending.problem(), node.notReadyReason());
+            readiness.check(sending.notReadyReason(), node.notReadyReason());
             return work;
           };
       run(sending.transactions(), cycle, _ -> {});

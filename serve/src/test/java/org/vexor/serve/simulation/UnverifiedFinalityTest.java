@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.VexorNode;
 import org.vexor.serve.metrics.ChainPosition;
+import org.vexor.serve.metrics.Exposition;
 import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.stream.SimulatedStreams;
 
@@ -44,13 +45,10 @@ final class UnverifiedFinalityTest {
         assertTrue(node.context().finality().metrics().last().isPresent(), "claims must arrive");
         var position = new ChainPosition(node.context());
         assertEquals(Optional.empty(), position.finalizedSlot());
-        var metrics = new NodeMetrics(node.context()::engineStatus, node.context().receiver());
-        metrics.add(node.context().finality().metrics());
-        metrics.add(position);
+        var metrics = new NodeMetrics(node.context());
         assertEquals(
             List.of(),
-            metrics
-                .get()
+            Exposition.of(metrics)
                 .lines()
                 .filter(line -> line.matches("vexor_(final_slot|finality_lag_slots) .*"))
                 .toList());

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.CallSetup;
@@ -90,7 +91,7 @@ public final class SimulatedStreams implements Service {
 
   @Override
   public Optional<String> notReadyReason() {
-    return outputs().notReadyReason();
+    return outputs().readinessProblem().map(Problem::reason);
   }
 
   private Outputs outputs() {

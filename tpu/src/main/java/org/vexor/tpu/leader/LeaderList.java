@@ -1,6 +1,7 @@
 package org.vexor.tpu.leader;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.vexor.base.Shutdown;
 import org.vexor.base.text.UserFile;
@@ -18,7 +19,7 @@ import org.vexor.solana.Pubkey;
 /// changes. The file has one base58 validator identity per line; `#` starts a comment. Thread-safe.
 ///
 /// ```java
-/// try (var list = LeaderList.deny(Path.of("denied.txt"), System.err::println)) {
+/// try (var list = LeaderList.deny(Path.of("denied.txt"), logger::log)) {
 ///   SendOptions options = SendOptions.DEFAULT.withLeaderFilter(list);
 /// }
 /// ```
@@ -35,7 +36,7 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
 
   private final Path file;
   private final boolean isAllowlist;
-  private final Consumer<String> log;
+  private final BiConsumer<Level, String> log;
   private final LongSupplier clockNs;
   private final boolean isReloadable;
   private final Thread poller =
@@ -54,7 +55,7 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   private record Snapshot(String text, Optional<String> failure) {}
 
   /// Reads the file, without starting the thread.
-  LeaderList(Path file, boolean isAllowlist, Consumer<String> log, LongSupplier clockNs)
+  LeaderList(Path file, boolean isAllowlist, BiConsumer<Level, String> log, LongSupplier clockNs)
       throws IOException {
     this.file = file;
     this.isAllowlist = isAllowlist;
@@ -74,9 +75,9 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   /// Opens a list that allows only the leaders in `file`. An empty list allows none.
   ///
   /// @param log receives a message for each reload, each failure to reload, and an empty allowlist.
-  ///   Warnings start with `warning: `.
+
   /// @throws IOException if the file cannot be read or is invalid
-  public static LeaderList allow(Path file, Consumer<String> log) throws IOException {
+  public static LeaderList allow(Path file, BiConsumer<Level, String> log) throws IOException {
     return new LeaderList(file, true, log, System::nanoTime).start();
   }
 
@@ -85,12 +86,12 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   ///
   /// @param log as for [#allow]
   /// @throws IOException if the file cannot be read or is invalid
-  public static LeaderList deny(Path file, Consumer<String> log) throws IOException {
+  public static LeaderList deny(Path file, BiConsumer<Level, String> log) throws IOException {
     return new LeaderList(file, false, log, System::nanoTime).start();
   }
 
   private LeaderList start() {
-    problem().ifPresent(reason -> log.accept("warning: " + reason));
+    problem().ifPresent(reason -> log.accept(Level.WARNING, reason));
     if (isReloadable) {
       poller.start();
     }
@@ -117,13 +118,16 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
     try {
       identities = parse(applied);
       reloadFailure = Optional.empty();
-      log.accept(problem().map(reason -> "warning: " + reason).orElse("reloaded the " + this));
+      problem()
+          .ifPresentOrElse(
+              reason -> log.accept(Level.WARNING, reason),
+              () -> log.accept(Level.INFO, "reloaded the " + this));
     } catch (IllegalArgumentException e) {
       String reason =
           "cannot reload the " + name() + ", keeping the previous list: " + e.getMessage();
       reloadFailures.increment();
       reloadFailure = Optional.of(reason);
-      log.accept("warning: " + reason);
+      log.accept(Level.WARNING, reason);
     }
   }
 

@@ -41,13 +41,17 @@ final class LeaderListTest {
   }
 
   private LeaderList open(Path file, boolean isAllowlist) throws IOException {
-    return new LeaderList(file, isAllowlist, log::add, () -> nowNs);
+    return new LeaderList(file, isAllowlist, this::record, () -> nowNs);
   }
 
   private static void settle(LeaderList list) {
     list.poll();
     list.poll();
     list.poll();
+  }
+
+  private void record(System.Logger.Level level, String line) {
+    log.add(level + ": " + line);
   }
 
   @Test
@@ -87,7 +91,7 @@ final class LeaderListTest {
       Files.writeString(file, content);
       settle(list);
       assertTrue(!list.allows(FIRST) && list.allows(SECOND));
-      assertEquals("warning: " + list.problem().orElseThrow(), log.getLast());
+      assertEquals("WARNING: " + list.problem().orElseThrow(), log.getLast());
     }
     Files.delete(file);
     settle(list);
@@ -113,12 +117,13 @@ final class LeaderListTest {
   void failsToOpenAMissingOrInvalidFileWithoutQuotingIt(@TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("list");
-    assertThrows(IOException.class, () -> LeaderList.deny(file, log::add));
+    assertThrows(IOException.class, () -> LeaderList.deny(file, this::record));
     for (String line : List.of("secret", FIRST + " " + SECOND, "[17,42,99]")) {
       Files.writeString(file, "# comment\n" + line);
       String message =
           String.valueOf(
-              assertThrows(IOException.class, () -> LeaderList.deny(file, log::add)).getMessage());
+              assertThrows(IOException.class, () -> LeaderList.deny(file, this::record))
+                  .getMessage());
       assertTrue(message.contains(file + ": line 2: ") && !message.contains(line), message);
     }
   }

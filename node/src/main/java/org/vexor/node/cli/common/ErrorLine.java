@@ -2,6 +2,7 @@ package org.vexor.node.cli.common;
 
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Secrets;
 
 /// Prints the error of a command, which may quote the user's input.
@@ -14,7 +15,6 @@ public final class ErrorLine {
   /// Prints `message` after the program's name, with its [Secrets] redacted.
   public static void print(PrintWriter err, @Nullable String message) {
     String text = Secrets.redact(String.valueOf(message));
-    err.println("vexor: " + text + (text.contains(Secrets.KEY_MARKER) ? KEY_FIX : ""));
-    err.flush();
+    ProcessLog.printError(err, text + (text.contains(Secrets.KEY_MARKER) ? KEY_FIX : ""));
   }
 }

@@ -5,8 +5,9 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.runtime.status.NodeLog;
 import org.vexor.tpu.leader.LeaderList;
 import picocli.CommandLine.Option;
 
@@ -35,13 +36,9 @@ public final class LeaderListOptions implements Validated {
   ///
   /// @param messages receives the size of the list, and later its reloads and warnings
   public Optional<LeaderList> open(PrintWriter messages) throws UserException {
-    Consumer<String> log =
-        message -> {
-          messages.println(message);
-          messages.flush();
-        };
+    NodeLog log = ProcessLog.of(messages);
     Optional<LeaderList> list = open(log);
-    list.ifPresent(opened -> log.accept("using the " + opened));
+    list.ifPresent(opened -> log.info("using the " + opened));
     return list;
   }
 
@@ -55,16 +52,16 @@ public final class LeaderListOptions implements Validated {
     return list;
   }
 
-  private Optional<LeaderList> open(Consumer<String> log) throws UserException {
+  private Optional<LeaderList> open(NodeLog log) throws UserException {
     if (allowlist != null && denylist != null) {
       throw new UserException(
           "--leader-allowlist and --leader-denylist cannot be combined; remove the denied leaders from the allowlist");
     }
     try {
       if (allowlist != null) {
-        return Optional.of(LeaderList.allow(allowlist, log));
+        return Optional.of(LeaderList.allow(allowlist, log::log));
       }
-      return denylist == null ? Optional.empty() : Optional.of(LeaderList.deny(denylist, log));
+      return denylist == null ? Optional.empty() : Optional.of(LeaderList.deny(denylist, log::log));
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -72,7 +69,7 @@ public final class LeaderListOptions implements Validated {
 
   @Override
   public List<?> validate() throws UserException {
-    Optional<LeaderList> list = open(_ -> {});
+    Optional<LeaderList> list = open((_, _) -> {});
     list.ifPresent(LeaderList::close);
     return list.stream().toList();
   }

@@ -14,7 +14,6 @@ import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.runtime.cluster.ProxyUsage;
-import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 
@@ -22,7 +21,7 @@ import org.vexor.solana.crypto.Keypair;
 /// which takes longer than connecting, does not delay the node's start-up. The started client is a
 /// [ProxyUse], and a [ProxyVerdict] is the result of its latest health check of the proxy.
 ///
-/// Not thread-safe, except for [#await], [#outage] and [#usage()].
+/// Not thread-safe, except for [#await] and [#usage()].
 public final class MasqueClientStarter implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -83,13 +82,6 @@ public final class MasqueClientStarter implements AutoCloseable {
   /// for the node.
   public ProxyUsage usage() {
     return usage;
-  }
-
-  /// Returns [MasqueNode#outage] without waiting; empty until the client has started.
-  public Optional<Problem> outage() {
-    return startTask
-        .filter(task -> task.state() == Future.State.SUCCESS)
-        .flatMap(task -> task.resultNow().node().outage());
   }
 
   /// Waits until the proxy is usable, if the proxy is required or binds public ports for the node.

@@ -96,7 +96,8 @@ public final class MasqueOptions implements Validated {
       return new Outbound(Egress.DIRECT, Optional.empty());
     }
     if (isSet("--masque-bind")) {
-      messages.println("warning: --masque-bind has no effect on this command");
+
+      ProcessLog.of(messages).warn("--masque-bind has no effect on this command");
     }
     MasqueConfig config = enabledConfig.get();
     var isAwaitingRequiredProxy = new AtomicBoolean(config.isRequired());
@@ -158,8 +159,7 @@ public final class MasqueOptions implements Validated {
 
   /// Prints a warning if MASQUE settings are present but have no effect.
   public void printWarnings(PrintWriter messages) throws UserException {
-    warnings().forEach(text -> messages.println("warning: " + Settings.explain(command, text)));
-    messages.flush();
+    warnings().forEach(text -> ProcessLog.of(messages).warn(Settings.explain(command, text)));
   }
 
   /// Describes the MASQUE settings that have no effect.

@@ -12,6 +12,7 @@ import org.vexor.node.log.LineOutput;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HealthMonitor;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.dashboard.MonitoringSources;
@@ -90,7 +91,7 @@ public class MetricsOption implements Validated {
             new MonitoringSources(
                 sources.feed(),
                 sources.metrics(),
-                () -> supervisor.notReadyReason().or(sources.notReadyReason())),
+                () -> supervisor.notReadyReason().map(Problem::of).or(sources.problem())),
             messages,
             supervisor);
     supervisor.start();

@@ -5,7 +5,9 @@ import java.util.Optional;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.node.log.ProcessLog;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.http.HttpLimits;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -56,15 +58,10 @@ public final class OpenFileLimit {
 
   /// Returns a degraded row while the process is out of descriptors, and no row otherwise.
   static List<ComponentStatus> status() {
-    return FileDescriptors.PROCESS.recentFailure().stream()
-        .map(
-            reason ->
-                new ComponentStatus(
-                    "open files",
-                    ComponentStatus.State.DEGRADED,
-                    reason,
-                    "",
-                    FileDescriptors.REMEDY))
-        .toList();
+    return Row.ifPresent(
+        "open files",
+        FileDescriptors.PROCESS
+            .recentFailure()
+            .map(reason -> new Problem(reason, FileDescriptors.REMEDY)));
   }
 }

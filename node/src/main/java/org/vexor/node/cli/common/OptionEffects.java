@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Settings;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -35,8 +36,7 @@ public final class OptionEffects {
   /// Like [#check], but prints the warnings to the command's standard error.
   public static void report(CommandSpec command) throws UserException {
     PrintWriter err = command.commandLine().getErr();
-    check(command).forEach(text -> err.println("warning: " + Settings.explain(command, text)));
-    err.flush();
+    check(command).forEach(text -> ProcessLog.of(err).warn(Settings.explain(command, text)));
   }
 
   private void visit(CommandSpec commandOrMixin) throws UserException {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Settings;
 import org.vexor.node.status.ProcessRole;
 import org.vexor.node.status.StatusDocument;
@@ -82,7 +83,7 @@ public final class StatusOptions implements Validated {
               : StatusServer.start(PathConverter.convert("--status-socket", socketPath), document);
       return server::close;
     } catch (StatusException | UserException | IOException e) {
-      messages.println("warning: " + warning(e));
+      ProcessLog.of(messages).warn(warning(e));
       return () -> {};
     }
   }

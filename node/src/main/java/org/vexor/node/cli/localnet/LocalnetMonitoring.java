@@ -1,7 +1,6 @@
 package org.vexor.node.cli.localnet;
 
 import java.util.Map;
-import java.util.Optional;
 import org.vexor.localnet.Localnet;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.UserException;
@@ -48,16 +47,13 @@ final class LocalnetMonitoring {
     localnet
         .transactions()
         .ifPresent(history -> feed.add("transactions", 2, () -> TransactionsJson.of(history)));
-    // The arguments are the dashboard feed, the Prometheus metrics text, and the reason why the
-    // cluster is not ready (empty if it is ready).
+
     return new MonitoringSources(
         feed,
-        () ->
+        out ->
             localnet
                 .transactions()
-                .map(TransactionMetrics::new)
-                .map(TransactionMetrics::get)
-                .orElse(""),
-        () -> Optional.of(clusterStatus.stallReason()).filter(reason -> !reason.isEmpty()));
+                .ifPresent(history -> new TransactionMetrics(history).write(out)),
+        clusterStatus::problem);
   }
 }

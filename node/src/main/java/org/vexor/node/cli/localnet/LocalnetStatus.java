@@ -1,14 +1,16 @@
 package org.vexor.node.cli.localnet;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.base.Metrics;
 import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.SlotReport;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Row;
 
 /// Derives the "Cluster" entry of the dashboard's component list from the events of a localnet, and
 /// forwards all events to another listener. The status is degraded until the nodes have discovered
@@ -77,10 +79,9 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
     delegate.standstill(durationNs, reason);
   }
 
-  /// Returns why no blocks are being finalized (discovery is still running, or finalization has
-  /// stalled), or an empty string if the cluster is healthy.
-  public String stallReason() {
-    return stallReason;
+  /// Why the cluster is stalled; empty if it is not.
+  Optional<Problem> problem() {
+    return Optional.of(stallReason).filter(reason -> !reason.isEmpty()).map(Problem::of);
   }
 
   /// Returns the "Cluster" entry. Its suggested action for the operator is always the empty string.
@@ -89,13 +90,6 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
     var metrics = new Metrics();
     metrics.counter("slots", "Slots of the localnet", slotCount.sum());
     metrics.counter("skipped", "Skipped slots of the localnet", skippedCount.sum());
-    return List.of(
-        new ComponentStatus(
-            "Cluster",
-            stallReason.isEmpty() ? State.READY : State.DEGRADED,
-            stallReason,
-            lastSlotSummary,
-            "",
-            metrics));
+    return Row.named("Cluster").measured(lastSlotSummary, metrics).problem(problem()).toList();
   }
 }

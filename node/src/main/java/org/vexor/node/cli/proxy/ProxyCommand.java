@@ -38,6 +38,7 @@ import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HangupSignal;
 import org.vexor.node.process.StopSignal;
 import org.vexor.node.settings.OptionTable;
@@ -136,14 +137,14 @@ public final class ProxyCommand
               stakedNodes,
               bindService,
               upstream);
-      try (var service = new ProxyService(config, dependencies, line -> print(messages(), line))) {
+      try (var service = new ProxyService(config, dependencies, ProcessLog.of(messages()))) {
         serve(service, config, out);
         accessLogFile
             .filter(file -> file.dropped() > 0)
             .ifPresent(
                 file ->
-                    print(
-                        messages(), "warning: access log: " + file.dropped() + " records dropped"));
+                    ProcessLog.of(messages())
+                        .warn("access log: " + file.dropped() + " records dropped"));
       } finally {
         upstream.ifPresent(ProxyClient::close);
         accessLogFile.ifPresent(AccessLogFile::close);
@@ -245,13 +246,13 @@ public final class ProxyCommand
                 4,
                 () -> ClientsJson.of(proxy.counters().openTunnels(), System.nanoTime())),
         new ProxyMetrics("proxy", () -> ProxyStatistics.of(proxy)),
-        service::notReadyReason);
+        service::problem);
   }
 
   /// Builds the JSON of the dashboard topic `traffic`.
   private static ObjectNode trafficJson(MasqueProxy proxy) {
     ProxyStatistics.Totals totals = ProxyStatistics.totals(proxy);
-    return TrafficJson.of(ProxyStatistics.of(proxy))
+    return TrafficJson.of(ProxyStatistics.of(proxy).values())
         .put("in", totals.datagramsIn())
         .put("inBytes", totals.bytesIn())
         .put("out", totals.datagramsOut())
@@ -302,7 +303,7 @@ public final class ProxyCommand
       out.println("  CA            " + caFile);
     }
     out.println("  certificate   " + certificate);
-    certificate.problem().ifPresent(problem -> out.println("warning: " + problem));
+    certificate.problem().ifPresent(problem -> ProcessLog.of(out).warn(problem));
     out.println(
         "  clients       "
             + (proxy.settings().access().isOpen()
@@ -319,7 +320,7 @@ public final class ProxyCommand
   }
 
   private void printSummary(MasqueProxy proxy, PrintWriter out) {
-    Map<String, Number> metrics = ProxyStatistics.of(proxy);
+    Map<String, Number> metrics = ProxyStatistics.of(proxy).values();
     if (proxyOptions.json()) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");
       metrics.forEach((name, value) -> node.put(name, value.longValue()));

@@ -12,7 +12,6 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.cluster.ProxyUsage;
-import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 
@@ -47,11 +46,6 @@ record ProxyEnvironment(
   @Override
   public ProxyUsage proxyUsage() {
     return proxy.usage();
-  }
-
-  @Override
-  public Optional<Problem> proxyOutage() {
-    return proxy.outage();
   }
 
   @Override

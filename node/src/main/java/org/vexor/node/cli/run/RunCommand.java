@@ -134,7 +134,7 @@ public final class RunCommand
         Confirmation.prompt(
             nodeOptions.backend.confirmSeconds(), node.context().receiver().engine(), messages);
         signals.await(node);
-        node.context().beginDrain();
+        node.context().health().beginDrain();
         rpcProxyService.ifPresent(service -> service.drain(node.context().log().named("rpc")));
       }
     }

@@ -8,9 +8,11 @@ import java.util.Optional;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
@@ -44,8 +46,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     components.add(this);
     PageFeed feed = HttpOptions.createFeed("run", components).add("startup", 2, steps);
     servers.push(feed::close);
-    var sources =
-        new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)));
+    var sources = new MonitoringSources(feed, _ -> {}, this::problem);
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
     uplink = http.startReporting(sources, messages);
@@ -100,11 +101,13 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     steps.update(reason);
   }
 
+  private Optional<Problem> problem() {
+    return Optional.of(Problem.of(waitReason.orElse(STARTING)));
+  }
+
   @Override
   public List<ComponentStatus> status() {
-    return List.of(
-        new ComponentStatus(
-            "startup", ComponentStatus.State.DEGRADED, waitReason.orElse(STARTING), "", ""));
+    return Row.ifPresent("startup", problem());
   }
 
   @Override

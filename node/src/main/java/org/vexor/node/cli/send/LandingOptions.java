@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.node.sending.GossipOnlySender;
 import org.vexor.node.settings.ShownDefault;
@@ -174,8 +175,8 @@ public final class LandingOptions {
       return createGossipLink(messages);
     }
     if (linkOptions.hasBindAddress()) {
-      messages.println("warning: --gossip-bind and --tvu-bind have no effect without --entrypoint");
-      messages.flush();
+      ProcessLog.of(messages)
+          .warn("--gossip-bind and --tvu-bind have no effect without --entrypoint");
     }
     return Optional.empty();
   }

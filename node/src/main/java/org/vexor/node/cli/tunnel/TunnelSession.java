@@ -101,11 +101,9 @@ final class TunnelSession {
       var resolver = new BypassResolver(sockets, nameServers);
       Optional<KillSwitch> killSwitch = rules.map(each -> new KillSwitch(resolver, each));
       if (killSwitch.isEmpty() && KillSwitch.isAbandoned()) {
-        command
-            .commandLine()
-            .getErr()
-            .println(
-                "warning: a full tunnel has crashed, so traffic outside this tunnel is blocked; to allow it, run: sudo "
+        ProcessLog.of(command.commandLine().getErr())
+            .warn(
+                "a full tunnel has crashed, so traffic outside this tunnel is blocked; to allow it, run: sudo "
                     + KillSwitch.CLEANUP_COMMAND);
       }
       return run(
@@ -197,7 +195,7 @@ final class TunnelSession {
       if (!hasLostThread) {
         killSwitch.ifPresent(KillSwitch::stopped);
       }
-      printSummary(tunnel.metrics());
+      printSummary(tunnel.metrics().values());
     }
   }
 
@@ -205,9 +203,9 @@ final class TunnelSession {
     // The dashboard's traffic data is polled every second (2 ticks of 500 ms).
     return new MonitoringSources(
         MetricsOption.createFeed("tunnel", tunnel.components())
-            .add("traffic", 2, () -> TrafficJson.of(tunnel.metrics())),
+            .add("traffic", 2, () -> TrafficJson.of(tunnel.metrics().values())),
         new ProxyMetrics("tunnel", tunnel::metrics),
-        tunnel::notReadyReason);
+        tunnel::problem);
   }
 
   /// Reports an event as text and, with `--json`, as a JSON line. The text of an oversized-datagram

@@ -17,6 +17,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.cli.send.LandingOptions;
 import org.vexor.node.cli.send.TransactionFiles;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.VotePorts;
@@ -175,7 +176,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
     if (alpenglowVote.isPresent()) {
       masqueOptions.printWarnings(messages);
       if (masqueOptions.enabledConfig().isPresent()) {
-        messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
+        ProcessLog.of(messages).warn("the MASQUE settings have no effect on Alpenglow votes");
       }
       return new AlpenglowVoteRunner(landingOptions, spec.commandLine().getOut(), messages)
           .send(
@@ -264,10 +265,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   }
 
   private void warnOfMissingQuicVotePort() {
-    spec.commandLine()
-        .getErr()
-        .println(
-            "warning: --vote-quic: the vote was not sent over QUIC, because gossip lists no QUIC vote port for the next leaders; check --entrypoint");
+    ProcessLog.of(spec.commandLine().getErr())
+        .warn(
+            "--vote-quic: the vote was not sent over QUIC, because gossip lists no QUIC vote port for the next leaders; check --entrypoint");
   }
 
   /// Prints the outcome of a Tower vote, waits for it to land if it was sent, and returns the exit

@@ -16,7 +16,7 @@ final class OptionalRpcServerTest {
   void skipsAPairThatAnotherServerHasBound() throws Exception {
     try (var running = new RunningLocalnet();
         var feed = MetricsOption.createFeed("localnet", new Components())) {
-      var monitoring = new MonitoringSources(feed, () -> "", Optional::empty);
+      var monitoring = new MonitoringSources(feed, _ -> {}, Optional::empty);
       try (var first =
           OptionalRpcServer.openOnFreePair(FIRST_PORT, running.localnet(), monitoring)) {
         int port = first.address().orElseThrow().getPort();

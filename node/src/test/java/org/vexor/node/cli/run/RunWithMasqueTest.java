@@ -237,7 +237,7 @@ final class RunWithMasqueTest {
                   + "readyz");
 
       proxy.close();
-      node.await(() -> body(readyz).contains("; MASQUE proxy " + proxy.address() + " unreachable"));
+      node.await(() -> body(readyz).contains(": MASQUE proxy " + proxy.address() + " unreachable"));
       assertTrue(row(socket, "Gossip").contains("\"fix the MASQUE row first"));
 
       try (var _ =

@@ -77,7 +77,7 @@ final class StartupMonitorTest {
               line -> line.contains("cannot report") && !line.contains("not connected yet")));
       assertEquals(
           Optional.empty(),
-          startup.handOver(new MonitoringSources(feed, () -> "", Optional::empty)));
+          startup.handOver(new MonitoringSources(feed, _ -> {}, Optional::empty)));
     }
   }
 
@@ -108,7 +108,7 @@ final class StartupMonitorTest {
       open("--report-to=" + url, "--report-as=one");
       assertLine(url + "/events", "\"notReady\":\"" + REASON);
       try (Uplink uplink =
-          startup.handOver(new MonitoringSources(feed, () -> "", Optional::empty)).orElseThrow()) {
+          startup.handOver(new MonitoringSources(feed, _ -> {}, Optional::empty)).orElseThrow()) {
         assertLine(url + "/events", "\"version\":\"started\"");
         assertEquals(1L, uplink.status().getFirst().metrics().get("connections"));
       }

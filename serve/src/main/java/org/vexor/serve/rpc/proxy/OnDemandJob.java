@@ -88,6 +88,6 @@ final class OnDemandJob {
 
   synchronized Optional<Problem> problem() {
     health.idle();
-    return health.problem(() -> new Problem(failure, fix));
+    return health.problem(() -> new Problem(Problem.Kind.RPC_FAILURE, failure, fix));
   }
 }

@@ -11,14 +11,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.JobService;
 import org.vexor.runtime.NodeContext;
-import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
@@ -28,7 +29,7 @@ import org.vexor.tpu.leader.LeaderFilter;
 
 /// Serves JSON-RPC from a running node. Transactions are sent through a [SendingService], and
 /// requests that the node cannot serve itself are forwarded to the upstream RPC node.
-public final class RpcProxyService implements Service {
+public final class RpcProxyService implements JobService {
   private static final long PROBE_PARK_NS = 200_000_000;
 
   /// Below the 10 s after which Docker kills a container.
@@ -145,35 +146,26 @@ public final class RpcProxyService implements Service {
     Optional<ComponentStatus> row =
         server.flatMap(_ -> subscriptions).map(ProxySubscriptions::status);
     return Stream.of(
-            sending.status().stream(),
-            degraded("preflight", upstreamProblem.get()), // also covers blockhashes
-            degraded("RPC connections", refusals().flatMap(Refusals::problem)),
-            row.stream())
-        .flatMap(rows -> rows)
+            sending.status(),
+            Row.ifPresent("preflight", upstreamProblem.get()), // also covers blockhashes
+            Row.ifPresent("RPC connections", refusals().flatMap(Refusals::problem)),
+            row.stream().toList())
+        .flatMap(List::stream)
         .toList();
   }
 
-  /// A row that exists only while there is a problem.
-  private static Stream<ComponentStatus> degraded(String name, Optional<Problem> problem) {
-    return problem.stream()
-        .map(
-            each ->
-                new ComponentStatus(
-                    name, ComponentStatus.State.DEGRADED, each.reason(), "", each.action()));
-  }
-
   /// Why the JSON-RPC port does not serve its clients; empty if it does.
-  public Optional<String> rpcProblem() {
-    return sending.notReadyReason().or(() -> upstreamProblem.get().map(Problem::reason));
+  public Optional<Problem> rpcProblem() {
+    return sending.problem().or(upstreamProblem);
   }
 
   /// Why the clients of the WebSocket port get no notifications; empty if they do.
-  public Optional<String> webSocketProblem() {
-    return subscriptions.flatMap(ProxySubscriptions::problem).map(Problem::reason);
+  public Optional<Problem> webSocketProblem() {
+    return subscriptions.flatMap(ProxySubscriptions::problem);
   }
 
   @Override
-  public Optional<String> notReadyReason() {
+  public Optional<Problem> problem() {
     return rpcProblem().or(this::webSocketProblem);
   }
 

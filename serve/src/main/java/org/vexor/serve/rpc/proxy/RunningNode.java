@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.SubmitResult;
@@ -46,7 +47,7 @@ record RunningNode(
 
   @Override
   public Optional<String> problem() {
-    return node.drainReason().or(sending::problem);
+    return node.health().drain().or(sending::problem).map(Problem::reason);
   }
 
   @Override

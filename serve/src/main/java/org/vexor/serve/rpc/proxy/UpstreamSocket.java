@@ -11,6 +11,7 @@ import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.SubscriptionSource;
 import org.vexor.solana.rpc.RpcClient;
@@ -79,7 +80,7 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   /// Why the clients get no notifications; empty if they do.
   Optional<Problem> problem() {
     health.idle();
-    return health.problem(() -> new Problem(failure, FIX));
+    return health.problem(() -> new Problem(Problem.Kind.RPC_FAILURE, failure, FIX));
   }
 
   @Override
@@ -123,25 +124,31 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
         "interrupted_clients",
         "Clients disconnected because they may have missed notifications",
         clients.interruptedClients());
-    Optional<Problem> problem = problem().filter(_ -> connection.failure().isEmpty());
-    String cause =
-        problem.map(Problem::reason).orElseGet(() -> describe(connection))
-            + clients
-                .pollFailure()
-                .map(reason -> "; cannot poll signature statuses: " + reason)
-                .orElse("");
-    String fix =
-        connection.failure().isPresent() || problem.isPresent()
-            ? FIX
-            : clients.pollFailure().map(_ -> "check that the RPC node (--rpc) responds").orElse("");
-    return new ComponentStatus(
-        "RPC subscriptions",
-        fix.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-        cause,
-        "%d subscriptions, %d upstream"
-            .formatted(clients.subscriptions(), clients.upstreamSubscriptions()),
-        fix,
-        metrics);
+    Optional<Problem> problem =
+        connection
+            .failure()
+            .map(_ -> new Problem(Problem.Kind.RPC_FAILURE, describe(connection), FIX))
+            .or(this::problem);
+    Optional<Problem> pollProblem =
+        clients
+            .pollFailure()
+            .map(
+                reason ->
+                    new Problem(
+                        Problem.Kind.RPC_FAILURE,
+                        "cannot poll signature statuses: " + reason,
+                        "check that the RPC node (--rpc) responds"));
+
+    return Row.named("RPC subscriptions")
+        .reason(describe(connection))
+        .measured(
+            "%d subscriptions, %d upstream"
+                .formatted(clients.subscriptions(), clients.upstreamSubscriptions()),
+            metrics)
+        .problem(problem)
+        .reason(problem.flatMap(_ -> pollProblem).map(each -> "; " + each.reason()).orElse(""))
+        .problem("; ", pollProblem)
+        .build();
   }
 
   private static String describe(ReconnectingWebSocket.Status status) {

@@ -27,6 +27,8 @@ import org.vexor.base.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
+import org.vexor.runtime.status.RowDetails;
 import org.vexor.serve.http.Refusals;
 
 /// Authenticates stream clients by token, and limits the number of their subscriptions, of their
@@ -234,8 +236,7 @@ public final class AccessControl {
                       usage.maxLagSlots(),
                       LongStream.of(usage.disconnects).sum());
           statuses.add(
-              new ComponentStatus(
-                  "token " + name, ComponentStatus.State.READY, "", summary, "", metrics));
+              Row.instance(RowDetails.Kind.TOKEN, name).measured(summary, metrics).build());
         });
     return tokens.areRequired() ? statuses : List.of();
   }

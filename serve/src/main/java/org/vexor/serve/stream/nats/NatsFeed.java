@@ -18,6 +18,7 @@ import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
 
@@ -220,27 +221,24 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         "server_rollbacks",
         "Times that the server lost acknowledged messages",
         publisher.rollbacks.get());
-    Optional<Problem> problem = health.problem(this::cause).or(this::knownProblem);
-    return List.of(
-        new ComponentStatus(
-            "nats",
-            problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            problem
-                .map(each -> config + ": " + each.reason())
-                .orElse("stream " + config.stream() + " on " + config),
+
+    return Row.named("nats")
+        .reason("stream " + config.stream() + " on " + config)
+        .measured(
             "%,d messages published, %,d duplicates, %,d queued, %,d slots lost"
                 .formatted(
                     writer.published.get(),
                     writer.duplicates.get(),
                     queue.size(),
                     publisher.blocks.lostSlots.get()),
-            problem.map(Problem::action).orElse(""),
-            metrics));
+            metrics)
+        .problem(problem().or(this::knownProblem).map(each -> each.causing(config.toString())))
+        .toList();
   }
 
   /// Why blocks are not being published; empty if they are, or if there are none.
-  public Optional<String> notReadyReason() {
-    return health.problem(this::cause).map(Problem::reason);
+  public Optional<Problem> problem() {
+    return health.problem(this::cause);
   }
 
   private Problem cause() {

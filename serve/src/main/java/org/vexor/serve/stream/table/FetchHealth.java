@@ -75,7 +75,9 @@ final class FetchHealth {
 
   private Problem cause() {
     return new Problem(
-        reason(), "check the RPC node (--rpc), and its limits for getMultipleAccounts");
+        Problem.Kind.RPC_FAILURE,
+        reason(),
+        "check the RPC node (--rpc), and its limits for getMultipleAccounts");
   }
 
   private String reason() {

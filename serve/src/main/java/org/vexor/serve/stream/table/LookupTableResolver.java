@@ -14,6 +14,7 @@ import org.vexor.base.Shutdown;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -248,17 +249,14 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
         "Fetches dropped at a full queue",
         requests.droppedCount() + provisionalRequests.droppedCount());
     metrics.counter("fetch_failures", "Failed fetches", health.failureCount());
-    Optional<Problem> problem = health.stall();
-    return List.of(
-        new ComponentStatus(
-            "Lookup tables",
-            problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            problem
-                .map(Problem::reason)
-                .orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
+
+    return Row.named("Lookup tables")
+        .reason("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions()))
+        .measured(
             "%,d lookups resolved, %,d unresolved".formatted(resolvedCount, unresolvedCount),
-            problem.map(Problem::action).orElse(""),
-            metrics));
+            metrics)
+        .problem(health.stall())
+        .toList();
   }
 
   /// Fills `accounts` with the known accounts of a transaction in `slot`, requests its unknown

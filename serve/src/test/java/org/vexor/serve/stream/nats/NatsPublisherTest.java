@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.TestBlock;
 
@@ -255,10 +256,14 @@ final class NatsPublisherTest {
     }
     assertTrue(node.status().reason().contains("39 slots behind"), node.status().reason());
     assertTrue(
-        node.feed.notReadyReason().orElseThrow().startsWith("no block published to NATS for"));
+        node.feed
+            .problem()
+            .map(Problem::reason)
+            .orElseThrow()
+            .startsWith("no block published to NATS for"));
     node.publish().streams.run(node.feed::tick);
     assertEquals(ComponentStatus.State.READY, node.publish().status().state());
-    assertEquals(Optional.empty(), node.feed.notReadyReason());
+    assertEquals(Optional.empty(), node.feed.problem().map(Problem::reason));
   }
 
   @Test

@@ -1,0 +1,119 @@
+package org.vexor.runtime;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.vexor.runtime.health.Problem;
+import org.vexor.runtime.health.RootCauses;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.RowDetails;
+import org.vexor.runtime.supervisor.Supervisor;
+
+/// A node's status rows and health checks, with causes in place of their consequences. Thread-safe.
+public final class NodeHealth {
+  /// What a health check covers.
+  public enum Scope {
+    /// The node has started, is not shutting down, and has no stalled thread.
+    PROCESS,
+    /// It also receives, finalizes and stores blocks.
+    CHAIN,
+    /// The services that were added to it work too.
+    ALL
+  }
+
+  private final List<Service> services;
+  private final Supervisor supervisor;
+  volatile boolean isRunning;
+  private volatile boolean isDraining;
+
+  NodeHealth(List<Service> services, Supervisor supervisor) {
+    this.services = services;
+    this.supervisor = supervisor;
+  }
+
+  /// Makes every health check fail, while the node keeps working until it is closed.
+  public void beginDrain() {
+    isDraining = true;
+  }
+
+  /// Present after [#beginDrain].
+  public Optional<Problem> drain() {
+    return isDraining ? Optional.of(Problem.DRAINING) : Optional.empty();
+  }
+
+  /// Why the node is not ready; empty if it is.
+  public Optional<Problem> check(Scope scope) {
+    return check(scope, Optional::empty);
+  }
+
+  /// Like [#check(Scope)], for a port that also needs `job` to work.
+  public Optional<Problem> check(Scope scope, Supplier<Optional<Problem>> job) {
+    if (!isRunning) {
+      return Optional.of(Problem.of("the node is not running"));
+    }
+    return drain()
+        .or(() -> supervisor.notReadyReason().map(Problem::of))
+        .or(
+            () ->
+                services.stream()
+                    .filter(
+                        each ->
+                            scope == Scope.ALL
+                                || (scope == Scope.CHAIN && each instanceof ReportingService))
+                    .flatMap(each -> problemOf(each).stream())
+                    .findFirst())
+        .or(job)
+        .map(problem -> causesIn(rows()).explain("", problem).orElse(problem));
+  }
+
+  private static Optional<Problem> problemOf(Service service) {
+    return service instanceof JobService job
+        ? job.problem()
+        : service.notReadyReason().map(Problem::of);
+  }
+
+  List<ComponentStatus> status() {
+    List<ComponentStatus> rows = rows();
+    RootCauses causes = causesIn(rows);
+    return rows.stream()
+        .map(
+            row ->
+                row.details()
+                    .problem()
+                    .flatMap(problem -> causes.explain(row.component(), problem))
+                    .map(problem -> asConsequence(row, problem))
+                    .orElse(row))
+        .toList();
+  }
+
+  private List<ComponentStatus> rows() {
+    return Stream.concat(
+            services.stream().flatMap(service -> service.status().stream()),
+            supervisor.status().stream())
+        .toList();
+  }
+
+  private static RootCauses causesIn(List<ComponentStatus> rows) {
+    Map<String, Problem> problems = new LinkedHashMap<>();
+    rows.forEach(
+        row -> row.details().problem().ifPresent(each -> problems.put(row.component(), each)));
+    return new RootCauses(problems);
+  }
+
+  /// The component may have a fault of its own too, so its advice comes second.
+  private static ComponentStatus asConsequence(ComponentStatus row, Problem problem) {
+    RowDetails old = row.details();
+    boolean hasOwnAdvice =
+        !row.action().isEmpty() && old.problem().orElseThrow().kind() != problem.kind();
+    return new ComponentStatus(
+        row.component(),
+        row.state(),
+        problem.reason(),
+        row.performance(),
+        problem.action() + (hasOwnAdvice ? "; if that does not help, " + row.action() : ""),
+        new RowDetails(old.kind(), old.instance(), old.samples(), Optional.of(problem), true));
+  }
+}
