@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.node.cli.common.Validation;
+import org.vexor.node.cli.options.Validation;
 import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;

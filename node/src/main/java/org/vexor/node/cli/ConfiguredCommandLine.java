@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.base.text.PathResolver;
-import org.vexor.node.cli.common.ErrorLine;
+import org.vexor.node.cli.errors.ErrorLine;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;

@@ -10,7 +10,7 @@ import java.io.PrintWriter;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.vexor.linux.LibcMessages;
-import org.vexor.node.cli.common.ErrorLine;
+import org.vexor.node.cli.errors.ErrorLine;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 

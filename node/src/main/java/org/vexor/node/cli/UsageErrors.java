@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.vexor.node.cli.common.ErrorLine;
+import org.vexor.node.cli.errors.ErrorLine;
 import org.vexor.node.settings.ParseErrorMessages;
 import org.vexor.node.settings.Secrets;
 import picocli.CommandLine;

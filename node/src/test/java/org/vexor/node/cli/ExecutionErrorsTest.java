@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import picocli.CommandLine;
 
 final class ExecutionErrorsTest {

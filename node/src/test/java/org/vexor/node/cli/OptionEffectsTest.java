@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
-import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.options.LogOptions;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.VexorToml;
 import org.vexor.testkit.EffectOf;

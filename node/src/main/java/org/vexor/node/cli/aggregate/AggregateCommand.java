@@ -15,13 +15,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.common.AddressWait;
-import org.vexor.node.cli.common.MetricsOption;
-import org.vexor.node.cli.common.OpenFileLimit;
-import org.vexor.node.cli.common.OptionEffects;
-import org.vexor.node.cli.common.ReportOptions;
-import org.vexor.node.cli.common.UserException;
-import org.vexor.node.cli.common.Validated;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.options.MetricsOption;
+import org.vexor.node.cli.options.OptionEffects;
+import org.vexor.node.cli.options.ReportOptions;
+import org.vexor.node.cli.options.Validated;
+import org.vexor.node.cli.startup.AddressWait;
+import org.vexor.node.cli.startup.ListenAddress;
+import org.vexor.node.cli.startup.OpenFileLimit;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HangupSignal;
 import org.vexor.node.process.HealthMonitor;
@@ -144,7 +145,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
                   aggregator.site(),
                   tls,
                   HttpLimits.STANDALONE,
-                  MetricsOption.address(listenAddress));
+                  ListenAddress.socketAddress(listenAddress));
           var supervisor = new Supervisor(System::nanoTime, log)) {
         components.add(supervisor);
         supervisor.watch("vexor-http", httpPort.executor());
@@ -201,7 +202,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   }
 
   private boolean listensOnLoopback() throws UserException {
-    return MetricsOption.address("--listen", listenAddress).getAddress().isLoopbackAddress();
+    return ListenAddress.socketAddress("--listen", listenAddress).getAddress().isLoopbackAddress();
   }
 
   /// Returns the authenticator for the configured tokens, or empty if no token is configured.

@@ -3,7 +3,7 @@ package org.vexor.node.cli.doctor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.options.LogOptions;
 import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.SignedRoots;

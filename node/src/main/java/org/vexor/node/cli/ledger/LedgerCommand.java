@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.vexor.base.StoredFiles;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

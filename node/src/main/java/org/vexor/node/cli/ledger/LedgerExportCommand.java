@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.process.Progress;
 import org.vexor.turbine.capture.CaptureWriter;
 import org.vexor.turbine.store.SignedRoots;

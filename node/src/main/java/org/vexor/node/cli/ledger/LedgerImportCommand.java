@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
 import org.vexor.solana.Signature;
 import org.vexor.turbine.shred.ShredRefusal;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.shreds.BlockText;
 import org.vexor.node.cli.shreds.CaptureDecoder;
 import org.vexor.node.cli.shreds.DecodeCommand;

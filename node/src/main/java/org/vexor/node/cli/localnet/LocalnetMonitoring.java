@@ -2,8 +2,8 @@ package org.vexor.node.cli.localnet;
 
 import java.util.Map;
 import org.vexor.localnet.Localnet;
-import org.vexor.node.cli.common.HttpOptions;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
 import org.vexor.runtime.status.Components;

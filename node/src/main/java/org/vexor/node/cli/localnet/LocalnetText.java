@@ -15,7 +15,7 @@ import org.vexor.localnet.ShredTotals;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 import org.vexor.localnet.TransactionTotals;
-import org.vexor.node.cli.common.ClusterOption;
+import org.vexor.node.cli.options.ClusterOption;
 
 /// Formats the human-readable output of `vexor localnet`. The arguments identify nodes by 0-based
 /// indexes, but the output numbers them from 1. Tower and Alpenglow are the two consensus protocols

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.localnet.LocalnetRpc;
 import org.vexor.node.localnet.LocalnetSubscriptions;
 import org.vexor.serve.dashboard.MonitoringSources;

@@ -14,7 +14,7 @@ import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Fault;
 import org.vexor.localnet.LeaderFaults;
 import org.vexor.localnet.LocalnetRules;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.ShownDefault;
 import picocli.CommandLine.Option;
 

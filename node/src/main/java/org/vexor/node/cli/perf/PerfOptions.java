@@ -1,9 +1,9 @@
 package org.vexor.node.cli.perf;
 
 import java.util.List;
-import org.vexor.node.cli.common.BackendOptions;
-import org.vexor.node.cli.common.CpuAffinity;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.options.BackendOptions;
+import org.vexor.node.cli.startup.CpuAffinity;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.Selection;

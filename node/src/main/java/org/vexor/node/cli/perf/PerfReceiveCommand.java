@@ -11,12 +11,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.vexor.node.cli.common.BackendOptions;
-import org.vexor.node.cli.common.ErrorLine;
-import org.vexor.node.cli.common.MetricsOption;
-import org.vexor.node.cli.common.OptionEffects;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.ErrorLine;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.options.BackendOptions;
+import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.perf.ControlMessage.Kind;
+import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -61,7 +61,7 @@ final class PerfReceiveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException, InterruptedException {
     OptionEffects.report(spec);
-    InetSocketAddress address = MetricsOption.address("--listen", listen);
+    InetSocketAddress address = ListenAddress.socketAddress("--listen", listen);
     Selection _ = options.selection(backend, Endpoint.of(address), ENGINE);
     PrintWriter err = spec.commandLine().getErr();
     try {

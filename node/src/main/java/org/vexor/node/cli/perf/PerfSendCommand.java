@@ -11,12 +11,12 @@ import java.util.concurrent.Callable;
 import org.vexor.base.Shutdown;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
-import org.vexor.node.cli.common.BackendOptions;
-import org.vexor.node.cli.common.ErrorLine;
-import org.vexor.node.cli.common.MetricsOption;
-import org.vexor.node.cli.common.OptionEffects;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.ErrorLine;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.options.BackendOptions;
+import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.perf.ControlMessage.Kind;
+import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
@@ -101,7 +101,7 @@ final class PerfSendCommand implements Callable<Integer> {
     PerfOptions.requireRange("--rate", rate, 0, MAX_RATE);
     PerfOptions.requireRange("--flows", flows, 1, 512);
     Selection _ = options.selection(backend, Endpoint.loopback(0), ENGINE);
-    InetSocketAddress address = MetricsOption.address("receiver", receiver);
+    InetSocketAddress address = ListenAddress.socketAddress("receiver", receiver);
     var target = new Target(address.getHostString(), address.getPort(), Target.Kind.STREAM);
     String fix = "start 'vexor perf receive' there, and allow TCP and UDP to its port";
     // Through a proxy, the TCP peer would not be the host that receives the packets.

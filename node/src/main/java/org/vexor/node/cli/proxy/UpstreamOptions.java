@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.CredentialReload;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
-import org.vexor.node.cli.common.Validated;
+import org.vexor.node.cli.options.Validated;
 import org.vexor.node.settings.Secret;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;

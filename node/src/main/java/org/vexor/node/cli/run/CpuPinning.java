@@ -2,8 +2,8 @@ package org.vexor.node.cli.run;
 
 import java.util.List;
 import org.agrona.concurrent.Agent;
-import org.vexor.node.cli.common.CpuAffinity;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.startup.CpuAffinity;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 

@@ -2,9 +2,9 @@ package org.vexor.node.cli.run;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.common.PathConverter;
-import org.vexor.node.cli.common.StatusOptions;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.files.PathConverter;
+import org.vexor.node.cli.options.StatusOptions;
 import org.vexor.node.log.LineOutput;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;

@@ -3,7 +3,7 @@ package org.vexor.node.cli.run;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -2,7 +2,7 @@ package org.vexor.node.cli.run;
 
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.ShownDefault;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package org.vexor.node.cli.run;
 
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 

@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.common.BuildVersion;
-import org.vexor.node.cli.common.InputFile;
-import org.vexor.node.cli.common.LeaderListOptions;
-import org.vexor.node.cli.common.MetricsOption;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.files.InputFile;
+import org.vexor.node.cli.options.BuildVersion;
+import org.vexor.node.cli.options.LeaderListOptions;
 import org.vexor.node.cli.send.TransactionFiles;
+import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
@@ -62,7 +62,7 @@ final class RpcProxyOptions {
     try {
       return Optional.of(
           new RpcProxyService(
-              MetricsOption.address(bindAddress),
+              ListenAddress.socketAddress(bindAddress),
               BuildVersion.version(),
               routes,
               leaderList,
@@ -95,7 +95,7 @@ final class RpcProxyOptions {
     if (!cluster.hasRpc()) {
       throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
     }
-    if (MetricsOption.address("--rpc-bind", bindAddress).getPort() > RpcServer.MAX_PORT) {
+    if (ListenAddress.socketAddress("--rpc-bind", bindAddress).getPort() > RpcServer.MAX_PORT) {
       throw new UserException(
           "--rpc-bind %s: the WebSocket API needs the next port; use a port up to %d"
               .formatted(bindAddress, RpcServer.MAX_PORT));

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.status.ConfigException;

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.net.Target;
-import org.vexor.node.cli.common.InputFile;
-import org.vexor.node.cli.common.MetricsOption;
-import org.vexor.node.cli.common.SecretFileConverter;
-import org.vexor.node.cli.common.UserException;
-import org.vexor.node.cli.common.Validated;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.files.InputFile;
+import org.vexor.node.cli.files.SecretFileConverter;
+import org.vexor.node.cli.options.Validated;
+import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.node.settings.Secret;
 import org.vexor.node.settings.ShownDefault;
 import org.vexor.quic.tls.TlsIdentity;
@@ -276,7 +276,7 @@ final class StreamOptions implements Validated {
   private static Optional<InetSocketAddress> parseListenAddress(
       String option, @Nullable String text) throws UserException {
     try {
-      return Optional.ofNullable(text).map(MetricsOption::address);
+      return Optional.ofNullable(text).map(ListenAddress::socketAddress);
     } catch (IllegalArgumentException e) {
       throw new UserException(option + " " + text + ": " + e.getMessage(), e);
     }

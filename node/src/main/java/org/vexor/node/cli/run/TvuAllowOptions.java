@@ -2,7 +2,7 @@ package org.vexor.node.cli.run;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Subnet;
 import picocli.CommandLine.Option;
 

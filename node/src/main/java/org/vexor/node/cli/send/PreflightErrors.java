@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;

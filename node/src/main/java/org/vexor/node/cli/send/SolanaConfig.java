@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.Secrets;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.io.FileFailure;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.transaction.TransactionView;

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import org.vexor.gateway.tunnel.UdpMode;
 import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;

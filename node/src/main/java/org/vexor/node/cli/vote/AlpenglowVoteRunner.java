@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.send.LandingOptions;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.Endpoint;

@@ -2,7 +2,7 @@ package org.vexor.node.cli.vote;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.send.TransactionFiles;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.Vote;

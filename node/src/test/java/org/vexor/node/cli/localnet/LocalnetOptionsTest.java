@@ -22,7 +22,7 @@ import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.HttpGet;
 import org.vexor.node.cli.RunningCommand;
-import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.cluster.AlpenglowGenesis;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.testkit.EffectOf;

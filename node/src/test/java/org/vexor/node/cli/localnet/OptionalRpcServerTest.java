@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.options.MetricsOption;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.dashboard.MonitoringSources;
 

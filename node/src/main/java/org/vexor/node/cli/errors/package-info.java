@@ -1,0 +1,5 @@
+/// A user's mistake ([UserException]), and how a command prints an error ([ErrorLine]).
+@NullMarked
+package org.vexor.node.cli.errors;
+
+import org.jspecify.annotations.NullMarked;

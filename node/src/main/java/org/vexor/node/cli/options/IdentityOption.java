@@ -1,0 +1,44 @@
+package org.vexor.node.cli.options;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.files.InputFile;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import picocli.CommandLine.Option;
+
+/// The `--identity` option, which names the file with the Ed25519 keypair that identifies this
+/// process to other Solana nodes.
+public final class IdentityOption implements Validated {
+  @Option(
+      names = "--identity",
+      paramLabel = "KEYPAIR",
+      converter = InputFile.class,
+      description =
+          "Identity keypair file. Joining gossip with a running validator's key stops it; see run --tpu-identity (default: a new identity at every start)")
+  private @Nullable Path keypairFile;
+
+  boolean isSet() {
+    return keypairFile != null;
+  }
+
+  /// Reads the keypair file, or generates a keypair if the option is not set.
+  public Keypair keypair() throws UserException {
+    if (keypairFile == null) {
+      return Keypair.generate();
+    }
+    try {
+      return KeypairFile.read(keypairFile);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException("--identity " + keypairFile + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public List<?> validate() throws UserException {
+    return keypairFile == null ? List.of() : List.of(keypair());
+  }
+}
