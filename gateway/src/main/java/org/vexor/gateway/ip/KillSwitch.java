@@ -44,7 +44,9 @@ public final class KillSwitch implements AutoCloseable {
 
   /// Whether the networks of `--route` select all traffic.
   public static boolean isFull(List<String> routes) {
-    return routes.isEmpty() || routes.contains("0.0.0.0/0");
+    return routes.isEmpty()
+        || routes.contains("0.0.0.0/0")
+        || routes.containsAll(List.of("0.0.0.0/1", "128.0.0.0/1"));
   }
 
   /// Whether a crashed tunnel has left its table, and no running one has taken it over.
@@ -58,7 +60,7 @@ public final class KillSwitch implements AutoCloseable {
   /// @return false if the tunnel must not start; see [#throwIfRefused]
   public boolean engage() {
     if (!isEngaged && refusal.isEmpty()) {
-      refusal = rules.problem();
+      refusal = rules.problem(resolver.lastAddresses());
       isEngaged = refusal.isEmpty();
     }
     return isEngaged;
@@ -81,8 +83,8 @@ public final class KillSwitch implements AutoCloseable {
     host.keep("the kill switch", HostState.ON_CHANGE, () -> update(host));
     host.keep(
         "the takeover of the kill switch", TAKEOVER_INTERVAL, () -> lock.isEmpty() && update(host));
+    host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
     if (rules.dnsRemedy().isPresent()) {
-      host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
       host.keep(
           "the host's DNS queries",
           POLL_INTERVAL,
@@ -91,7 +93,7 @@ public final class KillSwitch implements AutoCloseable {
   }
 
   private boolean requireNoProblem() {
-    rules.problem().filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
+    rules.problem(resolver.lastAddresses()).filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
     return false;
   }
 

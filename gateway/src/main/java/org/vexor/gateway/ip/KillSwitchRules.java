@@ -1,10 +1,7 @@
 package org.vexor.gateway.ip;
 
-import java.net.DatagramSocket;
+import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.gateway.host.Nft;
 import org.vexor.gateway.transparent.RedirectRules;
+import org.vexor.linux.netlink.IpPrefix;
+import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.linux.netlink.TunnelRouting;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
@@ -36,8 +35,9 @@ public record KillSwitchRules(
 
   private static final String QUERY = "meta l4proto { tcp, udp } th dport { 53, 853 } ";
 
-  /// A destination that takes the default route (RFC 5737).
-  private static final InetAddress REMOTE = InetAddress.ofLiteral("203.0.113.255");
+  /// Destinations that take the default route (RFC 5737, RFC 9637).
+  private static final List<InetAddress> REMOTE =
+      List.of(InetAddress.ofLiteral("203.0.113.255"), InetAddress.ofLiteral("3fff::1"));
 
   /// The rules for an IP tunnel, which carries all forwarded packets.
   public static KillSwitchRules ofIpTunnel(boolean hasNameServers) {
@@ -61,11 +61,21 @@ public record KillSwitchRules(
   }
 
   /// Why the host could not connect or resolve names under these rules; empty if it could.
-  public Optional<String> problem() {
+  ///
+  /// @param proxy the proxy's addresses, as far as they are known
+  public Optional<String> problem(List<InetAddress> proxy) {
     TunnelRouting.HostRoutes routes = TunnelRouting.hostRoutes();
     // Captured connections would have that VPN's address, for which wg-quick drops our replies.
-    if (isTransparent && !hasSpecificRoute(REMOTE, routes) && isInOtherVpn(REMOTE, routes)) {
-      return Optional.of("another VPN has the default route; stop it, or use 'vexor tunnel ip'");
+    if (isTransparent && REMOTE.stream().anyMatch(each -> takesVpnDefaultRoute(each, routes))) {
+      return Optional.of("another VPN has the default route; stop it");
+    }
+    // That VPN's own packets have no route around this tunnel, so each would carry the other.
+    for (InetAddress each : proxy) {
+      if (takesVpnDefaultRoute(each, routes)) {
+        return Optional.of(
+            "another VPN has the default route, and carries the connection to the proxy; stop it, or run: sudo ip %srule add to %s lookup main"
+                .formatted(each instanceof Inet4Address ? "" : "-6 ", each.getHostAddress()));
+      }
     }
     List<Network> local = Stream.concat(PRIVATE.stream(), networks(routes).stream()).toList();
     return NameServers.ofHost().stream()
@@ -91,18 +101,17 @@ public record KillSwitchRules(
     return covers(networks(routes), host(address));
   }
 
-  /// Whether the route to `server` takes another program's tunnel, which the rules let through.
-  private static boolean isInOtherVpn(InetAddress server, TunnelRouting.HostRoutes routes) {
-    try (var socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(server, 53)); // sends nothing
-      NetworkInterface link = NetworkInterface.getByInetAddress(socket.getLocalAddress());
-      return link != null
-          && link.isPointToPoint()
-          && !routes.uplinks().contains(link.getIndex())
-          && !routes.tunnels().contains(link.getIndex());
-    } catch (SocketException _) {
-      return false; // no route
-    }
+  /// Whether `address` takes a default route that another VPN has in a table of its own.
+  private static boolean takesVpnDefaultRoute(
+      InetAddress address, TunnelRouting.HostRoutes routes) {
+    return !hasSpecificRoute(address, routes) && isInOtherVpn(address, routes);
+  }
+
+  /// Whether the host's route to `address`, without this tunnel, takes another program's VPN.
+  private static boolean isInOtherVpn(InetAddress address, TunnelRouting.HostRoutes routes) {
+    Network host = host(address);
+    var destination = new IpPrefix(host.high(), host.low(), host.prefixBits());
+    return routes.vpns().contains(MarkedRoutes.outputInterface(destination, BypassResolver.MARK));
   }
 
   /// Returns the rules for the host's current routes, each with `%s` for the table's name.
@@ -149,7 +158,13 @@ public record KillSwitchRules(
         QUERY + "meta oifkind \"bridge\" " + LeakGuard.notUplink(routes.uplinks()) + "accept");
     rules.add(QUERY + "ct status & dnat == 0 update @queries { th dport } return");
     rules.add(QUERY + "ct state untracked,invalid return");
-    rules.addAll(accept(networks(routes)));
+    // A VPN's networks are open only through its interface, so they close when it stops.
+    routes
+        .destinations()
+        .forEach(
+            (vpn, prefixes) ->
+                accept(networks(prefixes.stream()))
+                    .forEach(rule -> rules.add((vpn == 0 ? "" : "oif " + vpn + " ") + rule)));
     for (InetAddress each : resolver.lastAddresses()) {
       rules.addAll(
           accept(List.of(host(each))).stream()
@@ -169,7 +184,12 @@ public record KillSwitchRules(
   }
 
   private static List<Network> networks(TunnelRouting.HostRoutes routes) {
-    return routes.destinations().stream()
+    return networks(routes.destinations().values().stream().flatMap(List::stream));
+  }
+
+  private static List<Network> networks(Stream<IpPrefix> prefixes) {
+    return prefixes
+        .distinct()
         .map(each -> new Network(each.high(), each.low(), each.bits()))
         .toList();
   }

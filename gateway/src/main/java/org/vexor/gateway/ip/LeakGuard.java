@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.gateway.host.Nft;
+import org.vexor.linux.netlink.TunnelRouting;
 
 /// The nftables rules that keep an IP tunnel's connections and DNS queries off the other
 /// interfaces, whatever the host's routing and resolver are changed to.
@@ -143,7 +144,10 @@ final class LeakGuard {
 
   /// Matches this tunnel and other VPNs. A raw-IP modem also has the type 65534, ARPHRD_NONE.
   static String toTunnel(Collection<Integer> uplinks) {
-    return notUplink(uplinks) + "meta oiftype 65534 meta oifkind { \"tun\", \"wireguard\" }";
+    return notUplink(uplinks)
+        + "meta oiftype 65534 meta oifkind { \""
+        + String.join("\", \"", TunnelRouting.VPN_KINDS)
+        + "\" }";
   }
 
   static String notUplink(Collection<Integer> uplinks) {

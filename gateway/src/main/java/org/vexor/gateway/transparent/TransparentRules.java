@@ -161,7 +161,7 @@ public final class TransparentRules implements AutoCloseable {
           routes.overridingTable(new IpPrefix(each.high(), each.low(), each.prefixBits()));
       if (table.isPresent()) {
         throw new IllegalStateException(
-            "they take the default route of table %s; give its rule (`ip rule`) a priority above %d"
+            "they take the default route of table %s; if that is a VPN's, stop the VPN, otherwise give its rule (`ip rule`) a priority above %d"
                 .formatted(Integer.toUnsignedString(table.getAsInt()), ROUTING_TABLE + 1));
       }
     }

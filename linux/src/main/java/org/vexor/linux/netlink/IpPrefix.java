@@ -7,6 +7,10 @@ import org.vexor.linux.socket.SocketAddress;
 ///
 /// @param bits prefix length out of 128
 public record IpPrefix(long high, long low, int bits) {
+  /// A route with a shorter prefix counts as a default route. VPNs override the default route with
+  /// such routes, from 0.0.0.0/1 to OpenVPN's fc00::/7.
+  static final int MIN_SPECIFIC_LENGTH = 8;
+
   private static final int MAPPED_BITS = 96;
 
   public boolean isIpv4() {
@@ -16,6 +20,10 @@ public record IpPrefix(long high, long low, int bits) {
   /// The prefix length within its own address family.
   int length() {
     return isIpv4() ? bits - MAPPED_BITS : bits;
+  }
+
+  boolean isDefaultRoute() {
+    return length() < MIN_SPECIFIC_LENGTH;
   }
 
   /// Whether `other` is of the same address family, and lies within this prefix.

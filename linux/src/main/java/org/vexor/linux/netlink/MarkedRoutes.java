@@ -107,12 +107,28 @@ public final class MarkedRoutes implements AutoCloseable {
           .attribute(RTA_PREFSRC)
           .ifPresent(source -> request.address(RTA_SRC, source.addressHigh(), source.addressLow()));
       Bytes route = socket.request(request).getFirst().body();
-      return route.u8(1) == 0 && route.u8(7) != RTN_LOCAL
+      return route.u8(1) < IpPrefix.MIN_SPECIFIC_LENGTH && route.u8(7) != RTN_LOCAL
           ? OptionalInt.of(route.after(RTMSG_BYTES).s32Attribute(RTA_TABLE, route.u8(4)))
           : OptionalInt.empty();
     } catch (KernelException e) {
       if (UNROUTABLE.contains(e.errno())) {
         return OptionalInt.empty();
+      }
+      throw e;
+    }
+  }
+
+  /// Returns the index of the interface that packets with `mark` take to `destination`, or 0 if
+  /// there is no route.
+  ///
+  /// @throws KernelException if the kernel refuses
+  public static int outputInterface(IpPrefix destination, int mark) {
+    try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0)) {
+      Request request = lookup(destination, 0).attribute(RTA_MARK, mark);
+      return socket.request(request).getFirst().body().after(RTMSG_BYTES).s32Attribute(RTA_OIF, 0);
+    } catch (KernelException e) {
+      if (UNROUTABLE.contains(e.errno()) || ABSENT.contains(e.errno())) {
+        return 0;
       }
       throw e;
     }
@@ -133,7 +149,9 @@ public final class MarkedRoutes implements AutoCloseable {
   }
 
   private RuleRequest mainRule(AddressFamily family) {
-    return new RuleRequest(family, number).mark(mark, mask).lookupMain(1);
+    return new RuleRequest(family, number)
+        .mark(mark, mask)
+        .lookupMain(IpPrefix.MIN_SPECIFIC_LENGTH);
   }
 
   private RuleRequest localRule(AddressFamily family) {

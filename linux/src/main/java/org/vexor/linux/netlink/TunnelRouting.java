@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
@@ -20,13 +22,16 @@ import org.vexor.linux.socket.SocketAddress;
 /// 1. Marked packets, which are the tunnel's own, bypass the tunnel.
 /// 2. Packets from a tunnel address, and queries to its name servers, use the tunnel.
 /// 3. Sockets that already have another source address, such as accepted connections, bypass it.
-/// 4. The main table's routes, except for the default route, take precedence.
+/// 4. The main table's routes, except for default routes (shorter than /8), take precedence.
 /// 5. Everything else, including forwarded packets, uses the tunnel's table.
 ///
 /// No rule names an address of the host, so roaming needs no update. Routes disappear with the
 /// interface. The rules of a killed process select an empty table, and the next [#open] deletes
 /// them. Needs CAP_NET_ADMIN. Not thread-safe.
 public final class TunnelRouting implements AutoCloseable {
+  /// The link kinds of VPN interfaces.
+  public static final List<String> VPN_KINDS = List.of("tun", "wireguard", "ovpn", "ovpn-dco");
+
   /// Each tunnel has a block of priorities. The first is also the number of its table.
   private static final int FIRST_PRIORITY = 30_400;
 
@@ -48,6 +53,8 @@ public final class TunnelRouting implements AutoCloseable {
   private static final int END = 11;
 
   private static final List<Integer> DNS_PORTS = List.of(53, 853);
+  private static final IpPrefix IPV4_MULTICAST =
+      new IpPrefix(0, SocketAddress.MAPPED_PREFIX | 0xe000_0000L, 100);
 
   private final NetlinkSocket socket;
   private final NamespaceLock lock;
@@ -180,14 +187,15 @@ public final class TunnelRouting implements AutoCloseable {
   /// The routes that are not a tunnel's.
   ///
   /// @param uplinks as [TunnelRouting#uplinks()] returns them
-  /// @param tunnels the indexes of the interfaces in the tunnels' tables
-  /// @param destinations those of all routes except the default routes
+  /// @param vpns the indexes of other programs' layer 3 VPN interfaces that are not uplinks
+  /// @param destinations those of all routes except the default routes, by the index of their VPN
+  ///   interface, or 0 for any other interface
   /// @param marks the firewall marks, with their masks, that policy rules route ahead of any tunnel
   /// @param hasEarlierVpn whether a rule like wg-quick's takes traffic ahead of any tunnel
   public record HostRoutes(
       Set<Integer> uplinks,
-      Set<Integer> tunnels,
-      List<IpPrefix> destinations,
+      Set<Integer> vpns,
+      Map<Integer, List<IpPrefix>> destinations,
       Map<Integer, Integer> marks,
       boolean hasEarlierVpn) {}
 
@@ -197,18 +205,29 @@ public final class TunnelRouting implements AutoCloseable {
   public static HostRoutes hostRoutes() {
     try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0)) {
       List<RouteEntry> routes = NetworkReader.routes(socket);
+      Set<Integer> uplinks = uplinks(routes);
+      Set<Integer> tunnels = interfaces(routes.stream().filter(TunnelRouting::isOfTunnel));
+      Map<Integer, Link> vpnLinks =
+          NetworkReader.links(socket).stream()
+              .filter(link -> VPN_KINDS.contains(link.kind()))
+              .collect(Collectors.toMap(Link::index, link -> link, (first, _) -> first));
+      var destinations = new TreeMap<Integer, List<IpPrefix>>();
+      for (RouteEntry each : routes) {
+        if (!isOfTunnel(each) && !destination(each).isDefaultRoute()) {
+          int index = each.route().interfaceIndex();
+          destinations
+              .computeIfAbsent(vpnLinks.containsKey(index) ? index : 0, _ -> new ArrayList<>())
+              .add(destination(each));
+        }
+      }
       return new HostRoutes(
-          uplinks(routes),
-          routes.stream()
-              .filter(TunnelRouting::isOfTunnel)
-              .map(each -> each.route().interfaceIndex())
+          uplinks,
+          vpnLinks.values().stream()
+              .filter(link -> link.mac() == -1)
+              .map(Link::index)
+              .filter(index -> !uplinks.contains(index) && !tunnels.contains(index))
               .collect(Collectors.toSet()),
-          routes.stream()
-              .filter(each -> !isOfTunnel(each))
-              .map(each -> new IpPrefix(each.high(), each.low(), each.prefix()))
-              .filter(each -> each.length() > 0)
-              .distinct()
-              .toList(),
+          destinations,
           RuleRequest.selectedMarks(socket, FIRST_PRIORITY),
           RuleRequest.hasNegatedRule(socket, FIRST_PRIORITY));
     }
@@ -219,11 +238,18 @@ public final class TunnelRouting implements AutoCloseable {
   }
 
   private static Set<Integer> uplinks(List<RouteEntry> routes) {
-    return routes.stream()
-        .filter(each -> each.table() == RuleRequest.RT_TABLE_MAIN)
-        .filter(each -> new IpPrefix(each.high(), each.low(), each.prefix()).length() == 0)
-        .map(each -> each.route().interfaceIndex())
-        .collect(Collectors.toSet());
+    return interfaces(
+        routes.stream()
+            .filter(each -> each.table() == RuleRequest.RT_TABLE_MAIN)
+            .filter(each -> destination(each).isDefaultRoute()));
+  }
+
+  private static Set<Integer> interfaces(Stream<RouteEntry> routes) {
+    return routes.map(each -> each.route().interfaceIndex()).collect(Collectors.toSet());
+  }
+
+  private static IpPrefix destination(RouteEntry route) {
+    return new IpPrefix(route.high(), route.low(), route.prefix());
   }
 
   /// Returns the table of another tunnel whose rules come first, if it has a route that covers one
@@ -236,10 +262,7 @@ public final class TunnelRouting implements AutoCloseable {
     }
     return NetworkReader.routes(socket).stream()
         .filter(each -> each.table() >= FIRST_PRIORITY && each.table() < base)
-        .filter(
-            each ->
-                subnets.stream()
-                    .anyMatch(new IpPrefix(each.high(), each.low(), each.prefix())::covers))
+        .filter(each -> subnets.stream().anyMatch(destination(each)::covers))
         .mapToInt(RouteEntry::table)
         .min();
   }
@@ -267,6 +290,7 @@ public final class TunnelRouting implements AutoCloseable {
           .from(new IpPrefix(0, SocketAddress.MAPPED_PREFIX, 128))
           .jump(base + BY_DESTINATION);
       at.apply(HOST_SOURCE).local().jump(base + END);
+      at.apply(MAIN).to(IPV4_MULTICAST).lookupMain(IPV4_MULTICAST.length());
     } else {
       at.apply(HOST_SOURCE).local().from(new IpPrefix(0, 0, 1)).jump(base + END);
       at.apply(HOST_SOURCE).local().from(new IpPrefix(Long.MIN_VALUE, 0, 1)).jump(base + END);
@@ -275,7 +299,7 @@ public final class TunnelRouting implements AutoCloseable {
       at.apply(SUBNET_MAIN).to(subnet).lookupMain(subnet.length());
       at.apply(SUBNET_TUNNEL).to(subnet).lookup(base);
     }
-    at.apply(MAIN).lookupMain(1);
+    at.apply(MAIN).lookupMain(IpPrefix.MIN_SPECIFIC_LENGTH);
     at.apply(TUNNEL).lookup(base);
   }
 

@@ -168,6 +168,63 @@ final class KillSwitchTest {
     assertTrue(refused.err().toString().contains(reason), refused.err()::toString);
   }
 
+  @Test
+  void aVpnThatWouldCarryItsOwnTunnelIsRefusedWithAWorkingRemedy() throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
+    VexorProcess tunnel = lab.startTunnel("ip --dns " + DNS);
+    awaitTunneled();
+    sh(
+        lab.laptop,
+        """
+        ip tuntap add wg0 mode tun; ip addr add 10.8.0.2/32 dev wg0; ip link set wg0 up
+        ip route add default dev wg0 table 51820
+        ip rule add not fwmark 51820 table 51820 priority 32765
+        """);
+    String remedy = "ip rule add to " + PROXY + " lookup main";
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains(remedy));
+    assertEquals(0, tunnel.terminate());
+    sh(lab.laptop, remedy);
+    var _ = lab.startTunnel("ip --dns " + DNS);
+    awaitTunneled();
+  }
+
+  /// The routes are those of OpenVPN's `redirect-gateway def1 ipv6`, and of a split VPN.
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent", "ip --route 0.0.0.0/1 --route 128.0.0.0/1"})
+  void anotherVpnsRoutesNeitherOverrideTheTunnelNorOutliveTheVpn(String mode) throws Exception {
+    String remote = "198.18.0.1";
+    sh(lab.router, "ip addr add %s dev lo".formatted(remote));
+    lab.startServer(lab.router, remote, 80);
+    sh(
+        lab.laptop,
+        """
+        for i in 0 1; do ip tuntap add tun$i mode tun; ip link set tun$i up; done
+        ip addr add 10.8.0.2/24 dev tun0; ip route add %s via 192.0.2.1
+        for to in 0.0.0.0/1 128.0.0.0/1 ::/3 2000::/4 3000::/4 fc00::/7; do
+          ip route add $to dev tun0
+        done
+        ip route add 198.18.0.0/24 dev tun1; ip route add 224.0.0.0/4 dev eth0
+        """
+            .formatted(PROXY));
+    var _ = lab.startProxy(PROXY, 99);
+    Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
+    VexorProcess tunnel = lab.startTunnel(mode);
+    awaitTunneled();
+    if (!mode.contains("--route")) {
+      assertTrue(lab.sourceSeenOverTcp(lab.laptop, SERVER_V6, PORT).startsWith("2001:db8:2:"));
+    }
+    assertTrue(sh(lab.laptop, "ip route get 239.1.1.1").contains("dev eth0"));
+
+    kill(tunnel);
+    sh(lab.laptop, "ip link del tun0; ip link del tun1");
+    assertBlocked(lab.laptop, SERVER, PORT);
+    assertBlocked(lab.laptop, SERVER_V6, PORT);
+    assertBlocked(lab.laptop, remote, 80);
+    sh(lab.laptop, KillSwitch.CLEANUP_COMMAND);
+    await("IPv4", () -> lab.sourceSeenOverTcp(lab.laptop, remote, 80).equals(LAPTOP));
+  }
+
   /// The rules are those of wg-quick and of Tailscale.
   @ParameterizedTest
   @ValueSource(strings = {"ip", "transparent"})

@@ -135,6 +135,6 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
   /// Only a warning, since the proxy's routes decide whether the tunnel is full.
   @Override
   public List<String> validationWarnings() {
-    return killSwitchRules().flatMap(KillSwitchRules::problem).stream().toList();
+    return killSwitchRules().flatMap(rules -> rules.problem(List.of())).stream().toList();
   }
 }

@@ -91,11 +91,10 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
     return parse(excludedDestinations);
   }
 
-  /// Only a warning, since the command line may add `--except`.
   @Override
   public List<String> validationWarnings() {
     return killSwitchRules(excludedDestinations.stream().map(Network::parse).toList())
-        .flatMap(KillSwitchRules::problem)
+        .flatMap(rules -> rules.problem(List.of()))
         .stream()
         .toList();
   }
