@@ -161,13 +161,6 @@ public final class ProxySetup {
     }
   }
 
-  /// The settings that can be reloaded.
-  ///
-  /// @throws ConfigException if a file is unusable, or a public listener has no authentication
-  public static ProxySettings settings(ProxyConfig config) throws ConfigException {
-    return settings(config, new CredentialLoader(Optional.empty()));
-  }
-
   /// The settings that can be reloaded, read with a loader that remembers credentials from a pipe.
   ///
   /// @throws ConfigException if a file is unusable, or a public listener has no authentication

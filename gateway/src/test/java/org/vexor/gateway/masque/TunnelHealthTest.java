@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxyConfigs;
 import org.vexor.gateway.proxy.ProxySetup;
@@ -86,7 +87,7 @@ final class TunnelHealthTest {
     MasqueProxy proxy =
         MasqueProxy.start(
             ProxySetup.options(config),
-            ProxySetup.settings(config),
+            ProxySetup.settings(config, new CredentialLoader(Optional.empty())),
             new SystemResolver(Duration.ofSeconds(5), 8),
             accessLog::add,
             Optional.empty(),
@@ -200,7 +201,9 @@ final class TunnelHealthTest {
     MasqueClient client = client(proxy, "3");
     TunnelHealth health = health(client, ProxyProbe.ofAdmission(client));
     awaitWorking(health);
-    proxy.settings(ProxySetup.settings(config(auth("basic carol secret\n"))));
+    proxy.settings(
+        ProxySetup.settings(
+            config(auth("basic carol secret\n")), new CredentialLoader(Optional.empty())));
     assertEquals("set valid proxy credentials: --auth FILE", awaitProblem(health, "407").action());
     assertEquals(ComponentStatus.State.OFF, new ClientRow(health).status().getFirst().state());
     Await.until(() -> !accessLog.isEmpty());

@@ -30,7 +30,7 @@ public final class LoopbackTestProxy {
     ProxyConfig config = ProxyConfigs.read(file);
     return MasqueProxy.start(
         ProxySetup.options(config),
-        ProxySetup.settings(config),
+        ProxySetup.settings(config, new CredentialLoader(Optional.empty())),
         new SystemResolver(Duration.ofSeconds(5), 8),
         AccessLog.NONE,
         Optional.empty(),

@@ -96,12 +96,7 @@ public final class LeaderPools {
     block.signatures().forEach(included::remove);
   }
 
-  /// Dequeues up to `limit` of a leader's transactions, and returns the valid ones.
-  public List<Transaction> take(int leader, int limit) {
-    return take(leader, limit, transaction -> true);
-  }
-
-  /// Like [#take(int, int)], but also executes each valid transaction.
+  /// Dequeues up to `limit` of a leader's transactions, and executes and returns the valid ones.
   ///
   /// @param block adds a transaction to the block, or returns false if its fee cannot be paid
   public List<Transaction> take(int leader, int limit, Predicate<Transaction> block) {

@@ -40,8 +40,8 @@ final class LeaderPoolsTest {
   void keepsSeparatePoolPerLeader() {
     Transaction transfer = transfer(1, hash(0));
     assertTrue(leaderPools.offer(1, transfer.toByteArray()));
-    assertEquals(List.of(), leaderPools.take(0, 10));
-    assertEquals(List.of(transfer), leaderPools.take(1, 10));
+    assertEquals(List.of(), leaderPools.take(0, 10, _ -> true));
+    assertEquals(List.of(transfer), leaderPools.take(1, 10, _ -> true));
     assertEquals(1, count(LeaderPoolCount.INCLUDED));
   }
 
@@ -50,9 +50,9 @@ final class LeaderPoolsTest {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     leaderPools.offer(0, transfer.clone());
     leaderPools.offer(1, transfer.clone());
-    assertEquals(1, leaderPools.take(0, 10).size());
+    assertEquals(1, leaderPools.take(0, 10, _ -> true).size());
     leaderPools.made();
-    assertEquals(0, leaderPools.take(1, 10).size());
+    assertEquals(0, leaderPools.take(1, 10, _ -> true).size());
     assertEquals(1, count(LeaderPoolCount.DUPLICATE));
   }
 
@@ -63,7 +63,7 @@ final class LeaderPoolsTest {
     leaderPools.offer(0, forged);
     leaderPools.offer(0, new byte[100]);
     leaderPools.offer(0, transfer(1, hash(9)).toByteArray());
-    assertEquals(List.of(), leaderPools.take(0, 10));
+    assertEquals(List.of(), leaderPools.take(0, 10, _ -> true));
     assertEquals(1, count(LeaderPoolCount.BAD_SIGNATURE));
     assertEquals(1, count(LeaderPoolCount.MALFORMED));
     assertEquals(1, count(LeaderPoolCount.OLD_BLOCKHASH));
@@ -73,12 +73,12 @@ final class LeaderPoolsTest {
   void deduplicatesForLifetimeOfBlockhash() {
     Transaction transfer = transfer(1, hash(0));
     leaderPools.offer(0, transfer.toByteArray());
-    assertEquals(1, leaderPools.take(0, 10).size());
+    assertEquals(1, leaderPools.take(0, 10, _ -> true).size());
     leaderPools.made();
     for (int block = 1; block < RecentBlocks.BLOCKHASH_LIFE; block++) {
       chain.add(block, block - 1, hash(block));
       leaderPools.offer(0, transfer.toByteArray());
-      assertEquals(0, leaderPools.take(0, 10).size());
+      assertEquals(0, leaderPools.take(0, 10, _ -> true).size());
       leaderPools.made();
     }
     assertEquals(RecentBlocks.BLOCKHASH_LIFE - 1, count(LeaderPoolCount.DUPLICATE));
@@ -92,18 +92,19 @@ final class LeaderPoolsTest {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     leaderPools.begin(1, 0);
     leaderPools.offer(0, transfer.clone());
-    assertEquals(1, leaderPools.take(0, 10).size());
+    assertEquals(1, leaderPools.take(0, 10, _ -> true).size());
     leaderPools.made();
     chain.add(1, 0, hash(1));
     leaderPools.begin(2, 0);
     leaderPools.offer(1, transfer.clone());
     leaderPools.offer(1, transfer(2, hash(1)).toByteArray());
-    assertEquals(1, leaderPools.take(1, 10).size(), "its first block is on another fork");
+    assertEquals(
+        1, leaderPools.take(1, 10, _ -> true).size(), "its first block is on another fork");
     assertEquals(1, count(LeaderPoolCount.OLD_BLOCKHASH));
     leaderPools.made();
     leaderPools.begin(3, 2);
     leaderPools.offer(0, transfer.clone());
-    assertEquals(0, leaderPools.take(0, 10).size());
+    assertEquals(0, leaderPools.take(0, 10, _ -> true).size());
   }
 
   @Test
@@ -111,13 +112,13 @@ final class LeaderPoolsTest {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     leaderPools.begin(1, 0);
     leaderPools.offer(0, transfer.clone());
-    assertEquals(1, leaderPools.take(0, 10).size());
+    assertEquals(1, leaderPools.take(0, 10, _ -> true).size());
     leaderPools.made();
     leaderPools.begin(2, 0);
     leaderPools.made();
     leaderPools.begin(3, 1);
     leaderPools.offer(1, transfer.clone());
-    assertEquals(0, leaderPools.take(1, 10).size());
+    assertEquals(0, leaderPools.take(1, 10, _ -> true).size());
     assertEquals(1, count(LeaderPoolCount.DUPLICATE));
   }
 
@@ -126,10 +127,10 @@ final class LeaderPoolsTest {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     leaderPools.begin(1, 0);
     leaderPools.offer(0, transfer.clone());
-    assertEquals(1, leaderPools.take(0, 10).size());
+    assertEquals(1, leaderPools.take(0, 10, _ -> true).size());
     leaderPools.begin(4, 0);
     leaderPools.offer(1, transfer.clone());
-    assertEquals(1, leaderPools.take(1, 10).size());
+    assertEquals(1, leaderPools.take(1, 10, _ -> true).size());
   }
 
   @Test

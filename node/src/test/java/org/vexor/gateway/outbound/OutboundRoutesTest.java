@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.gossip.bootstrap.IpEchoServer;
@@ -258,7 +259,7 @@ final class OutboundRoutesTest {
             .read(ProxyConfig.class);
     return MasqueProxy.start(
         ProxySetup.options(config),
-        ProxySetup.settings(config),
+        ProxySetup.settings(config, new CredentialLoader(Optional.empty())),
         _ -> CompletableFuture.completedStage(new Resolution.Addresses(List.of(LOOPBACK))),
         AccessLog.NONE);
   }

@@ -3,6 +3,7 @@ package org.vexor.gateway.proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
@@ -40,7 +41,7 @@ public final class LocalProxy {
     ProxyConfig config = new ConfigReader(TomlTable.read(file)).read(ProxyConfig.class);
     return MasqueProxy.start(
         ProxySetup.options(config),
-        ProxySetup.settings(config),
+        ProxySetup.settings(config, new CredentialLoader(Optional.empty())),
         new SystemResolver(Duration.ofSeconds(5), /* maxConcurrent= */ 8),
         AccessLog.NONE);
   }

@@ -64,7 +64,7 @@ final class ProxyReloadTest {
   private static MasqueProxy start(ProxyConfig config) throws ConfigException {
     return MasqueProxy.start(
         ProxySetup.options(config),
-        ProxySetup.settings(config),
+        ProxySetup.settings(config, new CredentialLoader(Optional.empty())),
         new SystemResolver(Duration.ofSeconds(1), 1),
         AccessLog.NONE);
   }

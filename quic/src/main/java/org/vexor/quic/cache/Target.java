@@ -8,8 +8,4 @@ import org.vexor.quic.tls.Ed25519Key;
 ///
 /// @param remote the server's address, which must be resolved
 /// @param key the server's expected public key, if the client authenticates servers by key
-public record Target(InetSocketAddress remote, Optional<Ed25519Key> key) {
-  public static Target of(InetSocketAddress remote, Ed25519Key key) {
-    return new Target(remote, Optional.of(key));
-  }
-}
+public record Target(InetSocketAddress remote, Optional<Ed25519Key> key) {}

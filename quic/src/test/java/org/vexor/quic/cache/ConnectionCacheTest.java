@@ -103,7 +103,7 @@ final class ConnectionCacheTest {
   }
 
   private Target newTarget() {
-    return Target.of(startServer().localAddress(), Lab.serverKey());
+    return new Target(startServer().localAddress(), Optional.of(Lab.serverKey()));
   }
 
   private QuicConnection awaitConnection(Target target) throws Exception {
@@ -169,7 +169,7 @@ final class ConnectionCacheTest {
   void aLostConnectionIsOpenedAgain() throws Exception {
     QuicServer server = startServer();
     InetSocketAddress address = server.localAddress();
-    Target target = Target.of(address, Lab.serverKey());
+    Target target = new Target(address, Optional.of(Lab.serverKey()));
     QuicConnection first = awaitConnection(target);
     first.close(1, "lost"); // The cache treats this like a close by the peer.
     Lab.await(first.closed());

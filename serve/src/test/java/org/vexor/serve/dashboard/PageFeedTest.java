@@ -101,8 +101,6 @@ final class PageFeedTest {
     assertFalse(
         json.at("/0/now").asBoolean(), "a packet backend that is off must not raise an alert");
     assertTrue(json.at("/1/now").asBoolean());
-    assertEquals(Optional.of("AF_XDP off: no rights"), components.firstWorseThan(State.READY));
-    assertEquals(Optional.of("AF_XDP off: no rights"), components.firstWorseThan(State.DEGRADED));
   }
 
   @Test

@@ -37,9 +37,9 @@ final class Lifecycle {
   private final Outcomes outcomes;
   private final LongAdder overflows = new LongAdder();
 
-  Lifecycle(TpuClient client, TransactionSender sender, Outcomes outcomes) {
+  Lifecycle(TpuClient client, Outcomes outcomes) {
     this.client = client;
-    this.sender = sender;
+    this.sender = client.sender();
     this.history = client.history();
     this.outcomes = outcomes;
   }

@@ -168,12 +168,6 @@ final class TransactionPool {
     lifecycle.end(entry, reason, detail);
   }
 
-  /// Ends a transaction that the caller knows to have expired, unless it is in a block.
-  synchronized boolean expire(Signature signature) {
-    PooledTransaction entry = entries.get(signature);
-    return entry != null && endExpired(entry, "reported by the caller");
-  }
-
   /// Rules out the expiry of a tracked transaction.
   synchronized void onAlreadyProcessed(Signature signature) {
     PooledTransaction entry = entries.get(signature);

@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.masque.proxy.MasqueProxy;
@@ -157,7 +159,7 @@ final class CommandPrivacyTest {
         MasqueProxy proxy =
             MasqueProxy.start(
                 ProxySetup.options(config),
-                ProxySetup.settings(config),
+                ProxySetup.settings(config, new CredentialLoader(Optional.empty())),
                 resolver,
                 AccessLog.NONE)) {
       CliRun run =

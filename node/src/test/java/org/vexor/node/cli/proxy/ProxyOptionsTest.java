@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.masque.client.ClientOptions;
@@ -280,7 +282,8 @@ final class ProxyOptionsTest {
             .get("proxyOptions");
     ProxyConfig config = assertInstanceOf(ProxyOptionsMixin.class, options).config();
 
-    ProxyLimits limits = ProxySetup.settings(config).limits();
+    ProxyLimits limits =
+        ProxySetup.settings(config, new CredentialLoader(Optional.empty())).limits();
     assertEquals(3, limits.earlyDatagrams());
     assertEquals(4, limits.maxConcurrentDnsLookups());
     assertEquals(Duration.ofSeconds(6), limits.dnsTimeout());

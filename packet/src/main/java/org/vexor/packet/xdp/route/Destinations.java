@@ -40,14 +40,8 @@ public final class Destinations {
 
   /// Returns the entry for a destination address, which is valid until the next call. `high` and
   /// `low` are the upper and lower 64 bits of the address in IPv6 form, in which an IPv4 address is
-  /// IPv4-mapped.
-  public Destination find(long high, long low) {
-    return find(high, low, 0, 0);
-  }
-
-  /// Like [#find(long, long)], with a source address, on which policy routing may depend.
-  /// `fromHigh` and `fromLow` are its upper and lower 64 bits. If both are 0, the route's source
-  /// address is used.
+  /// IPv4-mapped. `fromHigh` and `fromLow` are those of the source address, on which policy routing
+  /// may depend. If both are 0, the route's source address is used.
   public Destination find(long high, long low, long fromHigh, long fromLow) {
     int slot = slot(high, low ^ fromLow);
     Destination entry = slots[slot];
