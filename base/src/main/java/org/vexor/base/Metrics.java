@@ -18,6 +18,8 @@ public final class Metrics {
     GAUGE
   }
 
+  /// A metric and its value.
+  ///
   /// @param help the description for the Prometheus `HELP` line
   /// @param alias empty, or a second Prometheus name, followed by the names and values of its
   ///   labels
@@ -39,7 +41,7 @@ public final class Metrics {
     return metrics;
   }
 
-  /// @param alias see [Sample#alias]
+  /// Adds a counter, with an optional [alias][Sample#alias].
   public void counter(String name, String help, Number value, String... alias) {
     add(name, Type.COUNTER, help, value, alias);
   }
@@ -51,7 +53,7 @@ public final class Metrics {
     }
   }
 
-  /// @param alias see [Sample#alias]
+  /// Adds a gauge, with an optional [alias][Sample#alias].
   public void gauge(String name, String help, Number value, String... alias) {
     add(name, Type.GAUGE, help, value, alias);
   }

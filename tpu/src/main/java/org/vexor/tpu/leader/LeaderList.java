@@ -75,7 +75,6 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
   /// Opens a list that allows only the leaders in `file`. An empty list allows none.
   ///
   /// @param log receives a message for each reload, each failure to reload, and an empty allowlist.
-
   /// @throws IOException if the file cannot be read or is invalid
   public static LeaderList allow(Path file, BiConsumer<Level, String> log) throws IOException {
     return new LeaderList(file, true, log, System::nanoTime).start();

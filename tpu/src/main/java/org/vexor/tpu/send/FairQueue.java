@@ -13,7 +13,6 @@ import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.vexor.base.ClientShare;
 
 /// A queue that serves the client with the fewest elements first. No single key identifies a
 /// client: one may use many fee payers or connections, and many may share a load balancer. So the
@@ -21,6 +20,9 @@ import org.vexor.base.ClientShare;
 /// groupings take turns. A client passes a flood if any of them tells the two apart. Every fourth
 /// turn goes to the oldest element, so that a steady sender cannot starve a batch. Not thread-safe.
 public final class FairQueue<T> {
+  /// An address is large if it has at least a third as many elements as the largest.
+  private static final int LARGE_ADDRESS_DIVISOR = 3;
+
   private final Function<T, Origin> originOf;
   private final Grouping byFeePayer = new Grouping(origin -> Optional.of(origin.feePayer()));
   private final Grouping byConnection = new Grouping(Origin::connection);
@@ -148,12 +150,13 @@ public final class FairQueue<T> {
     return !isSame && share(largest) > share(origin) + 2 ? Optional.of(element) : Optional.empty();
   }
 
-  /// Ranks a client by its fee payer and its connection. An address may be that of a load balancer,
-  /// so it counts only once it leaves the other addresses less than a quarter.
+  /// Ranks a client by its fee payer and its connection. A flood may spread over both, so the large
+  /// addresses rank higher. They all count alike, since each may be that of a load balancer.
   private int share(Origin origin) {
+    int largestAddress = byAddress.flows.isEmpty() ? 0 : byAddress.byLength.last().elements.size();
     return byFeePayer.lengthOf(origin)
         + byConnection.lengthOf(origin)
-        + (byAddress.lengthOf(origin) > ClientShare.of(size()) ? size() / 2 : 0);
+        + (LARGE_ADDRESS_DIVISOR * byAddress.lengthOf(origin) >= largestAddress ? size() / 2 : 0);
   }
 
   /// Names the fee payer, or else the address, that has more than half of the elements. The queue

@@ -50,15 +50,17 @@ final class FairQueueTest {
     assertEquals(bot, victimOf(origin(6, 1, 6)));
   }
 
-  @Test
-  void aFloodOverManyWalletsAndConnectionsMakesRoomForAnotherAddress() {
+  @ParameterizedTest
+  @CsvSource({"1", "2", "5"})
+  void aFloodOverManyWalletsAndConnectionsMakesRoomForAnotherAddress(int hosts) {
     for (int i = 0; i < 2_000; i++) {
-      add(1, origin(1 + i % 200, 1, 1 + i));
+      add(1, origin(1 + i % 200, 1 + i % hosts, 1 + i));
     }
-    Origin service = origin(999, 2, 1);
+    Origin service = origin(999, 99, 1);
     add(100, service);
     assertTrue(victimOf(service).isPresent());
     assertNotEquals(Optional.of(service.feePayer()), victimOf(origin(1, 1, 9_999)));
+    assertNotEquals(Optional.of(service.feePayer()), victimOf(origin(998, 98, 1)));
   }
 
   /// Two load balancers, or two connections of one, carry the flood in unequal parts.

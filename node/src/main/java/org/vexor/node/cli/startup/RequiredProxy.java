@@ -61,6 +61,8 @@ public final class RequiredProxy {
     }
   }
 
+  /// Returns the refusal of something that would bypass a required proxy.
+  ///
   /// @param alternative a fix other than changing the policy, followed by ", or "; may be empty
   public static UserException error(CommandSpec command, String cause, String alternative) {
     return new UserException(

@@ -90,7 +90,6 @@ public final class AccessControl {
   /// Returns the client with this token, or empty if authentication fails. If authentication is
   /// disabled, it always returns an anonymous client.
   public Optional<Client> authenticate(Optional<String> token) {
-
     Optional<Client> client = tokens.find(token);
     if (client.isEmpty()) {
       authenticationFailures.incrementAndGet();
@@ -413,7 +412,7 @@ public final class AccessControl {
     }
 
     private void checkAccounts(int added, long reserve) {
-      long ownAccounts = (long) usage.accountCount + added;
+      long ownAccounts = usage.accountCount + added;
       boolean exceedsOwnLimit = exceedsOwnLimit(client, ownAccounts, StreamLimits::accounts);
       if (!exceedsOwnLimit) {
         makeRoom(

@@ -81,7 +81,9 @@ public final class TransactionFilter {
         groups.computeIfAbsent(filter.exclude, _ -> new ArrayList<>()).add(value);
       }
     }
-    return groups.values().stream().sorted(Comparator.comparing(group -> -group.size())).toList();
+    return groups.values().stream()
+        .sorted(Comparator.comparingInt(group -> -group.size()))
+        .toList();
   }
 
   public boolean matches(TransactionView transaction, TransactionAccounts accounts) {
