@@ -111,7 +111,10 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
           for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
             String source = Files.readString(file);
             // The exporters write to an Exposition, which has methods of the same names.
-            if (source.contains(Metrics.class.getName()) && !source.contains("Exposition out")) {
+            if ((source.contains(Metrics.class.getName())
+                    || source.contains(" metrics.counter(")
+                    || source.contains(" metrics.gauge("))
+                && !source.contains("Exposition out")) {
               sources.add(file);
             }
           }

@@ -1,14 +1,13 @@
 package org.vexor.runtime;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.health.RootCauses;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Row;
 import org.vexor.runtime.status.RowDetails;
 import org.vexor.runtime.supervisor.Supervisor;
 
@@ -66,7 +65,7 @@ public final class NodeHealth {
                     .flatMap(each -> problemOf(each).stream())
                     .findFirst())
         .or(job)
-        .map(problem -> causesIn(rows()).explain("", problem).orElse(problem));
+        .map(problem -> Row.causesIn(rows()).explain("", problem).orElse(problem));
   }
 
   private static Optional<Problem> problemOf(Service service) {
@@ -77,7 +76,7 @@ public final class NodeHealth {
 
   List<ComponentStatus> status() {
     List<ComponentStatus> rows = rows();
-    RootCauses causes = causesIn(rows);
+    RootCauses causes = Row.causesIn(rows);
     return rows.stream()
         .map(
             row ->
@@ -96,11 +95,9 @@ public final class NodeHealth {
         .toList();
   }
 
-  private static RootCauses causesIn(List<ComponentStatus> rows) {
-    Map<String, Problem> problems = new LinkedHashMap<>();
-    rows.forEach(
-        row -> row.details().problem().ifPresent(each -> problems.put(row.component(), each)));
-    return new RootCauses(problems);
+  /// Whether a row other than `component` reports the cause of `problem`.
+  boolean isConsequence(String component, Problem problem) {
+    return Row.causesIn(rows()).explain(component, problem).isPresent();
   }
 
   /// The component may have a fault of its own too, so its advice comes second.

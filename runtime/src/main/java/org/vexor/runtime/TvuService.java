@@ -102,7 +102,8 @@ final class TvuService extends ReportingService implements JobService {
             node.log().named("tvu"),
             report ->
                 node.subscriptions()
-                    .dispatch(node.config.listeners, listener -> listener.backend(report)));
+                    .dispatch(node.config.listeners, listener -> listener.backend(report)),
+            problem -> node.health().isConsequence(TvuRow.NAME, problem));
     node.supervisor().everySecond(formats::tick);
     rows.add(formats);
     addRows(node);

@@ -26,7 +26,7 @@ public record RootCauses(Map<String, Problem> problems) {
   }
 
   /// The component that reports the deepest cause of `kind`, or else `kind` itself.
-  private Optional<String> componentOf(Problem.Kind kind) {
+  public Optional<String> componentOf(Problem.Kind kind) {
     return kind.causes.stream()
         .filter(cause -> firstWith(cause).isPresent())
         .findFirst()

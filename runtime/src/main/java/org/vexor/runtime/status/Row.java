@@ -1,9 +1,12 @@
 package org.vexor.runtime.status;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.vexor.base.Metrics;
 import org.vexor.runtime.health.Problem;
+import org.vexor.runtime.health.RootCauses;
 import org.vexor.runtime.status.ComponentStatus.State;
 
 /// Builds a status row. It is ready until it gets a problem, and the first problem counts. Not
@@ -41,6 +44,18 @@ public final class Row {
   /// Returns a row that exists only while there is a problem.
   public static List<ComponentStatus> ifPresent(String name, Optional<Problem> problem) {
     return problem.isEmpty() ? List.of() : named(name).problem(problem).toList();
+  }
+
+  /// Returns the problems of the rows that are not known to be consequences.
+  public static RootCauses causesIn(List<ComponentStatus> rows) {
+    Map<String, Problem> problems = new LinkedHashMap<>();
+    for (ComponentStatus row : rows) {
+      row.details()
+          .problem()
+          .filter(_ -> !row.details().isConsequence())
+          .ifPresent(each -> problems.put(row.component(), each));
+    }
+    return new RootCauses(problems);
   }
 
   /// Appends to the reason for the state.

@@ -19,6 +19,8 @@ import org.vexor.turbine.tvu.TvuReceiver;
 /// The TVU's status row. It is degraded while packets are lost, no valid shreds arrive, or the
 /// backend has fallen back.
 public final class TvuRow implements ComponentSource {
+  public static final String NAME = "TVU";
+
   private final TvuReceiver receiver;
   private final Supplier<Map<DropReason, Long>> recentDrops;
   private final Supplier<EngineStatus> engine;
@@ -54,7 +56,7 @@ public final class TvuRow implements ComponentSource {
     BackendReport report = now.backend();
     double dropsPerSecond = now.lastMinute().map(Rates::drops).orElse(0.0);
     Row row =
-        Row.named("TVU")
+        Row.named(NAME)
             .reason("port " + receiver.port().localEndpoint() + " on " + report.backend().label())
             .measured(performance(now), metrics(receiver.counters()));
     Optional<Problem> problem = fallback(report).or(trouble);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
@@ -24,6 +25,7 @@ public final class TvuMonitor {
   private final LongSupplier clockNs;
   private final NodeLog log;
   private final Consumer<BackendReport> onBackendChange;
+  private final Predicate<Problem> isConsequence;
   private final RateSampler rates;
   private final BackendMonitor backend;
   private final ReceiveHealth receiveHealth;
@@ -35,11 +37,14 @@ public final class TvuMonitor {
 
   /// @param clockNs monotonic nanoseconds
   /// @param onBackendChange receives the initial backend and every change
+  /// @param isConsequence whether another component reports the cause of a problem
   public TvuMonitor(
       TvuReceiver receiver,
       LongSupplier clockNs,
       NodeLog log,
-      Consumer<BackendReport> onBackendChange) {
+      Consumer<BackendReport> onBackendChange,
+      Predicate<Problem> isConsequence) {
+    this.isConsequence = isConsequence;
     this.receiver = receiver;
     this.clockNs = clockNs;
     this.log = log;
@@ -83,7 +88,7 @@ public final class TvuMonitor {
               log.info(TvuText.change(report));
             });
     receiveHealth.tick();
-    Optional<Problem> trouble = receiveHealth.diagnosis();
+    Optional<Problem> trouble = receiveHealth.diagnosis().filter(isConsequence.negate());
     String action = trouble.map(Problem::action).orElse("");
     if (!action.equals(lastLoggedAction)) {
       lastLoggedAction = action;

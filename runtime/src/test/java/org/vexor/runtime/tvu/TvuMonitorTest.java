@@ -67,8 +67,14 @@ final class TvuMonitorTest {
               ShredSink.NONE));
   private final StringWriter log = new StringWriter();
   private final List<BackendReport> changes = new ArrayList<>();
+  private final boolean[] isConsequence = {false};
   private final TvuMonitor monitor =
-      new TvuMonitor(receiver, () -> nowNs[0], NodeLog.to(new PrintWriter(log)), changes::add);
+      new TvuMonitor(
+          receiver,
+          () -> nowNs[0],
+          NodeLog.to(new PrintWriter(log)),
+          changes::add,
+          _ -> isConsequence[0]);
 
   @AfterEach
   void close() {
@@ -85,6 +91,18 @@ final class TvuMonitorTest {
     receiver.doWork();
     nowNs[0] += SECOND_NS;
     monitor.tick();
+  }
+
+  @Test
+  void logsNoGuessWhileAnotherComponentReportsTheCause() {
+    isConsequence[0] = true;
+    for (int i = 0; i < 40; i++) {
+      runOneSecond(0);
+    }
+    assertFalse(log.toString().contains("warning: TVU:"), log::toString);
+    isConsequence[0] = false;
+    runOneSecond(0);
+    assertTrue(log.toString().contains("warning: TVU:"), log::toString);
   }
 
   @Test

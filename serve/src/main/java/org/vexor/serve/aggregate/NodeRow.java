@@ -19,6 +19,7 @@ final class NodeRow {
   private String backend = "";
   private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
   private String notReadyReason = "";
+  private String notReadyComponent = "";
   private boolean hasStatus;
   private long staleSeconds;
 
@@ -45,6 +46,7 @@ final class NodeRow {
       }
       case "ready" -> {
         notReadyReason = truncate(topicValue.path("reason").asText());
+        notReadyComponent = truncate(topicValue.path("component").asText());
         hasStatus = true;
       }
       case "gaps" -> gapSlots = topicValue.path("slots").asLong(-1);
@@ -114,6 +116,7 @@ final class NodeRow {
         .put("staleSeconds", staleSeconds)
         .put("gapSlots", gapSlots)
         .put("notReady", hasStatus ? notReadyReason : "no status reported yet")
+        .put("notReadyComponent", notReadyComponent)
         .put("inPerSecond", Math.round(receivedPerSecond))
         .put("dropped", droppedPackets)
         .put("needs", truncate(alertSummary))

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.Row;
 import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.SocketClient;
@@ -102,11 +103,17 @@ public final class PageFeed implements EventSource, AutoCloseable {
     }
   }
 
-  private static JsonNode readiness(Optional<Problem> problem) {
+  /// The field `component` names the row that reports the same outage, so that it is one alert.
+  JsonNode readiness(Optional<Problem> problem) {
     return JsonNodeFactory.instance
         .objectNode()
         .put("ready", problem.isEmpty())
-        .put("reason", problem.map(Problem::reason).orElse(""));
+        .put("reason", problem.map(Problem::reason).orElse(""))
+        .put(
+            "component",
+            problem
+                .flatMap(each -> Row.causesIn(components.status()).componentOf(each.kind()))
+                .orElse(""));
   }
 
   private JsonNode currentValue(String name) {

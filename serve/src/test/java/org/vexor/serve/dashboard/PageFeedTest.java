@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
@@ -101,6 +102,16 @@ final class PageFeedTest {
     assertFalse(
         json.at("/0/now").asBoolean(), "a packet backend that is off must not raise an alert");
     assertTrue(json.at("/1/now").asBoolean());
+  }
+
+  @Test
+  void readinessNamesTheRowOfAnOutage() {
+    var outage = new Problem(Problem.Kind.RPC_OUTAGE, "silent", "");
+    components.add(() -> Row.ifPresent("Leaders", Optional.of(outage)));
+    assertEquals(
+        "Leaders",
+        feed.readiness(Optional.of(outage.causing("no slot"))).path("component").asText());
+    assertEquals("", feed.readiness(Optional.of(Problem.of("other"))).path("component").asText());
   }
 
   @Test

@@ -33,7 +33,7 @@ export function nodes(list) {
   show('nodes');
   const losses = node => node.gapSlots > 0 ? [{ name: 'finalized chain', state: 'loss', why: plural(node.gapSlots, 'slot') + ' in gaps' }] : [];
   setAlerts('nodes', list.filter(node => node.live)
-    .flatMap(node => [...withReadiness(node.alerts, node.notReady), ...losses(node)].map(each => ({ ...each, node: node.name }))));
+    .flatMap(node => [...withReadiness(node.alerts, node.notReady, node.notReadyComponent), ...losses(node)].map(each => ({ ...each, node: node.name }))));
   const states = list.map(node => status(node)[0]), count = (...names) => states.filter(state => names.includes(state)).length;
   const unhealthy = count('degraded', 'not ready'), down = count('down');
   headline('Nodes', number(list.length));

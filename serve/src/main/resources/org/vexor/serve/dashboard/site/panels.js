@@ -30,7 +30,7 @@ export function slots() {
   for (const id of ['slots', 'leaders']) markStale($(id), staleSeconds && 'stale: no new slot for ' + duration(staleSeconds));
 }
 
-let program, startedMs, position = {}, components = [], outage = '', notReady = '';
+let program, startedMs, position = {}, components = [], outage = '', notReady = '', notReadyComponent = '';
 
 export function about(it) {
   $('program').textContent = [it.program, it.name, it.version].filter(Boolean).join(' ');
@@ -72,6 +72,7 @@ export const isOffline = () => Boolean(outage);
 
 export function ready(it) {
   notReady = it.reason;
+  notReadyComponent = it.component;
   alerts();
 }
 
@@ -94,11 +95,12 @@ function alert({ node, name, state, why, action }) {
 }
 
 // Adds the reason for not being ready to the alerts of the components, unless one of them gives it.
-export function withReadiness(list, reason) {
+export function withReadiness(list, reason, component) {
   if (!reason) return list;
   // The texts are sampled at different times, so their numbers may differ.
   const contains = (text, part) => text.replace(/\d+/g, '').includes(part.replace(/\d+/g, ''));
-  const cause = list.find(each => each.why && (contains(each.why, reason) || contains(reason, each.why)));
+  const cause = list.find(each => each.name === component)
+    ?? list.find(each => each.why && (contains(each.why, reason) || contains(reason, each.why)));
   return [{ why: reason, ...cause, state: cause?.name === 'startup' ? 'starting' : 'not ready' }, ...list.filter(each => each !== cause)];
 }
 
@@ -112,7 +114,7 @@ function alerts() {
   // The start-up panel already says why the node is not ready.
   const isStarting = components.some(part => part.name === 'startup');
   $('panels').classList.toggle('startup', isStarting);
-  const own = withReadiness(components.filter(part => part.now && !(isStarting && part.name === 'startup')), !isStarting && notReady);
+  const own = withReadiness(components.filter(part => part.now && !(isStarting && part.name === 'startup')), !isStarting && notReady, notReadyComponent);
   const all = (outage ? [{ state: 'offline', why: outage + '. The values below are stale.' }] : [...own, ...Object.values(otherAlerts).flat()]).map(alert);
   $('needs').classList.toggle('now', all.length > 0);
   items($('needs-list'), all.length ? all : ['None']);
