@@ -63,7 +63,7 @@ final class AttemptQueue {
     Lane lane = lanes.reversed().stream().filter(each -> !each.isEmpty()).findFirst().orElseThrow();
     return remove(
         lane.select(lane.retries.size() > capacity / RETRY_SHARE_DIVISOR)
-            .ofLargestClient(SequencedSet::getLast));
+            .ofLargestClient(attempt.origin(), SequencedSet::getLast));
   }
 
   /// Removes and returns the next attempt, or null if the queue is empty.

@@ -23,6 +23,9 @@ public final class FairQueue<T> {
   /// An address is large if it has at least a third as many elements as the largest.
   private static final int LARGE_ADDRESS_DIVISOR = 3;
 
+  /// How many of the longest flows of a grouping are searched for an element to displace.
+  private static final int MAX_CANDIDATE_FLOWS = 16;
+
   private final Function<T, Origin> originOf;
   private final Grouping byFeePayer = new Grouping(origin -> Optional.of(origin.feePayer()));
   private final Grouping byConnection = new Grouping(Origin::connection);
@@ -122,18 +125,29 @@ public final class FairQueue<T> {
   T next() {
     Grouping grouping = turns.get(turn);
     turn = (turn + 1) % turns.size();
-    return (grouping.flows.isEmpty() ? byFeePayer : grouping).byLength.first().elements.getFirst();
+    return (grouping.flows.isEmpty() ? all : grouping).byLength.first().elements.getFirst();
   }
 
-  /// Returns an element of the client that has most. The queue must not be empty.
+  /// Returns an element of the client that has most. It spares each client whose longest flow is
+  /// shorter than that of `requester`. The queue must not be empty.
   ///
   /// @param pick selects an element of a flow, whose oldest is first
-  T ofLargestClient(Function<SequencedSet<T>, T> pick) {
+  T ofLargestClient(Origin requester, Function<SequencedSet<T>, T> pick) {
+    int minLength = longestFlow(requester);
     return groupings.stream()
-        .filter(grouping -> !grouping.flows.isEmpty())
-        .map(grouping -> pick.apply(grouping.byLength.last().elements))
+        .flatMap(
+            grouping ->
+                grouping.byLength.reversed().stream()
+                    .limit(MAX_CANDIDATE_FLOWS)
+                    .map(flow -> pick.apply(flow.elements))
+                    .filter(element -> longestFlow(originOf.apply(element)) >= minLength)
+                    .limit(1))
         .max(Comparator.comparingInt(element -> share(originOf.apply(element))))
         .orElseThrow();
+  }
+
+  private int longestFlow(Origin origin) {
+    return Math.max(byAddress.lengthOf(origin), byFeePayer.lengthOf(origin));
   }
 
   /// Returns [#ofLargestClient] if that is another client, which has more.
@@ -141,7 +155,7 @@ public final class FairQueue<T> {
     if (size() == 0) {
       return Optional.empty();
     }
-    T element = ofLargestClient(pick);
+    T element = ofLargestClient(origin, pick);
     Origin largest = originOf.apply(element);
     boolean isSame =
         largest.feePayer().equals(origin.feePayer())
