@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Comparator;
 import java.util.List;
-import org.vexor.serve.stream.access.AccessControl.Subscriber;
+import org.vexor.serve.stream.access.SubscriberInfo;
 
 /// Builds the JSON of the dashboard topic `subscribers`: the number of stream subscriptions, and up
 /// to [#MAX_LISTED] of them, by descending lag and then by descending age.
@@ -14,13 +14,13 @@ final class SubscribersJson {
 
   private SubscribersJson() {}
 
-  static ObjectNode of(List<Subscriber> subscribers) {
+  static ObjectNode of(List<SubscriberInfo> subscribers) {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("count", subscribers.size());
     ArrayNode list = json.putArray("list");
     subscribers.stream()
         .sorted(
-            Comparator.comparingLong(Subscriber::lagSlots)
-                .thenComparing(Subscriber::age)
+            Comparator.comparingLong(SubscriberInfo::lagSlots)
+                .thenComparing(SubscriberInfo::age)
                 .reversed())
         .limit(MAX_LISTED)
         .forEach(

@@ -19,7 +19,7 @@ import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
-import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.SubscriberInfo;
 import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.history.GapLog;
@@ -137,7 +137,7 @@ public final class StreamService implements JobService {
   }
 
   /// The current subscriptions over gRPC and server-sent events. Thread-safe.
-  public List<AccessControl.Subscriber> subscribers() {
+  public List<SubscriberInfo> subscribers() {
     return streams.map(open -> open.outputs.access.subscribers()).orElse(List.of());
   }
 

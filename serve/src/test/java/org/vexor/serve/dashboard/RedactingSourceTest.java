@@ -21,12 +21,13 @@ import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.TokenAuthenticator;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
-import org.vexor.serve.stream.access.AccessControl.Subscriber;
+import org.vexor.serve.stream.access.SubscriberInfo;
 
 final class RedactingSourceTest {
   private static final JsonNode VALUE =
       SubscribersJson.of(
-          List.of(new Subscriber("alice", "SSE", "192.0.2.7:4000", Duration.ofSeconds(3), 5, 9)));
+          List.of(
+              new SubscriberInfo("alice", "SSE", "192.0.2.7:4000", Duration.ofSeconds(3), 5, 9)));
   private static final String COMPLETE = "data: " + VALUE;
   private static final String REDACTED =
       "data: {\"count\":1,\"list\":[{\"protocol\":\"SSE\",\"ageSeconds\":3,\"lagSlots\":5,\"queuedBytes\":9}]}";

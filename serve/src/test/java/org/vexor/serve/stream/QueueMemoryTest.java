@@ -26,8 +26,8 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeUpdate;
-import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.access.SubscriberInfo;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 
 /// Tests which calls end when the queues exceed their memory budget, which is 1 MiB here.
@@ -119,7 +119,7 @@ final class QueueMemoryTest {
       assertEquals(
           2,
           rig.streams.outputs.access.subscribers().stream()
-              .map(AccessControl.Subscriber::address)
+              .map(SubscriberInfo::address)
               .distinct()
               .count(),
           "both clients are still subscribed");

@@ -52,19 +52,6 @@ public final class AccessControl {
   /// @param tokenDigest the SHA-256 digest of the token, in hex; empty without authentication
   public record Client(String name, String tokenDigest, StreamLimits limits) {}
 
-  /// A snapshot of one subscription, for monitoring. It contains no secret.
-  ///
-  /// @param tokenName the token's name in the token file; empty without authentication
-  /// @param protocol `SSE`, or `gRPC` and the name of the method
-  /// @param address the client's address; empty if the transport has none
-  public record Subscriber(
-      String tokenName,
-      String protocol,
-      String address,
-      Duration age,
-      long lagSlots,
-      long queuedBytes) {}
-
   private final Tokens tokens;
   private final StreamLimits limits;
   private final Usage totalUsage = new Usage();
@@ -99,7 +86,7 @@ public final class AccessControl {
 
   /// Counts a new subscription against the limits, and returns its permit.
   ///
-  /// @param protocol see [Subscriber#protocol]
+  /// @param protocol see [SubscriberInfo#protocol]
   /// @param address the client's address, if the transport has one
   /// @throws StatusRuntimeException with `RESOURCE_EXHAUSTED` if the subscriber limit of the node
   ///   or of the token is reached
@@ -212,7 +199,7 @@ public final class AccessControl {
 
   /// Returns the current subscriptions, in no particular order. The lock, which the stream thread
   /// also takes, is held only to copy the set of permits.
-  public List<Subscriber> subscribers() {
+  public List<SubscriberInfo> subscribers() {
     List<Permit> permits;
     synchronized (this) {
       permits = List.copyOf(totalUsage.permits);
@@ -357,8 +344,8 @@ public final class AccessControl {
       }
     }
 
-    private Subscriber snapshot() {
-      return new Subscriber(
+    private SubscriberInfo snapshot() {
+      return new SubscriberInfo(
           client.name(),
           protocol,
           address instanceof InetSocketAddress inet ? Endpoint.of(inet).toString() : "",
