@@ -62,7 +62,7 @@ final class SimulationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PARTITION, no current block completed for .*no gossip peer responds",
+    "PARTITION, no current block completed for .*neither a gossip peer nor the RPC node responds",
     "TURBINE_OUTAGE, no current block completed for .*the cause is unknown .*the RPC node's slot advances.*",
     "RPC_OUTAGE, lookup tables overdue for .*connection refused",
     "DISK_WRITE_ERRORS, no block stored for .*Input/output error",
