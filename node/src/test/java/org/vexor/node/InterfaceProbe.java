@@ -52,7 +52,7 @@ final class InterfaceProbe {
   private static final Pattern METRIC_LABEL = Pattern.compile("[{,](\\w+)=\"");
 
   private static final Pattern STATUS_ROW =
-      Pattern.compile("Row\\.(?:named|ifPresent)\\(\\s*\"([^\"]+)\"[,)]");
+      Pattern.compile("(?:Row\\.(?:named|ifPresent)\\(\\s*|String NAME = )\"([^\"]+)\"[,);]");
 
   private static final Pattern METRIC_ROW = Pattern.compile("(?m)^\\| `(\\w+)");
 

@@ -16,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -229,6 +230,9 @@ final class RunWithMasqueTest {
                 "--proxy=" + proxy.address(),
                 "--masque-ca=" + directory.resolve("pki/ca.pem"),
                 "--masque-bind")) {
+      // A slot that stands still would be a second fault.
+      var slot = new AtomicLong(10);
+      rpc.stub("getSlot", _ -> Long.toString(slot.incrementAndGet()));
       node.await(() -> row(socket, "MASQUE").contains("ready over"));
       assertTrue(row(socket, "Gossip").contains("\"check that UDP passes"));
       URI readyz =
@@ -248,7 +252,8 @@ final class RunWithMasqueTest {
         assertTrue(row(socket, "MASQUE").contains("\"degraded\""));
         assertFalse(row(socket, "MASQUE").contains("fix the MASQUE row"));
         assertTrue(body(readyz).contains("did not allocate a bound UDP port"));
-        assertTrue(body(URI.create(readyz + "/rpc")).contains("did not allocate a bound UDP port"));
+        String rpcReason = body(URI.create(readyz + "/rpc"));
+        assertTrue(rpcReason.contains("did not allocate a bound UDP port"), rpcReason);
         String _ = node.awaitErr(line -> line.contains(refusal) && line.endsWith("; retrying"));
       }
     }
