@@ -51,8 +51,9 @@ public interface Datagram {
     return 0;
   }
 
-  /// The receive time in nanoseconds, from `System.nanoTime` or the engine's clock. Datagrams that
-  /// are received in one batch may share the same time.
+  /// The time at which the engine read this datagram's batch, in nanoseconds of `System.nanoTime`
+  /// or the engine's clock. After [PacketPort#enableTimestamps], it is the earlier time at which
+  /// the kernel received the datagram.
   long receivedNs();
 
   /// Retains the frame that holds this datagram, so that the payload stays valid at the same

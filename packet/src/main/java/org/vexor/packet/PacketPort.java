@@ -113,6 +113,15 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
+  /// Makes [Datagram#receivedNs] the kernel's receive time, from SO_TIMESTAMPNS or the XDP program.
+  /// This costs a clock reading per packet. A datagram that waits for more than a minute keeps the
+  /// time of its batch, and one that waits while the wall clock steps can have a wrong time.
+  ///
+  /// @return false if the backend has no timestamps, as with JDK sockets and tunnels
+  default boolean enableTimestamps() {
+    return false;
+  }
+
   /// Enables a filter that drops datagrams which are shorter than a Solana shred (a fragment of a
   /// block), or have another shred version (the cluster's identifier), before they reach this
   /// process. The filter is best effort, so the handler must still validate each datagram.

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.testkit.Await;
 
 /// The tests that every [PacketEngine] must pass. A subclass supplies two engines that can reach
@@ -84,6 +86,37 @@ public abstract class PacketPortContract {
     drive(() -> received.size() == 1);
     assertArrayEquals(payload, received.get(0));
     assertEquals(sender.localEndpoint(), sources.get(0));
+  }
+
+  /// The kernel enables timestamps asynchronously, so the first datagrams may lack them.
+  @Test
+  void timestampsExcludeTheWaitForTheReceivingThread() {
+    var timesNs = new ArrayList<Long>();
+    PacketPort receiver =
+        far.open(
+            PortOptions.bind(supportsWildcardBind() ? farAddress().anyLocal() : farAddress()),
+            (_, datagram) -> {
+              assertEquals(farAddress().low(), datagram.targetLow());
+              assertArrayEquals(bytes(100, 1), datagram.toByteArray());
+              timesNs.add(datagram.receivedNs());
+            });
+    boolean isSupported = backend() != Backend.MEMORY && !(far instanceof ChannelEngine);
+    assertEquals(isSupported, receiver.enableTimestamps());
+    PacketPort sender = openSender();
+    Endpoint to = farAddress().withPort(receiver.localEndpoint().port());
+    int consecutive = 0;
+    for (int round = 0; isSupported && consecutive < 10; round++) {
+      assertTrue(round < 500, "datagrams have the time at which they were read");
+      timesNs.clear();
+      long sentNs = System.nanoTime();
+      assertTrue(send(sender, bytes(100, 1), to));
+      int _ = near.doWork();
+      LockSupport.parkNanos(5_000_000);
+      long readNs = System.nanoTime();
+      drive(() -> !timesNs.isEmpty());
+      assertTrue(timesNs.getFirst() - sentNs > 0, "arrived before it was sent");
+      consecutive = timesNs.getFirst() - readNs < 0 ? consecutive + 1 : 0;
+    }
   }
 
   @Test

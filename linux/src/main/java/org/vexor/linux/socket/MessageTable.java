@@ -1,6 +1,5 @@
 package org.vexor.linux.socket;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
@@ -73,27 +72,11 @@ final class MessageTable {
   /// Returns the offset in `controls` of the data of message `i`'s control message for `option`, or
   /// -1.
   long findControl(int i, SocketOption option, int dataBytes) {
-    return findControl(i, option.level(), option.number(), dataBytes);
+    return ControlMessages.find(controls, control(i), receivedControlBytes(i), option, dataBytes);
   }
 
-  /// Returns the offset in `controls` of the data of message `i`'s control message of this type, or
-  /// -1.
-  long findControl(int i, int level, int type, int dataBytes) {
-    long at = control(i);
-    long controlLength = headers.get(JAVA_LONG, header(i) + CONTROL_LENGTH);
-    long end = at + Math.clamp(controlLength, 0, controlBytes);
-    while (end - at >= CMSG_HEADER_BYTES) {
-      long length = controls.get(JAVA_LONG, at);
-      if (length < CMSG_HEADER_BYTES || length > end - at) {
-        return -1;
-      }
-      if (controls.get(JAVA_INT, at + 8) == level
-          && controls.get(JAVA_INT, at + 12) == type
-          && length >= CMSG_HEADER_BYTES + dataBytes) {
-        return at + CMSG_HEADER_BYTES;
-      }
-      at += (length + 7) & ~7L;
-    }
-    return -1;
+  /// Returns the length of the control messages that were received with message `i`.
+  int receivedControlBytes(int i) {
+    return Math.clamp(headers.get(JAVA_LONG, header(i) + CONTROL_LENGTH), 0, controlBytes);
   }
 }

@@ -3,19 +3,18 @@ package org.vexor.linux.uring;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.vexor.linux.socket.ControlMessages;
 import org.vexor.linux.socket.PacketInfo;
 import org.vexor.linux.socket.SocketAddress;
-import org.vexor.linux.socket.SocketOption;
 
 /// A multishot recvmsg(2), which is armed once and completes for each datagram with a provided
 /// buffer (Linux 6.0). Each buffer has this fixed layout:
 ///
 /// ```
-/// | io_uring_recvmsg_out 16 | name 32 | control 64 | payload |
+/// | io_uring_recvmsg_out 16 | name 32 | control 96 | payload |
 /// ```
 ///
 /// A completion without [IoUring#CQE_F_MORE] ends the request, which must then be rearmed; after
@@ -27,14 +26,14 @@ public final class MultishotReceive {
   private static final int OUT_FLAGS = 12;
   private static final int NAME_BYTES = 32;
 
-  /// Space for SO_RXQ_OVFL (24) and the packet info of either family (32 or 40).
-  private static final int CONTROL_BYTES = 64;
+  /// Space for SO_TIMESTAMPNS (32), SO_RXQ_OVFL (24) and the packet info of either family (32 or
+  /// 40).
+  private static final int CONTROL_BYTES = 96;
 
   /// The offset of the payload in a buffer. The kernel writes metadata before it.
   public static final int PAYLOAD = OUT_BYTES + NAME_BYTES + CONTROL_BYTES;
 
   private static final int CONTROL = OUT_BYTES + NAME_BYTES;
-  private static final int CMSG_HEADER_BYTES = 16;
   private static final int MSGHDR_BYTES = 56;
   private static final int MSGHDR_NAME_LENGTH = 8;
   private static final int MSGHDR_CONTROL_LENGTH = 40;
@@ -88,22 +87,22 @@ public final class MultishotReceive {
   ///
   /// @return false if the message has no packet info
   public static boolean readTarget(MemorySegment memory, long buffer, PacketInfo info) {
-    int controlLength = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
-    return info.read(memory, buffer + CONTROL, Math.clamp(controlLength, 0, CONTROL_BYTES));
+    return info.read(memory, buffer + CONTROL, controlBytes(memory, buffer));
   }
 
   /// The socket's count of dropped datagrams (SO_RXQ_OVFL), or -1 when the message does not carry
   /// it.
   public static long dropped(MemorySegment memory, long buffer) {
-    int controlLength = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
-    long at = buffer + CONTROL;
-    boolean present =
-        controlLength >= CMSG_HEADER_BYTES + 4
-            && memory.get(JAVA_LONG_UNALIGNED, at) >= CMSG_HEADER_BYTES + 4
-            && memory.get(JAVA_INT_UNALIGNED, at + 8) == SocketOption.SO_RXQ_OVFL.level()
-            && memory.get(JAVA_INT_UNALIGNED, at + 12) == SocketOption.SO_RXQ_OVFL.number();
-    return present
-        ? Integer.toUnsignedLong(memory.get(JAVA_INT_UNALIGNED, at + CMSG_HEADER_BYTES))
-        : -1;
+    return ControlMessages.dropped(memory, buffer + CONTROL, controlBytes(memory, buffer));
+  }
+
+  /// The datagram's [receive time][ControlMessages#timestampNs].
+  public static long timestampNs(MemorySegment memory, long buffer) {
+    return ControlMessages.timestampNs(memory, buffer + CONTROL, controlBytes(memory, buffer));
+  }
+
+  private static int controlBytes(MemorySegment memory, long buffer) {
+    return Math.clamp(
+        memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH), 0, CONTROL_BYTES);
   }
 }

@@ -11,6 +11,7 @@ import org.vexor.linux.socket.PacketInfo;
 import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.frame.ArrivalClock;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.socket.SocketPort;
@@ -194,6 +195,10 @@ final class Receiver {
       try {
         receivingPort.counters().received(length);
         datagram.payload(frame, (long) frame * frameBytes, length, receivedNs);
+        ArrivalClock clock = receivingPort.arrivalClock();
+        if (clock != null) {
+          datagram.arrivedAt(clock.arrivalNs(receiveBatch.timestampNs(message), receivedNs));
+        }
         datagram.source(
             receiveBatch.sourceHigh(message),
             receiveBatch.sourceLow(message),

@@ -42,6 +42,11 @@ public final class FrameDatagram implements Datagram {
     receivedNs = newReceivedNs;
   }
 
+  /// Replaces the time of reception with the kernel's.
+  public void arrivedAt(long arrivalNs) {
+    receivedNs = arrivalNs;
+  }
+
   /// Sets the source address and port. `high` and `low` are the upper and lower 64 bits of the IP
   /// address in IPv6 form, in which an IPv4 address is IPv4-mapped.
   public void source(long high, long low, int port) {

@@ -202,6 +202,11 @@ public final class BoundSocket implements AutoCloseable {
     return socket.trySet(SocketOption.UDP_GRO, 1) >= 0;
   }
 
+  /// Sets SO_TIMESTAMPNS, and returns whether the kernel supports it.
+  boolean enableTimestamps() {
+    return socket.trySet(SocketOption.SO_TIMESTAMPNS, 1) >= 0;
+  }
+
   /// Joins a multicast group on an interface. The port of `group` is ignored.
   void join(Endpoint group, int interfaceIndex) {
     // By default, a wildcard socket also receives the groups that other sockets have joined

@@ -18,6 +18,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.frame.ArrivalClock;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.socket.BoundSocket;
 import org.vexor.packet.socket.SocketPort;
@@ -311,6 +312,11 @@ final class UringReceiver {
       }
       port.counters().received(length);
       datagram.payload(frame, offset + MultishotReceive.PAYLOAD, length, receivedNs);
+      ArrivalClock clock = port.arrivalClock();
+      if (clock != null) {
+        datagram.arrivedAt(
+            clock.arrivalNs(MultishotReceive.timestampNs(frames, offset), receivedNs));
+      }
       datagram.source(
           MultishotReceive.sourceHigh(frames, offset),
           MultishotReceive.sourceLow(frames, offset),

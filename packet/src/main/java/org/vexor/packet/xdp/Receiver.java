@@ -1,9 +1,11 @@
 package org.vexor.packet.xdp;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.TrafficCounters;
+import org.vexor.packet.frame.ArrivalClock;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 import org.vexor.packet.xdp.device.DeviceState;
@@ -110,7 +112,7 @@ final class Receiver implements QueueRings.Arrival {
           frame, address + CommonHeaders.BYTES, common.payloadBytes(index), receivedNs);
       datagram.source(0, common.sourceLow(index), common.sourcePort(index));
       datagram.target(0, common.targetLow(index), interfaceIndex);
-      dispatch(common.targetPort(index), common.hasUdpChecksum(index));
+      dispatch(address, common.targetPort(index), common.hasUdpChecksum(index));
     } else {
       onUncommonPacket(frame, address, length);
     }
@@ -121,13 +123,13 @@ final class Receiver implements QueueRings.Arrival {
       datagram.payload(frame, parser.payloadOffset(), parser.payloadBytes(), receivedNs);
       datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
       datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
-      dispatch(parser.targetPort(), /* mayHaveChecksum= */ true);
+      dispatch(address, parser.targetPort(), /* mayHaveChecksum= */ true);
     } else {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
     }
   }
 
-  private void dispatch(int portNumber, boolean mayHaveChecksum) {
+  private void dispatch(long address, int portNumber, boolean mayHaveChecksum) {
     XdpPort port = ports.find(datagram.targetHigh(), datagram.targetLow(), portNumber);
     if (port == null) {
       // The XDP program redirects only to open ports, so the port was closed while the packet was
@@ -138,6 +140,10 @@ final class Receiver implements QueueRings.Arrival {
     } else if (!port.admits(datagram.sourceHigh(), datagram.sourceLow())) {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
     } else {
+      if (port.hasTimestamps()) {
+        long timestampNs = frames.get(ValueLayout.JAVA_LONG_UNALIGNED, address);
+        datagram.arrivedAt(ArrivalClock.ifPlausible(timestampNs, receivedNs));
+      }
       deliver(port, mayHaveChecksum);
     }
   }

@@ -228,6 +228,12 @@ public final class XdpEngine implements PacketEngine {
     }
   }
 
+  void enableTimestamps(XdpPort port) {
+    for (EngineDevice each : devices) {
+      each.device.enableTimestamps(port.localEndpoint().port());
+    }
+  }
+
   /// Stops redirecting datagrams to a port that is being closed, and removes it.
   void onPortClosed(XdpPort port) {
     for (EngineDevice each : devices) {

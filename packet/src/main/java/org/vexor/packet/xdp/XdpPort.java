@@ -43,6 +43,7 @@ final class XdpPort implements PacketPort {
   private long deviceStateVersion = -1;
 
   private boolean canUseXdp;
+  private boolean hasTimestamps;
 
   /// The number of datagrams received since the last [#publishCounts].
   private int unpublishedDatagrams;
@@ -268,6 +269,17 @@ final class XdpPort implements PacketPort {
       case BROADCAST, MULTICAST_INTERFACE, MULTICAST_HOPS, MULTICAST_LOOPBACK ->
           socket.set(setting, value);
     };
+  }
+
+  @Override
+  public boolean enableTimestamps() {
+    engine.enableTimestamps(this);
+    hasTimestamps = true;
+    return socket.enableTimestamps();
+  }
+
+  boolean hasTimestamps() {
+    return hasTimestamps;
   }
 
   @Override

@@ -6,8 +6,8 @@ import org.vexor.linux.bpf.BpfMap;
 
 /// The BPF maps of an [XdpFilter]. Ports in keys are in network order.
 ///
-/// @param ports array indexed by port. A value is a u8 that is 0, [#OPEN] or [#RESTRICTED], a u8
-///   flag for the shred check, and the u16 shred version
+/// @param ports array indexed by port. A value is a u8 that is 0, [#OPEN] or [#RESTRICTED], with
+///   the bit [#TIMESTAMPED], a u8 flag for the shred check, and the u16 shred version
 /// @param inlineKeys array of one value: the u64 number of open endpoints, a u64 mask for port and
 ///   queue, and the first few endpoint keys
 /// @param open hash set of all open endpoints, keyed by 16-byte address, port and receive queue
@@ -19,6 +19,7 @@ record FilterMaps(
     implements AutoCloseable {
   static final byte OPEN = 1;
   static final byte RESTRICTED = 2;
+  static final byte TIMESTAMPED = 4;
   static final int PORTS = 65536;
 
   /// Enough for a hundred ports on ten addresses and sixteen queues.

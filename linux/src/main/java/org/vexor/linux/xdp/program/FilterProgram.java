@@ -34,8 +34,8 @@ final class FilterProgram {
   static final int MAP_LOOKUP_ELEM = 1;
 
   // struct xdp_md.
-  private static final int MD_DATA = 0;
-  private static final int MD_DATA_END = 4;
+  static final int MD_DATA = 0;
+  static final int MD_DATA_END = 4;
   static final int MD_RX_QUEUE_INDEX = 16;
 
   // Network-order constants, as read by a little-endian load.

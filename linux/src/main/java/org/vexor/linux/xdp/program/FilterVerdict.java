@@ -28,6 +28,8 @@ import org.vexor.linux.bpf.BpfMap;
 /// nothing else in the packet reveals that.
 final class FilterVerdict {
   private static final int XDP_DROP = 1;
+  private static final int XDP_REDIRECT = 4;
+  private static final int KTIME_GET_NS = 5;
   private static final int REDIRECT_MAP = 51;
 
   /// The full length of an `allowed` key: 32 bits of port and 128 of address.
@@ -92,7 +94,7 @@ final class FilterVerdict {
       a.load64(R0, R10, IS_PARTIAL_CHECKSUM).jumpIfNotEqual(R0, 0, "unfinished");
     }
     a.load64(R0, R10, PORT_CONFIG)
-        .and(R0, 0xff)
+        .and(R0, FilterMaps.OPEN | FilterMaps.RESTRICTED)
         .jumpIfEqual(R0, FilterMaps.OPEN, "allowed")
         .shiftLeft(R9, 32) // keeps the port, drops the queue
         .plus(R9, ALLOWED_BITS)
@@ -106,8 +108,9 @@ final class FilterVerdict {
         .move(
             R3,
             FilterProgram.XDP_PASS) // the action for an empty XSKMAP entry; 0 would be XDP_ABORTED
-        .call(REDIRECT_MAP)
-        .exit();
+        .call(REDIRECT_MAP);
+    writeTimestamp(a);
+    a.exit();
     drop(a, maps, "refused", FilterCounts.REFUSED);
     drop(a, maps, "too short", FilterCounts.TOO_SHORT);
     drop(a, maps, "wrong version", FilterCounts.WRONG_VERSION);
@@ -117,6 +120,25 @@ final class FilterVerdict {
       a.label("unfinished");
       count(a, maps.counts(), FilterCounts.UNFINISHED);
     }
+  }
+
+  /// Writes the time over the MAC addresses of a redirected frame, which AF_XDP does not need. XDP
+  /// metadata would need the driver's support. Keeps the action in r0.
+  private static void writeTimestamp(Assembler a) {
+    a.load64(R1, R10, PORT_CONFIG)
+        .and(R1, FilterMaps.TIMESTAMPED)
+        .jumpIfEqual(R1, 0, "done")
+        .jumpIfNotEqual(R0, XDP_REDIRECT, "done")
+        .call(KTIME_GET_NS)
+        .move(R1, R0)
+        .move(R0, XDP_REDIRECT)
+        .load32(R2, R6, FilterProgram.MD_DATA)
+        .load32(R3, R6, FilterProgram.MD_DATA_END)
+        .move(R4, R2)
+        .plus(R4, Long.BYTES)
+        .jumpIfGreater(R4, R3, "done")
+        .store64(R2, 0, R1)
+        .label("done");
   }
 
   private static void checkShred(Assembler a) {

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class XdpFilter implements AutoCloseable {
 
   private final Map<Integer, List<SourceRange>> allowed = new HashMap<>();
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
+  private final Set<Integer> timestampedPorts = new HashSet<>();
   private boolean matchQueues = true;
 
   private XdpFilter(FilterMaps maps, BpfProgram program, int queues) {
@@ -95,6 +97,17 @@ public final class XdpFilter implements AutoCloseable {
       }
     }
     allowed.put(port, List.copyOf(senders));
+    updatePort(port);
+  }
+
+  /// Sets whether the first 8 bytes of each frame that is redirected for a port are replaced with
+  /// its arrival time: nanoseconds of CLOCK_MONOTONIC, in native byte order.
+  public synchronized void setTimestamps(int port, boolean enabled) {
+    boolean _ = enabled ? timestampedPorts.add(port) : timestampedPorts.remove(port);
+    updatePort(port);
+  }
+
+  private void updatePort(int port) {
     if (endpointCounts[port] > 0) {
       maps.ports().put(portKey(port), portConfig(port));
     }
@@ -103,6 +116,9 @@ public final class XdpFilter implements AutoCloseable {
   private byte[] portConfig(int port) {
     byte access =
         allowed.getOrDefault(port, List.of()).isEmpty() ? FilterMaps.OPEN : FilterMaps.RESTRICTED;
+    if (timestampedPorts.contains(port)) {
+      access |= FilterMaps.TIMESTAMPED;
+    }
     int version = shredVersions.getOrDefault(port, -1);
     return version < 0
         ? new byte[] {access, 0, 0, 0}
@@ -114,9 +130,7 @@ public final class XdpFilter implements AutoCloseable {
   /// @param shredVersion 0 to 65535; negative turns the check off
   public synchronized void requireShreds(int port, int shredVersion) {
     shredVersions.put(port, shredVersion);
-    if (endpointCounts[port] > 0) {
-      maps.ports().put(portKey(port), portConfig(port));
-    }
+    updatePort(port);
   }
 
   /// The flow control of a queue. It stays safe to use after this filter is closed.

@@ -44,6 +44,8 @@ final class RedirectRules {
   /// The required Solana shred version by port number, or a negative value for no check.
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
+  private final Set<Integer> timestampedPorts = new HashSet<>();
+
   /// The numbers of the ports with SO_REUSEADDR, which other sockets may bind on specific
   /// addresses.
   private final Set<Integer> sharedPorts = new HashSet<>();
@@ -77,6 +79,8 @@ final class RedirectRules {
     if (!newFilter.equals(filter)) {
       filter = newFilter;
       newFilter.ifPresent(xdpFilter -> shredVersions.forEach(xdpFilter::requireShreds));
+      newFilter.ifPresent(
+          xdpFilter -> timestampedPorts.forEach(port -> xdpFilter.setTimestamps(port, true)));
       installed = new HashSet<>();
       perQueue = true;
     }
@@ -142,6 +146,7 @@ final class RedirectRules {
       sharedPorts.remove(local.port());
       allowedSenders.put(local.port(), List.of());
       requireShreds(local.port(), -1);
+      setTimestamps(local.port(), false);
     }
     sync();
   }
@@ -151,6 +156,12 @@ final class RedirectRules {
   synchronized void requireShreds(int port, int shredVersion) {
     shredVersions.put(port, shredVersion);
     filter.ifPresent(xdpFilter -> xdpFilter.requireShreds(port, shredVersion));
+  }
+
+  /// See [XdpFilter#setTimestamps].
+  synchronized void setTimestamps(int port, boolean enabled) {
+    boolean _ = enabled ? timestampedPorts.add(port) : timestampedPorts.remove(port);
+    filter.ifPresent(xdpFilter -> xdpFilter.setTimestamps(port, enabled));
   }
 
   private static List<SourceRange> ranges(List<Subnet> subnets) {

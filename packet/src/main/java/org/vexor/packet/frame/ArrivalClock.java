@@ -1,0 +1,57 @@
+package org.vexor.packet.frame;
+
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Converts a socket's receive timestamps from the wall clock to `System.nanoTime`. The two clocks
+/// run at the same rate, so their offset changes only when the wall clock steps. Not thread-safe.
+public final class ArrivalClock {
+  private static final long MAX_AGE_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private final LongSupplier clockNs;
+  private final LongSupplier unixNs;
+  private long offsetNs;
+  private long lastReadNs;
+
+  public ArrivalClock() {
+    this(System::nanoTime, ArrivalClock::wallClockNs);
+  }
+
+  ArrivalClock(LongSupplier clockNs, LongSupplier unixNs) {
+    this.clockNs = clockNs;
+    this.unixNs = unixNs;
+    measureOffset(clockNs.getAsLong());
+  }
+
+  private static long wallClockNs() {
+    Instant now = Instant.now();
+    return TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+  }
+
+  /// Returns a datagram's arrival time.
+  ///
+  /// @param timestampNs the kernel's timestamp, in nanoseconds since the Unix epoch
+  /// @param readNs when the datagram's batch was read
+  public long arrivalNs(long timestampNs, long readNs) {
+    if (readNs != lastReadNs) {
+      lastReadNs = readNs;
+      measureOffset(clockNs.getAsLong());
+    }
+    return ifPlausible(timestampNs - offsetNs, readNs);
+  }
+
+  /// Moves the offset no further than this measurement requires, so that a thread that is preempted
+  /// between the clock readings adds no error.
+  private void measureOffset(long beforeNs) {
+    long wallNs = unixNs.getAsLong();
+    offsetNs = Math.clamp(offsetNs, wallNs - clockNs.getAsLong(), wallNs - beforeNs);
+  }
+
+  /// Returns `arrivalNs` if it is within a minute before `readNs`. Otherwise the timestamp is
+  /// missing or a clock has stepped, and this returns `readNs`.
+  public static long ifPlausible(long arrivalNs, long readNs) {
+    long ageNs = readNs - arrivalNs;
+    return ageNs >= 0 && ageNs < MAX_AGE_NS ? arrivalNs : readNs;
+  }
+}
