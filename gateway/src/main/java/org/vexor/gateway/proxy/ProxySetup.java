@@ -128,12 +128,12 @@ public final class ProxySetup {
   }
 
   private static Selection packets(ProxyConfig config) throws ConfigException {
-    // AF_XDP would serve only one core, so several cores all use sockets.
-    BackendPreference backend =
-        config.cores() > 1 && config.backend() == BackendPreference.AUTO
-            ? BackendPreference.UDP
-            : config.backend();
-    Selection selection = ProxyOptions.packets(listen(config), backend);
+    Selection selection = ProxyOptions.packets(listen(config), config.backend());
+    // AF_XDP would serve only one core.
+    if (config.cores() > 1 && config.backend() == BackendPreference.AUTO) {
+      selection =
+          selection.withPreference(BackendPreference.UDP, "several cores default to UDP sockets");
+    }
     return config.networkInterface().map(selection::withInterface).orElse(selection);
   }
 

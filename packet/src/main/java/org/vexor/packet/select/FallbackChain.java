@@ -50,8 +50,9 @@ final class FallbackChain {
   }
 
   private static Attempt skipped(Backend backend, Selection selection) {
-    return new Attempt(
-        backend, "not tried, " + selection.preference().label() + " was requested", "");
+    String reason = selection.preferenceReason();
+    String requested = selection.preference().label() + " was requested";
+    return new Attempt(backend, "not tried, " + (reason.isEmpty() ? requested : reason), "");
   }
 
   private static PortException unavailable(Selection selection, PortException lastFailure) {

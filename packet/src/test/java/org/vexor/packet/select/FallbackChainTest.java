@@ -109,6 +109,10 @@ final class FallbackChainTest {
     try (PacketEngine engine = chain.open(AUTO.withPreference(BackendPreference.UDP))) {
       assertEquals("not tried, udp was requested", engine.report().attempts().getFirst().outcome());
     }
+    Selection chosen = AUTO.withPreference(BackendPreference.UDP, "no NIC").withBusyPoll(0);
+    try (PacketEngine engine = chain.open(chosen)) {
+      assertEquals("not tried, no NIC", engine.report().attempts().getFirst().outcome());
+    }
   }
 
   @Test

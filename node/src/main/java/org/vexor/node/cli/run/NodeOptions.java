@@ -12,9 +12,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeConfig;
-import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.PortConfig;
-import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.turbine.tvu.TvuReceiver;
 import picocli.CommandLine.Mixin;
@@ -49,9 +47,6 @@ final class NodeOptions {
             .tvu(tvu)
             .threading(threads.threading())
             .idle(threads.idle());
-    if (backend.mayUseXdp() && tvu.preference() == BackendPreference.UDP) {
-      node.service(new LoopbackNotice());
-    }
     receiveSettings().applyTo(node);
     threads.configure(node);
     cluster.configure(node);
@@ -78,13 +73,13 @@ final class NodeOptions {
     Selection selection =
         backend.selection(address, TvuReceiver.engineOptions(threads.threading()));
     // The whole cluster is assumed to run on this host if all entrypoints are on loopback and no
-    // public address is configured.
+    // public address is configured. Its shreds never pass through a NIC.
     boolean isLoopbackCluster =
         clusterConfig.entrypoints().areLoopback()
             && portConfig.publicAddress().isEmpty()
             && portConfig.publicTvu().isEmpty();
     return isLoopbackCluster && BackendOptions.isAutomatic(selection)
-        ? selection.withPreference(BackendPreference.UDP)
+        ? selection.withPreference(BackendPreference.UDP, "all entrypoints are on loopback")
         : selection;
   }
 
@@ -104,15 +99,5 @@ final class NodeOptions {
     finality.votorAddress().ifPresent(reserved::add);
     repair.serveRepairPort().map(host::withPort).ifPresent(reserved::add);
     return PortConfig.portsTakenOn(host, reserved);
-  }
-
-  /// Logs that the backend defaults to UDP sockets because the cluster runs on this host. The
-  /// shreds of such a cluster never pass through a NIC, so AF_XDP is used only if the user requests
-  /// it.
-  private static final class LoopbackNotice implements Service {
-    @Override
-    public void prepare(NodeContext node) {
-      node.log().info("all entrypoints are on loopback: defaulting to --backend udp");
-    }
   }
 }

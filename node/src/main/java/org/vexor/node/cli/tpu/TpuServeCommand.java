@@ -159,7 +159,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
           "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");
     }
     return cores > 1 && selection.preference() == BackendPreference.AUTO
-        ? selection.withPreference(BackendPreference.UDP)
+        ? selection.withPreference(BackendPreference.UDP, "several cores default to UDP sockets")
         : selection;
   }
 
