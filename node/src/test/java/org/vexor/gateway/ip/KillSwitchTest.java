@@ -3,6 +3,7 @@ package org.vexor.gateway.ip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.DNS;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
@@ -17,6 +18,7 @@ import static org.vexor.gateway.ip.NetworkLab.sourceSeenOverUdp;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -223,6 +225,29 @@ final class KillSwitchTest {
     assertBlocked(lab.laptop, remote, 80);
     sh(lab.laptop, KillSwitch.CLEANUP_COMMAND);
     await("IPv4", () -> lab.sourceSeenOverTcp(lab.laptop, remote, 80).equals(LAPTOP));
+  }
+
+  /// OpenVPN over TCP connects through the tunnel, and then adds these routes.
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void theConnectionOfAVpnThatStartsLaterIsResetInsteadOfLooping(String mode) throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    var _ = lab.startTunnel(mode);
+    awaitTunneled();
+    Socket vpn = lab.connect(lab.laptop, SERVER, PORT);
+    assertEquals(PROXY, sourceAddressSeen(vpn));
+    sh(
+        lab.laptop,
+        """
+        ip tuntap add tun0 mode tun; ip addr add 10.8.0.2/24 dev tun0; ip link set tun0 up
+        ip route add %s via 192.0.2.1
+        for to in 0.0.0.0/1 128.0.0.0/1; do ip route add $to dev tun0; done
+        """
+            .formatted(SERVER));
+    await(
+        "the rule", () -> sh(lab.laptop, "nft list ruleset").contains("ct direction original tcp"));
+    assertThrows(SocketException.class, () -> sourceAddressSeen(vpn));
+    assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
   }
 
   /// The rules are those of wg-quick and of Tailscale.
