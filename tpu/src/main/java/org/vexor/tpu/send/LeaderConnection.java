@@ -214,7 +214,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     }
     long nowNs = System.nanoTime();
     offeredNs = nowNs;
-    streamPacer.onCredit(messageSender.credit());
+    streamPacer.update(messageSender.credit(), messageSender.inFlight(), nowNs);
     while (true) {
       PendingAttempt next = heldAttempt == null ? queue.waiting().poll() : heldAttempt;
       heldAttempt = next;
@@ -223,11 +223,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
       }
       if (checkSendable(next)) {
         byte[] bytes = next.bytes();
-        Taken taken = pacerAllows(nowNs) ? messageSender.offer(next, bytes, nowNs) : Taken.NO_ROOM;
-        if (taken == Taken.NO_CREDIT) {
-          streamPacer.onCreditExhausted(messageSender.inFlight(), nowNs);
-        }
-        if (taken != Taken.YES) {
+        if (!pacerAllows(nowNs) || messageSender.offer(next, bytes, nowNs) != Taken.YES) {
           return;
         }
         streamPacer.onSent(nowNs);
