@@ -125,7 +125,8 @@ final class Outputs implements ComponentSource {
             config.grpc().map(GrpcConfig::maxRequestBytes).orElse(0),
             config.buffers().callBytes(),
             config.buffers().totalBytes(),
-            stored.isPresent() ? stored.get()::usedBytes : () -> 0);
+            stored.isPresent() ? stored.get()::usedBytes : () -> 0,
+            history::newestSlot);
     // Outputs receive each event in the order of their creation, so the most latency-sensitive one
     // is created first.
     shredstream =
@@ -291,8 +292,12 @@ final class Outputs implements ComponentSource {
     statuses.add(
         Row.named("streams")
             .measured(
-                "%d subscribers, %,d shreds dropped, %,d gaps"
-                    .formatted(subscribers, entryStream.dropped(), history.gaps().count()),
+                "%d subscribers, lag %d slots, %,d shreds dropped, %,d gaps"
+                    .formatted(
+                        subscribers,
+                        access.maxLagSlots(),
+                        entryStream.dropped(),
+                        history.gaps().count()),
                 metrics)
             .problem(problem)
             .build());

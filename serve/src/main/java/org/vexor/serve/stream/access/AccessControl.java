@@ -197,6 +197,11 @@ public final class AccessControl {
         limitRefusals.get());
   }
 
+  /// The slots by which the slowest subscriber lags.
+  public synchronized long maxLagSlots() {
+    return totalUsage.maxLagSlots();
+  }
+
   /// Returns the current subscriptions, in no particular order. The lock, which the stream thread
   /// also takes, is held only to copy the set of permits.
   public List<SubscriberInfo> subscribers() {

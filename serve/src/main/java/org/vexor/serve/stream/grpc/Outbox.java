@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
@@ -32,14 +33,16 @@ public final class Outbox {
   ///
   /// @param afterFlush runs after each flush, to enforce the memory budget
   /// @param admitsLargeBlock see [Outbox#admitsLargeBlock]
+  /// @param newestSlot supplies the node's newest slot
   record Shared(
       QueueBudget budget,
       Compression compression,
       Runnable afterFlush,
-      LongPredicate admitsLargeBlock) {}
+      LongPredicate admitsLargeBlock,
+      LongSupplier newestSlot) {}
 
   /// The messages of one flush, which are written to the transport together.
-  private record Chunk(List<Encoded> messages, int bytes) {}
+  private record Chunk(List<Encoded> messages, int bytes, long queuedAtSlot) {}
 
   private final ServerCall<?, Encoded> call;
   private final Optional<String> encoding;
@@ -134,7 +137,7 @@ public final class Outbox {
     }
     shared.budget().add(unflushed);
     queuedBytes.addAndGet(unflushedBytes);
-    queue.add(new Chunk(unflushed, unflushedBytes));
+    queue.add(new Chunk(unflushed, unflushedBytes, shared.newestSlot().getAsLong()));
     unflushed = new ArrayList<>();
     unflushedBytes = 0;
     drain();
@@ -300,6 +303,12 @@ public final class Outbox {
   /// first timer tick does not count, since it can directly follow a write.
   int fullStalledSeconds() {
     return Math.max(0, stalledSeconds.get() - 1);
+  }
+
+  /// The slots for which the oldest queued message has waited.
+  long lagSlots() {
+    Chunk oldest = queue.peek();
+    return oldest == null ? 0 : shared.newestSlot().getAsLong() - oldest.queuedAtSlot();
   }
 
   /// The number of bytes in the queue. Thread-safe.

@@ -74,13 +74,15 @@ public final class StreamingCalls implements AutoCloseable {
       int maxRequestBytes,
       long callBytes,
       long totalBytes,
-      LongSupplier blockBytes) {
+      LongSupplier blockBytes,
+      LongSupplier newestSlot) {
     shared =
         new Outbox.Shared(
             new QueueBudget(callBytes, totalBytes, blockBytes),
             new Compression(),
             this::enforceBudget,
-            this::admitsLargeBlock);
+            this::admitsLargeBlock,
+            newestSlot);
     this.maxRequestBytes = maxRequestBytes;
     this.streamThread = streamThread;
     this.access = access;
@@ -291,7 +293,8 @@ public final class StreamingCalls implements AutoCloseable {
     void everySecond() {
       outbox.checkStallTimeout();
       checkLargeBlockTimeout();
-      permit.recordMetrics(subscription.lagSlots(), outbox.queuedBytes());
+      permit.recordMetrics(
+          Math.max(subscription.lagSlots(), outbox.lagSlots()), outbox.queuedBytes());
       if (permit.isRevoked()) {
         outbox.abort(
             Disconnect.REVOKED, Status.UNAUTHENTICATED.withDescription("the token was revoked"));

@@ -38,6 +38,8 @@ final class OutboxTest {
   /// Whether the fake transport stops accepting messages after the next one.
   private boolean blocksAfterSend;
 
+  private long newestSlot;
+
   private Outbox outbox(AccessControl accessControl) {
     return new Outbox(
         new ServerCall<Encoded, Encoded>() {
@@ -76,7 +78,7 @@ final class OutboxTest {
         Optional.empty(),
         accessControl.admit(
             accessControl.authenticate(Optional.empty()).orElseThrow(), "gRPC", null),
-        new Outbox.Shared(budget, new Compression(), () -> {}, _ -> true));
+        new Outbox.Shared(budget, new Compression(), () -> {}, _ -> true, () -> newestSlot));
   }
 
   private static AccessControl accessControl(int maxSubscribers) throws IOException {
@@ -85,6 +87,18 @@ final class OutboxTest {
 
   private static Encoded message(int bodyBytes) {
     return new Encoded(new byte[1], new Encoded.Body(new byte[bodyBytes]));
+  }
+
+  @Test
+  void theLagIsThatOfTheOldestQueuedMessage() throws IOException {
+    Outbox outbox = outbox(accessControl(1));
+    for (newestSlot = 100; newestSlot < 140; newestSlot++) {
+      outbox.send(message(1));
+    }
+    assertEquals(40, outbox.lagSlots());
+    isReady = true;
+    outbox.drain();
+    assertEquals(0, outbox.lagSlots());
   }
 
   @Test
