@@ -54,7 +54,7 @@ public final class NodeHealth {
       return Optional.of(Problem.of("the node is not running"));
     }
     return drain()
-        .or(() -> supervisor.notReadyReason().map(Problem::of))
+        .or(() -> supervisor.problem())
         .or(
             () ->
                 services.stream()
@@ -62,7 +62,7 @@ public final class NodeHealth {
                         each ->
                             scope == Scope.ALL
                                 || (scope == Scope.CHAIN && each instanceof ReportingService))
-                    .flatMap(each -> problemOf(each).stream())
+                    .flatMap(each -> problemOf(each).map(found -> Row.locate(found, each)).stream())
                     .findFirst())
         .or(job)
         .map(problem -> Row.causesIn(rows()).explain("", problem).orElse(problem));

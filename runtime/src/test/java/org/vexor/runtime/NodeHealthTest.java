@@ -54,6 +54,27 @@ final class NodeHealthTest {
   }
 
   @Test
+  void aFailedCheckNamesTheRowOfItsOwnService() {
+    services.add(
+        new Service() {
+          @Override
+          public List<ComponentStatus> status() {
+            return Row.ifPresent("aggregator", Optional.of(Problem.of("ledger fails")));
+          }
+        });
+    fail("ledger", Kind.OTHER);
+    assertEquals("ledger", health.check(NodeHealth.Scope.ALL).orElseThrow().component());
+  }
+
+  @Test
+  void aNetworkOutageExplainsFailuresBeforeTheRpcNodeAndGossipTimeOut() {
+    fail("leaders", Kind.RPC_FAILURE);
+    fail("repair", Kind.NO_RESPONSE);
+    fail("finality", Kind.NETWORK_OUTAGE);
+    assertEquals(List.of("finality"), alerts());
+  }
+
+  @Test
   void aSharedFaultRaisesOneAlert() {
     fail("tvu", Kind.CLUSTER_HALT);
     fail("leaders", Kind.CLUSTER_HALT);

@@ -8,7 +8,9 @@ import java.util.Optional;
 /// @param fact what was observed; may be empty if the cause is unknown
 /// @param action what the operator should do; empty if nothing
 /// @param cause the problem that explains `fact`
-public record Problem(Kind kind, String fact, String action, Optional<Problem> cause) {
+/// @param component the status row that reports the problem of a health check; empty if unknown
+public record Problem(
+    Kind kind, String fact, String action, Optional<Problem> cause, String component) {
   /// The class of a problem, with the kinds that can cause it. Causes are declared first. A shared
   /// kind is one fault however many components see it.
   public enum Kind {
@@ -26,10 +28,10 @@ public record Problem(Kind kind, String fact, String action, Optional<Problem> c
     /// The RPC node does not report the current slot.
     RPC_OUTAGE(true, PROXY_OUTAGE, NETWORK_OUTAGE),
     /// Some calls to the RPC node fail.
-    RPC_FAILURE(false, RPC_OUTAGE),
+    RPC_FAILURE(false, NETWORK_OUTAGE, RPC_OUTAGE),
     NO_GOSSIP(true, PROXY_OUTAGE, NETWORK_OUTAGE, FALLBACK_OUTAGE),
     /// The peers of one service do not respond.
-    NO_RESPONSE(false, PROXY_OUTAGE, NO_GOSSIP, FALLBACK_OUTAGE),
+    NO_RESPONSE(false, PROXY_OUTAGE, NETWORK_OUTAGE, NO_GOSSIP, FALLBACK_OUTAGE),
     /// No shreds arrive, and the cause is unknown.
     NO_SHREDS(true, PROXY_OUTAGE),
     /// Shreds are missing, invalid or late, for a known reason.
@@ -51,7 +53,7 @@ public record Problem(Kind kind, String fact, String action, Optional<Problem> c
   public static final Problem DRAINING = new Problem(Kind.DRAINING, "shutting down", "");
 
   public Problem(Kind kind, String fact, String action) {
-    this(kind, fact, action, Optional.empty());
+    this(kind, fact, action, Optional.empty(), "");
   }
 
   /// Creates a problem of the kind [Kind#OTHER].
@@ -66,7 +68,7 @@ public record Problem(Kind kind, String fact, String action, Optional<Problem> c
 
   /// Returns the problem `effect`, which this one causes. It has the same kind and action.
   public Problem causing(String effect) {
-    return new Problem(kind, effect, action, Optional.of(this));
+    return new Problem(kind, effect, action, Optional.of(this), component);
   }
 
   /// The last problem in the chain of causes.

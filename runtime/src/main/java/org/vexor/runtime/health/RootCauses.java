@@ -20,8 +20,9 @@ public record RootCauses(Map<String, Problem> problems) {
               Problem cause = Objects.requireNonNull(problems.get(other));
               String action = "fix the " + other + " row first";
               return cause.kind() == problem.kind()
-                  ? new Problem(problem.kind(), problem.fact(), action, problem.cause())
-                  : new Problem(cause.kind(), problem.fact(), action, Optional.of(cause.root()));
+                  ? new Problem(problem.kind(), problem.fact(), action, problem.cause(), other)
+                  : new Problem(
+                      cause.kind(), problem.fact(), action, Optional.of(cause.root()), other);
             });
   }
 

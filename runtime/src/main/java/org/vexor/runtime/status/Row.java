@@ -58,6 +58,15 @@ public final class Row {
     return new RootCauses(problems);
   }
 
+  /// Names the row that reports the problem of a health check, if just one row of `source` has a
+  /// problem of that kind.
+  public static Problem locate(Problem problem, ComponentSource source) {
+    var rows = new LinkedHashMap<>(causesIn(source.status()).problems());
+    rows.values().removeIf(each -> each.kind() != problem.kind());
+    String name = rows.size() == 1 ? rows.firstEntry().getKey() : "";
+    return new Problem(problem.kind(), problem.fact(), problem.action(), problem.cause(), name);
+  }
+
   /// Appends to the reason for the state.
   public Row reason(String text) {
     reason += text;

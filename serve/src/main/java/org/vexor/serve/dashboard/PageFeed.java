@@ -103,7 +103,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
     }
   }
 
-  /// The field `component` names the row that reports the same outage, so that it is one alert.
+  /// The field `component` names the row that reports the same fault, so that it is one alert.
   JsonNode readiness(Optional<Problem> problem) {
     return JsonNodeFactory.instance
         .objectNode()
@@ -112,7 +112,11 @@ public final class PageFeed implements EventSource, AutoCloseable {
         .put(
             "component",
             problem
-                .flatMap(each -> Row.causesIn(components.status()).componentOf(each.kind()))
+                .map(
+                    each ->
+                        Row.causesIn(components.status())
+                            .componentOf(each.kind())
+                            .orElse(each.component()))
                 .orElse(""));
   }
 

@@ -14,8 +14,8 @@ import org.vexor.node.log.LineOutput;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HealthMonitor;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.Row;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
@@ -95,7 +95,15 @@ public class MetricsOption implements Validated {
             new MonitoringSources(
                 sources.feed(),
                 sources.metrics(),
-                () -> supervisor.notReadyReason().map(Problem::of).or(sources.problem())),
+                () ->
+                    supervisor
+                        .problem()
+                        .or(
+                            () ->
+                                sources
+                                    .problem()
+                                    .get()
+                                    .map(found -> Row.locate(found, sources.feed().components())))),
             messages,
             supervisor);
     supervisor.start();
