@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.dashboard.PageSite;
+import org.vexor.serve.dashboard.TopicPublisher;
 import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpSite;
@@ -96,15 +97,24 @@ public final class Aggregator {
   }
 
   /// Subscribes each dashboard client to the events of the node that the query parameter `node`
-  /// names. If there is no such node, the client is subscribed to the overview of all nodes.
+  /// names, or without it to the overview of all nodes. If the node is unknown, the client gets one
+  /// event that says so, and polls.
   private final class DashboardEvents implements EventSource {
     private final Map<SocketClient, NodeView> nodeByViewer = new ConcurrentHashMap<>();
 
     @Override
     public void onConnect(HttpCall call, SocketClient client) {
-      Optional<NodeView> node = queryParameter(call, "node").map(nodes::get);
-      node.ifPresent(view -> nodeByViewer.put(client, view));
-      node.ifPresentOrElse(view -> view.addViewer(client), () -> overview.subscribe(client));
+      String name = queryParameter(call, "node").orElse("");
+      NodeView node = nodes.get(name);
+      if (node != null) {
+        nodeByViewer.put(client, node);
+        node.addViewer(client);
+      } else if (name.isEmpty()) {
+        overview.subscribe(client);
+      } else {
+        JsonNode unknown = mapper.createObjectNode().put("name", name).put("unknown", true);
+        client.send(TopicPublisher.event("node", unknown.toString()));
+      }
     }
 
     @Override

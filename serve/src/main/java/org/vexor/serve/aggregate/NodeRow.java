@@ -71,6 +71,9 @@ final class NodeRow {
     if (lastTrafficMs != 0 && seconds > 0) {
       receivedPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
     }
+    if (!topicValue.has("in") && !topicValue.has("allIn")) {
+      receivedPerSecond = -1; // A tunnel does not count packets.
+    }
     receivedPackets = totalReceived;
     backend = truncate(topicValue.path("by").path("backend").asText());
     lastTrafficMs = sampledMs;

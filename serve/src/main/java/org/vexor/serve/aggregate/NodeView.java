@@ -26,7 +26,8 @@ final class NodeView {
   private volatile Optional<SocketClient> currentConnection = Optional.empty();
   private volatile String currentRunId = "";
 
-  /// When the node was registered, or last connected or disconnected, in Unix milliseconds.
+  /// When the node was registered, or last connected, in Unix milliseconds. After a disconnection,
+  /// it is the time of the last report.
   private volatile long stateChangedMs;
 
   private final LongSupplier clockNs;
@@ -40,6 +41,7 @@ final class NodeView {
   NodeView(String name, LongSupplier clockNs) {
     this.name = name;
     this.clockNs = clockNs;
+    lastReportNs = clockNs.getAsLong();
     onConnectionChange();
   }
 
@@ -80,7 +82,7 @@ final class NodeView {
   }
 
   private void onConnectionChange() {
-    stateChangedMs = System.currentTimeMillis();
+    stateChangedMs = System.currentTimeMillis() - (clockNs.getAsLong() - lastReportNs) / 1_000_000;
     publishConnectionState();
   }
 
@@ -124,6 +126,10 @@ final class NodeView {
     } else {
       row.update(topic, topicValue);
       publisher.publish(topic, text);
+    }
+    if (!publisher.hasSubscribers()) {
+      // Only the summary is reported without a viewer, so the other topics would become outdated.
+      publisher.retain(kept -> kept.equals("node") || Uplink.SUMMARY_TOPICS.contains(kept));
     }
     return false;
   }

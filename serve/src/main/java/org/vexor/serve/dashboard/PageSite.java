@@ -36,6 +36,8 @@ public final class PageSite {
           "page.css",
           "page.js",
           "dom.js",
+          "live.js",
+          "figures.js",
           "slots.js",
           "panels.js",
           "clients.js",
@@ -55,12 +57,6 @@ public final class PageSite {
 
   private static final List<String> STYLE_SHEETS = List.of("page.css", "uplot.css");
 
-  /// The Content-Security-Policy of `figures.html`, the metrics table, whose script and style are
-  /// inline.
-  private static final String METRICS_TABLE_CSP =
-      "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src"
-          + " 'self'";
-
   private PageSite() {}
 
   /// Adds the dashboard at `/` and its event stream at `/events`.
@@ -75,9 +71,7 @@ public final class PageSite {
           Objects.requireNonNull(
               CONTENT_TYPE_BY_EXTENSION.get(name.substring(name.indexOf('.') + 1)));
       ServerResponse response =
-          name.equals("index.html")
-              ? indexResponse()
-              : response(type, read(name), name.equals("figures.html") ? METRICS_TABLE_CSP : CSP);
+          name.equals("index.html") ? indexResponse() : response(type, read(name), CSP);
       site.get(urlPath(name), _ -> response);
     }
     return site.events("/events", isAuthenticated ? feed : new RedactingSource(feed));

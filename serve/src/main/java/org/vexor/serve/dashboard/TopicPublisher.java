@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.vexor.serve.http.SocketClient;
 
 /// Publishes the values of dashboard topics to subscribers as server-sent events. A topic is a
@@ -29,6 +30,11 @@ public final class TopicPublisher {
     latestByTopic.clear();
   }
 
+  /// Discards the latest values of the topics that `isKept` rejects.
+  public synchronized void retain(Predicate<String> isKept) {
+    latestByTopic.keySet().removeIf(isKept.negate());
+  }
+
   /// Publishes a topic's value if it has changed.
   ///
   /// @param text the value, which must not contain a line break
@@ -49,7 +55,7 @@ public final class TopicPublisher {
   }
 
   /// Formats a server-sent event (HTML standard §9.2).
-  static String event(String topic, String text) {
+  public static String event(String topic, String text) {
     return eventPrefix(topic) + text + "\n\n";
   }
 

@@ -69,14 +69,13 @@ public final class TrafficJson {
     return json;
   }
 
-  /// Builds the JSON for `vexor proxy` or `vexor tunnel`. The totals `in`, `inBytes`, `out` and
-  /// `outBytes` are zero, for the caller to replace.
+  /// Builds the JSON for `vexor proxy` or `vexor tunnel`. The caller adds the totals `in`,
+  /// `inBytes`, `out` and `outBytes` if it measures them.
   ///
   /// @param counters the command's counters by name
   public static ObjectNode of(Map<String, Number> counters) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("monotonicMs", System.nanoTime() / 1_000_000);
-    json.put("in", 0).put("inBytes", 0).put("out", 0).put("outBytes", 0);
     ObjectNode outcomes = json.putObject("became");
     ObjectNode drops = json.putObject("drops");
     counters.forEach(

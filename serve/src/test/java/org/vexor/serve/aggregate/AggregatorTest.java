@@ -142,6 +142,13 @@ final class AggregatorTest {
   }
 
   @Test
+  void anUnknownNodeDoesNotGetTheOverview() throws Exception {
+    assertEquals(
+        "data: {\"name\":\"a\\nb\",\"unknown\":true}",
+        awaitEvent("/events?node=a%0Ab", line -> line.startsWith("data: ")));
+  }
+
+  @Test
   void doesNotLogTheCredentialsOfARefusedUrl() throws Exception {
     URI url = URI.create("http://me:SECRET@" + address.getAuthority() + "/#fragment");
     try (var _ = startUplink(url, "one", REPORT_TOKEN, Optional.empty())) {

@@ -1,6 +1,7 @@
 package org.vexor.serve.aggregate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.serve.http.SocketClient;
 
 final class NodeViewTest {
-  private final NodeView node = new NodeView("one", () -> 0);
+  private long nowNs;
+  private final NodeView node = new NodeView("one", () -> nowNs);
 
   private static final class IdleClient implements SocketClient {
     @Override
@@ -64,6 +66,26 @@ final class NodeViewTest {
     node.onConnect(new IdleClient(), "second");
     assertEquals("", node.metrics());
     assertEquals("no status reported yet", node.row().get("notReady").asText());
+  }
+
+  @Test
+  void aDeadNodeShowsOnlyItsLastReport() throws IOException {
+    node.onConnect(new IdleClient(), "first");
+    var viewer = new ReportQueue();
+    node.addViewer(viewer);
+    report("history", "{}");
+    node.removeViewer(viewer);
+    report("parts", "[]");
+    nowNs += 3_600_000_000_000L;
+    node.disconnectIfIdle(1);
+
+    var later = new ReportQueue();
+    node.addViewer(later);
+    assertEquals(
+        List.of("event: node", "event: parts"),
+        later.drain().stream().map(event -> event.lines().findFirst().orElseThrow()).toList());
+    long sinceMs = node.row().get("sinceMs").asLong();
+    assertTrue(sinceMs <= System.currentTimeMillis() - 3_600_000, "the time of the last report");
   }
 
   @Test

@@ -7,7 +7,7 @@ const SECONDS = 600, SMOOTHING = 3;
 const PAUSE_SECONDS = 6;
 const CHARTS = {
   'chart-transactions': [['transactions', 'in blocks', '--final']],
-  'chart-shreds': [['repair', 'repair', '--recovered'], ['in', 'turbine', '--received']],
+  'chart-shreds': [['in', 'turbine', '--received'], ['repair', 'repair', '--recovered']],
   'chart-lag': [['lag', 'behind the newest slot', '--recovered']],
   'chart-packets': [['allIn', 'in', '--received'], ['out', 'out', '--final'], ['dropped', 'dropped', '--missing']],
   'chart-tunnels': [['tunnels', 'tunnels', '--received'], ['clients', 'clients', '--final']],
@@ -16,8 +16,8 @@ const plots = new Map();
 
 export function update(history) {
   const known = name => (history[name] || []).filter(value => value !== null);
-  // Proxies and tunnels report one total only.
-  if (!known('allIn').length) Object.assign(history, { allIn: history.in, allInBytes: history.inBytes });
+  // A proxy reports one total, which is not of shreds.
+  if (!known('allIn').length) Object.assign(history, { allIn: history.in, allInBytes: history.inBytes, in: [] });
   const latest = name => (history[name] || []).slice(-SMOOTHING).filter(value => value !== null);
   const mean = name => latest(name).reduce((sum, value, _, all) => sum + value / all.length, 0);
   if (known('transactions').length) headline('Transactions/s', brief(mean('transactions')));
@@ -25,10 +25,11 @@ export function update(history) {
   if (known('allIn').length) {
     headline('Packets in/s', brief(mean('allIn')));
     headline('Mbit/s in', (mean('allInBytes') * 8 / 1e6).toFixed(1));
-    headline('Dropped/s', brief(mean('dropped')));
   }
-  for (const [id, series] of Object.entries(CHARTS)) {
-    if (!known(series[0][0]).length) continue;
+  if (known('dropped').length) headline('Dropped/s', brief(mean('dropped')));
+  for (const [id, all] of Object.entries(CHARTS)) {
+    if (!known(all[0][0]).length) continue;
+    const series = plots.get(id)?.shown ?? all.filter(([name]) => known(name).length);
     show('charts');
     items(show(id).querySelector('ul'), series.map(([name, label, ink]) => {
       const swatch = el('i');
@@ -37,7 +38,7 @@ export function update(history) {
     }));
     const data = withPauses(history.time, series.map(([name]) => history[name]));
     if (plots.has(id)) plots.get(id).setData(data);
-    else plots.set(id, plot($(id).querySelector('.chart'), series, data));
+    else plots.set(id, Object.assign(plot($(id).querySelector('.chart'), series, data), { shown: series }));
   }
 }
 

@@ -8,9 +8,9 @@ export function el(tag, className, ...children) {
   return element;
 }
 
-// Parses JSON, and escapes the bidirectional controls in its strings, with which remote text could reorder its surroundings.
-export const parse = json => JSON.parse(json, (_, value) => typeof value === 'string'
-  ? value.replace(/\p{Bidi_Control}/gu, control => '\\u' + control.charCodeAt(0).toString(16).padStart(4, '0')) : value);
+// With bidirectional controls, remote text could reorder its surroundings.
+export const escapeBidi = text => text.replace(/\p{Bidi_Control}/gu, control => '\\u' + control.charCodeAt(0).toString(16).padStart(4, '0'));
+export const parse = json => JSON.parse(json, (_, value) => typeof value === 'string' ? escapeBidi(value) : value);
 
 const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });

@@ -1,5 +1,6 @@
 // Subscribes to the server's events while the page is visible.
 import { $, parse, repaint } from './dom.js';
+import { live, stale } from './live.js';
 import * as slots from './slots.js';
 import * as charts from './charts.js';
 import * as panels from './panels.js';
@@ -9,14 +10,15 @@ import * as gaps from './gaps.js';
 import * as resources from './resources.js';
 
 // The server sends at least the topic `process` every two seconds.
-const SILENCE_MS = 15000;
-let about;
+const SILENCE_MS = 15000, RETRY_MS = 1000;
+// At an aggregator, `node` is the state of the connection of the node that the page shows.
+let about, node, source, timer, isFirstEvent;
 
 const topics = {
   about: it => {
     // The program has restarted or finished its start-up, so the panels may no longer apply.
     if (about && about.sinceMs !== it.sinceMs) location.reload();
-    panels.about(about = it);
+    panels.about(about = it, node);
   },
   ready: panels.ready,
   startup: panels.startup,
@@ -35,45 +37,51 @@ const topics = {
   gossip: it => { slots.setPeers(it); panels.gossip(it); },
   nodes: fleet.nodes,
   node: it => {
-    live(it.name + (it.live ? ', live' : ', down'));
-    panels.offline(it.live ? '' : it.name + ' has not reported since ' + new Date(it.sinceMs).toLocaleString());
+    // The node has stopped while the page was disconnected, so some panels are older than its last report.
+    if (isFirstEvent && node?.live && !it.live) location.reload();
+    panels.about(about, node = it);
   },
 };
 
-let source, silenceTimer;
-const live = text => { if ($('live').textContent !== text) $('live').textContent = text; };
-
-// A frozen process or a broken network path leaves the connection open, and raises no error.
-function restartSilenceTimer() {
-  clearTimeout(silenceTimer);
-  silenceTimer = setTimeout(() => {
-    if (document.hidden || panels.isOffline()) return;
-    live('no updates');
-    panels.offline(`No update from the server for ${SILENCE_MS / 1000} s; reconnecting`);
-    source.close();
+function reconnectAfter(ms, reason) {
+  clearTimeout(timer);
+  timer = setTimeout(() => {
+    if (reason) stale(reason);
     listen();
-  }, SILENCE_MS);
+  }, ms);
+}
+
+function onEvent({ type, data }) {
+  topics[type](parse(data));
+  isFirstEvent = false;
+  const isLive = !node || node.live;
+  if (isLive) live();
+  else if (node.unknown) stale('The aggregator knows no node named ' + node.name, null);
+  else stale(node.name + ' does not report to the aggregator', node.sinceMs);
+  // A frozen process or a broken network path leaves the connection open, and raises no error.
+  reconnectAfter(node?.unknown ? RETRY_MS : SILENCE_MS, isLive && 'The server does not respond');
 }
 
 function listen() {
+  source?.close();
+  clearTimeout(timer);
+  if (document.hidden) return;
   source = new EventSource('events' + location.search);
-  source.onopen = () => { live('live'); panels.offline(''); restartSilenceTimer(); };
-  source.onerror = ({ target }) => {
-    live('disconnected');
-    panels.offline('No connection to the server; retrying');
-    // Browsers give up after an error status, such as a reverse proxy's 502.
-    if (target.readyState === EventSource.CLOSED) setTimeout(() => source === target && !document.hidden && listen(), 3000);
-  };
-  for (const topic in topics) source.addEventListener(topic, event => { restartSilenceTimer(); topics[topic](parse(event.data)); });
+  isFirstEvent = true;
+  reconnectAfter(SILENCE_MS, 'The server does not respond');
+  // Leaving the page raises an error too, which the delay hides.
+  source.onerror = () => reconnectAfter(RETRY_MS, 'No connection to the server');
+  for (const topic in topics) source.addEventListener(topic, onEvent);
 }
 
-document.addEventListener('visibilitychange', () => {
-  source.close();
-  if (!document.hidden) listen();
-});
+document.addEventListener('visibilitychange', listen);
 $('back').hidden = !location.search;
 
 const themes = ['auto', 'light', 'dark'], root = document.documentElement;
+// A browser that blocks storage throws. The theme then lasts only until the page is closed.
+function withStorage(use) {
+  try { return use(localStorage); } catch (error) { console.info('cannot store the theme: ' + error.message); }
+}
 function paint(theme) {
   root.dataset.theme = theme;
   $('theme').textContent = 'theme: ' + theme;
@@ -83,9 +91,9 @@ function paint(theme) {
 }
 $('theme').addEventListener('click', () => {
   const next = themes[(themes.indexOf(root.dataset.theme) + 1) % themes.length];
-  localStorage.setItem('theme', next);
+  withStorage(storage => storage.setItem('theme', next));
   paint(next);
 });
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => paint(root.dataset.theme));
-paint(themes.includes(localStorage.getItem('theme')) ? localStorage.getItem('theme') : 'auto');
+paint(themes.find(theme => theme === withStorage(storage => storage.getItem('theme'))) ?? 'auto');
 listen();

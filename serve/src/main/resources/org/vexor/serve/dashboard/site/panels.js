@@ -1,5 +1,6 @@
 // One function for each topic of the event stream.
 import { $, duration, el, items, key, markStale, n, number, plural, rows, show, th } from './dom.js';
+import { setTitle } from './live.js';
 import { state } from './slots.js';
 
 const SHOWN = 50;
@@ -11,6 +12,8 @@ const TUNNEL_FIGURES = [
   ['peers_direct_now', 'Leaders reached directly', number], ['peers_tunnel_now', 'Leaders through the proxy', number], ['peers_unreached_now', 'Leaders unreachable', number],
 ];
 const REQUEST_COUNTERS = /^(requests|refused|tunnels|clients|connections|handshakes|udp_sockets)_/;
+// The order of the large numbers, whichever arrives first.
+const HEADLINES = ['Slot', 'Finality lag (slots)', 'Slots in gaps', 'Subscribers', 'Clients', 'Open tunnels', 'Transactions/s', 'Packets in/s', 'Mbit/s in', 'Dropped/s'];
 const body = id => $(id).querySelector('tbody');
 
 // Sets one of the large numbers at the top. One that reports a fault is red.
@@ -19,6 +22,7 @@ export function headline(name, value, isFault = false) {
   if (!$(id)) $('headline').append(el('div', '', el('dt', '', name), Object.assign(el('dd'), { id })));
   if ($(id).textContent !== value) $(id).textContent = value;
   $(id).parentElement.classList.toggle('lost', isFault);
+  $(id).parentElement.style.order = HEADLINES.indexOf(name);
 }
 
 export function slots() {
@@ -30,17 +34,17 @@ export function slots() {
   for (const id of ['slots', 'leaders']) markStale($(id), staleSeconds && 'stale: no new slot for ' + duration(staleSeconds));
 }
 
-let program, startedMs, position = {}, components = [], outage = '', notReady = '', notReadyComponent = '';
+let program, pageName, uptimeMs, backend, position = {}, components = [], notReady = '', notReadyComponent = '';
 
-export function about(it) {
-  $('program').textContent = [it.program, it.name, it.version].filter(Boolean).join(' ');
-  program = it.program;
-  facts();
+export function about(it, node) {
+  program = it?.program;
+  pageName = node?.name;
+  $('program').textContent = [program, it?.version, pageName && 'on ' + pageName].filter(Boolean).join(' ');
+  alerts();
 }
 
 export function uptime(it) {
-  // On the page's monotonic clock.
-  startedMs = performance.now() - it.uptimeMs;
+  uptimeMs = it.uptimeMs;
   facts();
 }
 
@@ -50,25 +54,20 @@ export function chain(it) {
   facts();
 }
 
+// Why the faster backends are not used, with each reason once.
+function skippedBackends() {
+  const all = components.filter(part => BACKENDS.has(part.name)), used = all.findIndex(part => part.state !== 'off');
+  return [...Map.groupBy(all.slice(0, Math.max(0, used)), part => part.why)].map(([why, group]) => ` (${group.map(part => part.name).join(', ')}: ${why})`).join('');
+}
+
 function facts() {
-  if (startedMs === undefined || outage) return;
   const { identity, cluster, shredVersion, epoch, epochPercent } = position;
   items($('facts'), [
     ['Identity', identity], ['Cluster', cluster], ['Shred version', shredVersion],
-    ['Epoch', epoch !== undefined && `${epoch} (${epochPercent} %)`],
-    ['Uptime', duration(Math.max(0, performance.now() - startedMs) / 1000)],
-  ].filter(([, value]) => value).map(([name, value]) => [name + ' ', el('b', '', value)]));
+    ['Epoch', epoch !== undefined && `${epoch} (${epochPercent} %)`], ['Uptime', uptimeMs && duration(uptimeMs / 1000)],
+    ['Backend', components.find(part => BACKENDS.has(part.name) && part.state !== 'off')?.name ?? backend, skippedBackends()],
+  ].filter(([, value]) => value).map(([name, value, note]) => [name + ' ', el('b', '', value), note]));
 }
-setInterval(facts, 1000);
-
-// Stale data must not look healthy.
-export function offline(why) {
-  outage = why;
-  $('panels').classList.toggle('stale', Boolean(why));
-  alerts();
-}
-
-export const isOffline = () => Boolean(outage);
 
 export function ready(it) {
   notReady = it.reason;
@@ -94,13 +93,10 @@ function alert({ node, name, state, why, action }) {
     action ? el('small', '', 'Fix: ' + action) : ''];
 }
 
-// Adds the reason for not being ready to the alerts of the components, unless one of them gives it.
+// Adds the reason for not being ready to the alerts of the components, unless `component` is among them.
 export function withReadiness(list, reason, component) {
   if (!reason) return list;
-  // The texts are sampled at different times, so their numbers may differ.
-  const contains = (text, part) => text.replace(/\d+/g, '').includes(part.replace(/\d+/g, ''));
-  const cause = list.find(each => each.name === component)
-    ?? list.find(each => each.why && (contains(each.why, reason) || contains(reason, each.why)));
+  const cause = list.find(each => each.name === (component || 'startup'));
   return [{ why: reason, ...cause, state: cause?.name === 'startup' ? 'starting' : 'not ready' }, ...list.filter(each => each !== cause)];
 }
 
@@ -115,15 +111,16 @@ function alerts() {
   const isStarting = components.some(part => part.name === 'startup');
   $('panels').classList.toggle('startup', isStarting);
   const own = withReadiness(components.filter(part => part.now && !(isStarting && part.name === 'startup')), !isStarting && notReady, notReadyComponent);
-  const all = (outage ? [{ state: 'offline', why: outage + '. The values below are stale.' }] : [...own, ...Object.values(otherAlerts).flat()]).map(alert);
+  const all = [...own, ...Object.values(otherAlerts).flat()].map(alert);
   $('needs').classList.toggle('now', all.length > 0);
-  items($('needs-list'), all.length ? all : ['None']);
-  document.title = (all.length ? '(' + all.length + ') ' : '') + 'Vexor ' + $('program').textContent;
+  items($('needs-list'), all.length || !components.length ? all : ['None']);
+  setTitle(`${all.length ? `(${all.length}) ` : ''}${pageName ?? location.host} - Vexor ${program ?? ''}`);
 }
 
 export function parts(list) {
   components = list;
   alerts();
+  facts();
   // The fleet page shows only the alerts of the aggregator's own components.
   if (program === 'aggregate') return;
   markStale($('gossip'), list.some(part => part.name === 'Gossip' && part.state !== 'ready') && 'may be stale: gossip is degraded');
@@ -155,6 +152,7 @@ const counterLabel = name => name.replace(/http_?(\d)(_1)?/, (_, major, minor) =
 
 export function traffic(now) {
   show('traffic');
+  backend = now.by?.backend;
   rows(body('by'), Object.entries(now.by || {}).map(([name, value]) => [th(name), value]));
   rows(body('ports'), (now.ports || []).map(([role, received, sent]) => [th(role), n(number(received)), n(number(sent))]));
   const counts = of => Object.entries(of).sort((a, b) => b[1] - a[1]).map(([name, value]) => [th(OUTCOMES.get(name) || name.replaceAll('_', ' ')), n(number(value))]);

@@ -101,8 +101,9 @@ function describe(number_) {
 }
 
 function showDetails() {
-  const at = selected >= 0 && selected > newest - SHOWN ? selected : Math.max(0, newest - 1);
-  if (newest >= 0) $('slot').textContent = describe(at);
+  const at = selected >= 0 ? selected : Math.max(0, newest - 1);
+  // A selected slot that has left the strips keeps its last description.
+  if (newest >= 0 && at > newest - SHOWN) $('slot').textContent = describe(at);
 }
 
 function select(slot) {
@@ -115,15 +116,25 @@ function select(slot) {
   showDetails();
 }
 
+function deselect() {
+  selected = -1;
+  draw();
+  showDetails();
+}
+
 const moves = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -WINDOW, PageUp: WINDOW, Home: -1e9, End: 1e9 };
 canvas.addEventListener('keydown', event => {
-  if (event.key === 'Escape') { selected = -1; draw(); showDetails(); }
+  if (event.key === 'Escape') deselect();
   if (!(event.key in moves)) return;
   event.preventDefault();
   select((selected < 0 ? newest : selected) + moves[event.key]);
 });
-canvas.addEventListener('pointermove', event => select(newest - SHOWN + 1 + Math.floor(event.offsetX / canvas.clientWidth * SHOWN)));
-canvas.addEventListener('pointerleave', () => { selected = -1; draw(); showDetails(); });
+// A click or a tap focuses the strips, which keeps the selection.
+const selectAt = event => select(newest - SHOWN + 1 + Math.floor(event.offsetX / canvas.clientWidth * SHOWN));
+canvas.addEventListener('click', selectAt);
+canvas.addEventListener('pointermove', event => document.activeElement === canvas || selectAt(event));
+canvas.addEventListener('pointerleave', () => document.activeElement === canvas || deselect());
+canvas.addEventListener('blur', deselect);
 new ResizeObserver(draw).observe(canvas);
 export { draw };
 
