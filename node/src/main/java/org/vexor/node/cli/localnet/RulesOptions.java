@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.vexor.gateway.config.Choice;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Fault;
 import org.vexor.localnet.LeaderFaults;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.cli.errors.UserException;
+import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.settings.ShownDefault;
 import picocli.CommandLine.Option;
 
@@ -102,15 +102,8 @@ final class RulesOptions {
   }
 
   private Consensus consensus() throws UserException {
-    try {
-      return Choice.of(
-          "--consensus",
-          consensus,
-          Consensus.values(),
-          kind -> kind.name().toLowerCase(Locale.ROOT));
-    } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+    return BackendOptions.parseChoice(
+        "--consensus", consensus, Consensus.values(), kind -> kind.name().toLowerCase(Locale.ROOT));
   }
 
   /// Returns the localnet rules that the options select. Transactions are always executed against

@@ -64,21 +64,13 @@ public final class GossipNodeOptions {
 
   /// Checks the syntax of the values of `--entrypoint`, without resolving them.
   public static Entrypoints parseEntrypoints(List<String> hostPorts) throws UserException {
-    try {
-      return new Entrypoints(hostPorts);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--entrypoint: " + e.getMessage(), e);
-    }
+    return UserException.parse("--entrypoint", () -> new Entrypoints(hostPorts));
   }
 
   /// Parses and resolves `HOST:PORT`.
   ///
   /// @param option the option's name, for the error message
   public static Endpoint endpoint(String option, String text) throws UserException {
-    try {
-      return Endpoint.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new UserException(option + ": " + e.getMessage(), e);
-    }
+    return UserException.parse(option, () -> Endpoint.parse(text));
   }
 }

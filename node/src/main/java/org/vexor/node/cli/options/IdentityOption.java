@@ -1,6 +1,5 @@
 package org.vexor.node.cli.options;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +26,10 @@ public final class IdentityOption implements Validated {
 
   /// Reads the keypair file, or generates a keypair if the option is not set.
   public Keypair keypair() throws UserException {
-    if (keypairFile == null) {
-      return Keypair.generate();
-    }
-    try {
-      return KeypairFile.read(keypairFile);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--identity " + keypairFile + ": " + e.getMessage(), e);
-    }
+    Path file = keypairFile;
+    return file == null
+        ? Keypair.generate()
+        : UserException.parse("--identity " + file, () -> KeypairFile.read(file));
   }
 
   @Override

@@ -61,12 +61,10 @@ public final class LeaderOptions implements Validated, OptionEffects.Conditional
     if (leaders == null) {
       return Optional.empty();
     }
-    if (leaders.leaderPubkey != null) {
-      try {
-        return Optional.of(SlotLeaders.always(Pubkey.fromBase58(leaders.leaderPubkey)));
-      } catch (IllegalArgumentException e) {
-        throw new UserException("--leader: " + e.getMessage(), e);
-      }
+    String leader = leaders.leaderPubkey;
+    if (leader != null) {
+      Pubkey key = UserException.parse("--leader", () -> Pubkey.fromBase58(leader));
+      return Optional.of(SlotLeaders.always(key));
     }
     return Optional.of(
         readSchedule(leaders.scheduleFile == null ? Path.of("") : leaders.scheduleFile));

@@ -174,12 +174,11 @@ public final class NodePortOptions {
       throw new UserException(option + " " + text + ": expected MIN-MAX, such as 9000-9020");
     }
     String[] bounds = text.split("-", -1);
-    try {
-      return Optional.of(
-          new PortConfig.Range(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1])));
-    } catch (IllegalArgumentException e) {
-      throw new UserException(option + " " + text + ": " + e.getMessage(), e);
-    }
+    return UserException.parse(
+        option + " " + text,
+        () ->
+            Optional.of(
+                new PortConfig.Range(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1]))));
   }
 
   /// Parses a host without a port into an endpoint with port 0. An IPv6 address needs no brackets.

@@ -104,11 +104,8 @@ public final class ReportOptions implements OptionEffects.Conditional {
 
   private String validatedName() throws UserException {
     String nodeName = configuredNodeName == null ? hostName() : configuredNodeName;
-    try {
-      return NodeRegistry.requireValidName(nodeName);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--report-as '" + nodeName + "': " + e.getMessage(), e);
-    }
+    return UserException.parse(
+        "--report-as '" + nodeName + "'", () -> NodeRegistry.requireValidName(nodeName));
   }
 
   /// Returns the host name. It is read from the kernel if possible, because the JDK's lookup fails

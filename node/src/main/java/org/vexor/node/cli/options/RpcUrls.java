@@ -17,11 +17,7 @@ public final class RpcUrls {
   ///
   /// @throws UserException if a URL is malformed
   public static List<RpcUrl> parse(List<String> urlStrings) throws UserException {
-    try {
-      return RpcUrl.parseAll(urlStrings);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--rpc: " + e.getMessage(), e);
-    }
+    return UserException.parse("--rpc", () -> RpcUrl.parseAll(urlStrings));
   }
 
   /// Applies the values of `--ws`: the nth belongs to the nth URL. A URL whose value is empty or
@@ -37,12 +33,10 @@ public final class RpcUrls {
     }
     List<RpcUrl> result = new ArrayList<>(urls);
     for (int i = 0; i < webSockets.size(); i++) {
-      try {
-        if (!webSockets.get(i).isEmpty()) {
-          result.set(i, urls.get(i).withWebSocket(webSockets.get(i)));
-        }
-      } catch (IllegalArgumentException e) {
-        throw new UserException("--ws: " + e.getMessage(), e);
+      RpcUrl url = urls.get(i);
+      String webSocket = webSockets.get(i);
+      if (!webSocket.isEmpty()) {
+        result.set(i, UserException.parse("--ws", () -> url.withWebSocket(webSocket)));
       }
     }
     return result;

@@ -84,11 +84,9 @@ public final class ClusterAccessOptions {
     if (expectedGenesisHash != null && !hasRpc()) {
       throw new UserException("--expected-genesis-hash needs --rpc URL, which reports the hash");
     }
-    try {
-      return Optional.ofNullable(expectedGenesisHash).map(Hash::fromBase58);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--expected-genesis-hash: " + e.getMessage(), e);
-    }
+    return UserException.parse(
+        "--expected-genesis-hash",
+        () -> Optional.ofNullable(expectedGenesisHash).map(Hash::fromBase58));
   }
 
   /// Returns the value of `--cluster`, or an empty string.

@@ -1,6 +1,5 @@
 package org.vexor.node.cli.run;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -67,10 +66,7 @@ final class FinalityOptions {
     if (loadError.isPresent()) {
       throw new UserException("--rank-map: cannot load the BLS library: " + loadError.get());
     }
-    try {
-      node.rankMap(RankMapJson.read(rankMapFile));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--rank-map " + rankMapFile + ": " + e.getMessage(), e);
-    }
+    Path file = rankMapFile;
+    node.rankMap(UserException.parse("--rank-map " + file, () -> RankMapJson.read(file)));
   }
 }

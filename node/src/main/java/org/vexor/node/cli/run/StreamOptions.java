@@ -212,11 +212,7 @@ final class StreamOptions implements Validated {
   private int natsReplicas;
 
   void configure(NodeConfig.Builder node, MemoryLimits memory) throws UserException {
-    try {
-      node.forwardTo(forwardAddresses);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--forward: " + e.getMessage(), e);
-    }
+    UserException.parse("--forward", () -> node.forwardTo(forwardAddresses));
     require(grpcKey == null || grpcCertificate != null, "--grpc-key requires --grpc-cert");
     require(
         grpcAddress != null || (grpcCertificate == null && !grpcPlaceholderMeta),
@@ -275,11 +271,7 @@ final class StreamOptions implements Validated {
 
   private static Optional<InetSocketAddress> parseListenAddress(
       String option, @Nullable String text) throws UserException {
-    try {
-      return Optional.ofNullable(text).map(ListenAddress::socketAddress);
-    } catch (IllegalArgumentException e) {
-      throw new UserException(option + " " + text + ": " + e.getMessage(), e);
-    }
+    return text == null ? Optional.empty() : Optional.of(ListenAddress.socketAddress(option, text));
   }
 
   private NatsConfig natsConfig(String urls) throws UserException {

@@ -62,11 +62,8 @@ final class ThreadOptions {
   private List<Integer> pinnedCpus = List.of();
 
   void configure(NodeConfig.Builder node) throws UserException {
-    try {
-      node.tvuThreads(new TvuThreads(receiveThreadCount, verifyThreadCount));
-    } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+    UserException.parse(
+        "", () -> node.tvuThreads(new TvuThreads(receiveThreadCount, verifyThreadCount)));
     if (!pinnedCpus.isEmpty()) {
       node.service(CpuPinning.of(pinnedCpus));
     }

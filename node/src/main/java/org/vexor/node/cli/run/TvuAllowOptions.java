@@ -20,10 +20,7 @@ final class TvuAllowOptions {
 
   /// Returns the allowed networks; empty if all are allowed.
   List<Subnet> allowlist() throws UserException {
-    try {
-      return allowedNetworks.stream().map(Subnet::parse).toList();
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--tvu-allow: " + e.getMessage(), e);
-    }
+    return UserException.parse(
+        "--tvu-allow", () -> allowedNetworks.stream().map(Subnet::parse).toList());
   }
 }

@@ -145,12 +145,11 @@ public final class LandingOptions {
   /// Returns the leader fanout, key check and commitment level that the options select.
   SendOptions sendOptions() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
-    try {
-      return new SendOptions(fanOut, strictLeaderKeys, commitment.toLowerCase(Locale.ROOT))
-          .withLeaderFilter(leaderList.isPresent() ? leaderList.get() : LeaderFilter.ALL);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--commitment: " + e.getMessage(), e);
-    }
+    return UserException.parse(
+        "--commitment",
+        () ->
+            new SendOptions(fanOut, strictLeaderKeys, commitment.toLowerCase(Locale.ROOT))
+                .withLeaderFilter(leaderList.isPresent() ? leaderList.get() : LeaderFilter.ALL));
   }
 
   /// Returns the value of `--leaders`, or `defaultCount` if it is not set.

@@ -32,11 +32,7 @@ public final class TransactionFiles {
   ///
   /// @param option the option that specified the file, for error messages
   public static Keypair keypair(String option, Path file) throws UserException {
-    try {
-      return KeypairFile.read(file);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException(option + " " + file + ": " + e.getMessage(), e);
-    }
+    return UserException.parse(option + " " + file, () -> KeypairFile.read(file));
   }
 
   /// Reads exactly one transaction; see [#transactions].

@@ -148,12 +148,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = loadPayer(config, messages);
     landingOptions.applyDefaults(config, masqueOptions, messages);
-    Pubkey recipient;
-    try {
-      recipient = Pubkey.fromBase58(recipientAddress);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--to: " + e.getMessage(), e);
-    }
+    Pubkey recipient = UserException.parse("--to", () -> Pubkey.fromBase58(recipientAddress));
     PrintWriter out = spec.commandLine().getOut();
     // Print the delivery steps only if there is exactly one transfer and --json is not set.
     HistoryListener stepListener =

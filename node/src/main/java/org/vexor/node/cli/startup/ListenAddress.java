@@ -155,10 +155,6 @@ public record ListenAddress(String option, InetAddress address) {
 
   /// Like [#socketAddress(String)], but reports a malformed address as a usage error of `option`.
   public static InetSocketAddress socketAddress(String option, String text) throws UserException {
-    try {
-      return socketAddress(text);
-    } catch (IllegalArgumentException e) {
-      throw new UserException(option + " " + text + ": " + e.getMessage(), e);
-    }
+    return UserException.parse(option + " " + text, () -> socketAddress(text));
   }
 }

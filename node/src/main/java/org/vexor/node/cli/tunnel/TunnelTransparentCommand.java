@@ -62,14 +62,10 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException {
     List<Network> includedNetworks = parse(includedDestinations);
     List<Network> excludedNetworks = parse(excludedDestinations);
-    ListenerLimits limits;
-    try {
-      // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP
-      // flow.
-      limits = new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle());
-    } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+    // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
+    ListenerLimits limits =
+        UserException.parse(
+            "", () -> new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle()));
     var rules = new RedirectRules(includedNetworks, excludedNetworks);
     session.checkOpenFileLimit(maxTunnels);
     return session.runWithMarkedSockets(
@@ -100,10 +96,6 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   }
 
   private static List<Network> parse(List<String> networks) throws UserException {
-    try {
-      return networks.stream().map(Network::parse).toList();
-    } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+    return UserException.parse("", () -> networks.stream().map(Network::parse).toList());
   }
 }

@@ -62,12 +62,9 @@ final class TunnelUdpCommand implements Callable<Integer> {
     }
     var ports = new ArrayList<UdpMode.Port>();
     for (PortForward portForward : portForwards) {
-      try {
-        ports.add(
-            new UdpMode.Port(UdpTarget.of(portForward.target), Endpoint.parse(portForward.listen)));
-      } catch (IllegalArgumentException e) {
-        throw new UserException(String.valueOf(e.getMessage()), e);
-      }
+      UdpTarget target = UserException.parse("", () -> UdpTarget.of(portForward.target));
+      Endpoint listen = UserException.parse("", () -> Endpoint.parse(portForward.listen));
+      ports.add(new UdpMode.Port(target, listen));
     }
     ListenerLimits limits = ListenerLimits.DEFAULT.withTunnels(maxTunnelsPerPort);
     return session.run((proxy, events) -> new UdpMode(proxy, events, ports, limits));

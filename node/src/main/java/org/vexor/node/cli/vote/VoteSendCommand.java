@@ -237,11 +237,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   }
 
   private Pubkey voteAccountKey() throws UserException {
-    try {
-      return Pubkey.fromBase58(voteAccount);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--vote-account: " + e.getMessage(), e);
-    }
+    return UserException.parse("--vote-account", () -> Pubkey.fromBase58(voteAccount));
   }
 
   /// Refuses to start an empty history, which would admit a vote that conflicts with earlier ones.
