@@ -30,49 +30,32 @@ import org.vexor.serve.metrics.Metric;
 /// Finds the [Metrics] declarations in the source code. Unlike a scrape, this also finds the
 /// metrics that appear only with an option or after an error.
 final class DeclaredMetrics extends TreeScanner<Void, String> {
-  /// The classes that declare the metrics of each component, or of the command `proxy` or `tunnel`.
+  /// The classes that declare the metrics of a component, or of the command `proxy` or `tunnel`. A
+  /// class is not listed if it alone declares its row's metrics, and calls `Row.named` with a
+  /// literal.
   private static final Map<String, List<String>> CLASSES =
       Map.ofEntries(
           entry("proxy", List.of("ProxyStatistics")),
           entry("tunnel", List.of("ListenerCounters", "IpMode")),
           entry("BACKEND", List.of("BackendRows")),
           entry("aggregator", List.of("Uplink")),
-          entry("certificate", List.of("CertificateExpiry")),
-          entry("cluster", List.of("LocalnetStatus")),
-          entry("consensus", List.of("ConsensusMonitor")),
-          entry("finality", List.of("FinalityRow")),
-          entry("formats", List.of("FormatMonitor")),
-          entry("forward", List.of("ForwardService")),
-          entry("gossip", List.of("GossipRow")),
-          entry("leader_list", List.of("LeaderListService")),
-          entry("leaders", List.of("LeadersRow")),
-          entry("ledger", List.of("Ledger")),
-          entry("lookup_tables", List.of("LookupTableResolver")),
           entry("masque", List.of("MasqueNode", "DropHealth")),
           entry("masque_client", List.of("ClientRow", "DropHealth")),
-          entry("nats", List.of("NatsFeed")),
-          entry("nodes", List.of("NodeRegistry")),
           entry("output", List.of("LineOutput")),
-          entry("repair", List.of("RepairService")),
-          entry("retransmit", List.of("RetransmitService")),
-          entry("routes", List.of("RouteTracker")),
-          entry("rpc_subscriptions", List.of("UpstreamSocket")),
-          entry("serve_repair", List.of("ServeRepairService")),
           entry("source", List.of("Sources")),
           entry(
               "streams",
               List.of("Outputs", "Usage", "AccessControl", "StreamingCalls", "GeyserService")),
-          entry("threads", List.of("Supervisor")),
           entry("token", List.of("Usage")),
-          entry("tpu_client", List.of("SendingRow")),
-          entry("tvu", List.of("TvuRow")),
-          entry("votor", List.of("VotorRow")));
+          entry("tvu", List.of("TvuRow")));
 
   private static final Pattern DECLARING_METHOD =
       Pattern.compile("\\.(counter|gauge)(IfPositive)?$");
   private static final Pattern VARIABLE = Pattern.compile("\\b[a-z]\\w*+(?!\\()");
 
   private final Map<String, List<Metric>> byClass = new TreeMap<>();
+
+  private final Map<String, String> componentByClass = new TreeMap<>();
 
   private DeclaredMetrics() {}
 
@@ -85,12 +68,18 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
       scanner.scan(
           ((JavacTask) compiler.getTask(null, files, null, null, null, sources)).parse(), "");
     }
-    for (String name : scanner.byClass.keySet()) {
-      assertTrue(
-          CLASSES.values().stream().anyMatch(classes -> classes.contains(name)),
-          name + " declares metrics: add it to its component in DeclaredMetrics.CLASSES");
-    }
     var components = new TreeMap<String, List<Metric>>();
+    scanner.byClass.forEach(
+        (name, metrics) -> {
+          if (CLASSES.values().stream().noneMatch(classes -> classes.contains(name))) {
+            String component = scanner.componentByClass.get(name);
+            assertTrue(
+                component != null
+                    && !CLASSES.containsKey(component)
+                    && components.put(component, metrics) == null,
+                name + " declares metrics: add it to its component in DeclaredMetrics.CLASSES");
+          }
+        });
     CLASSES.forEach(
         (component, classes) -> {
           assertTrue(
@@ -133,6 +122,11 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
   public Void visitMethodInvocation(MethodInvocationTree call, String className) {
     Matcher method = DECLARING_METHOD.matcher(call.getMethodSelect().toString());
     List<? extends ExpressionTree> arguments = call.getArguments();
+    if (call.getMethodSelect().toString().equals("Row.named")
+        && arguments.getFirst() instanceof LiteralTree row) {
+      componentByClass.put(
+          className, row.getValue().toString().toLowerCase(Locale.ROOT).replaceAll("[ -]", "_"));
+    }
     if (method.find() && arguments.size() >= 3) {
       var type = Metrics.Type.valueOf(method.group(1).toUpperCase(Locale.ROOT));
       byClass
