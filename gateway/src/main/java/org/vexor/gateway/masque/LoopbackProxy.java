@@ -26,7 +26,7 @@ final class LoopbackProxy implements AutoCloseable {
     new SecureRandom().nextBytes(random);
     secret = HexFormat.of().formatHex(random);
     server =
-        SocksServer.start(
+        new SocksServer(
             proxyClient.tcpLoops(),
             proxyClient.transport(),
             proxyClient.client(),

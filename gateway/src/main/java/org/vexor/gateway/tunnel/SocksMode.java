@@ -21,7 +21,7 @@ public final class SocksMode implements TunnelMode {
       ListenerLimits limits,
       Optional<SocksLogin> login) {
     listener =
-        SocksServer.start(
+        new SocksServer(
             proxy.tcpLoops(),
             proxy.transport(),
             proxy.client(),

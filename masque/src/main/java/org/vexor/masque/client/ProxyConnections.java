@@ -55,26 +55,6 @@ final class ProxyConnections {
       ClientOptions options,
       List<Dialer> dialers,
       StatusPublisher status,
-      int minPayloadBytes) {
-    this(controlLoop, options, dialers, status, minPayloadBytes, FlowCounters.shared());
-  }
-
-  /// Creates an instance that dials like `primary`, and adds to its counters.
-  ProxyConnections(ProxyConnections primary, StatusPublisher status) {
-    this(
-        primary.controlLoop,
-        primary.options,
-        primary.dialers,
-        status,
-        primary.minPayloadBytes,
-        primary.flowCounters);
-  }
-
-  private ProxyConnections(
-      EventLoop controlLoop,
-      ClientOptions options,
-      List<Dialer> dialers,
-      StatusPublisher status,
       int minPayloadBytes,
       FlowCounters flowCounters) {
     this.dialers = dialers;
@@ -87,6 +67,12 @@ final class ProxyConnections {
     this.linkOpener = new LinkOpener(this, dialers, status, failback);
     this.tunnels = new TunnelOpener(this, options.timeouts());
     this.requests = new RequestDispatcher(this, status);
+  }
+
+  /// Returns an instance that dials like this one, and adds to its counters.
+  ProxyConnections secondary(StatusPublisher publisher) {
+    return new ProxyConnections(
+        controlLoop, options, dialers, publisher, minPayloadBytes, flowCounters);
   }
 
   EventLoop controlLoop() {

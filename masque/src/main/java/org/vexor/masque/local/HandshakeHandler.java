@@ -1,15 +1,20 @@
 package org.vexor.masque.local;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.relay.TcpRelay;
 
 /// The base class of the handlers that perform the SOCKS or HTTP CONNECT handshake with a local
@@ -83,9 +88,35 @@ abstract class HandshakeHandler extends ChannelInboundHandlerAdapter {
     context.channel().config().setAutoRead(false);
   }
 
+  /// Requests a tunnel to `target`, and relays it to the local client. The callbacks run on the
+  /// channel's event loop.
+  final void connect(
+      ChannelHandlerContext context,
+      String target,
+      Supplier<Object> successResponse,
+      Consumer<Socks5CommandStatus> refuse) {
+    Channel channel = context.channel();
+    var handler =
+        new SocksConnect(
+            channel,
+            target,
+            services.listener(),
+            stream -> {
+              TcpRelay relay = SocksConnect.newRelay(stream, channel, services.listener());
+              LoopTasks.run(
+                  channel.eventLoop(), () -> startRelay(context, relay, successResponse.get()));
+              return relay;
+            },
+            status -> {
+              services.counters().requestsFailed.increment();
+              refuse.accept(status);
+            });
+    services.client().connectTcp(target, handler);
+  }
+
   /// Sends `successResponse` to the local client, starts `relay`, passes it the bytes in
   /// [#earlyData], and removes this handler and the codecs from the pipeline.
-  final void startRelay(ChannelHandlerContext context, TcpRelay relay, Object successResponse) {
+  private void startRelay(ChannelHandlerContext context, TcpRelay relay, Object successResponse) {
     if (!context.channel().isActive()) {
       relay.begin();
       return;

@@ -7,11 +7,9 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import org.vexor.masque.http1.Http1Connection;
-import org.vexor.masque.relay.TcpRelay;
 
 /// Serves an HTTP CONNECT request (RFC 9110 §9.3.6) that a local client sent to the port of a
 /// [SocksServer], by opening a TCP tunnel through the MASQUE proxy.
@@ -53,24 +51,11 @@ final class HttpConnectHandler extends HandshakeHandler {
       refuse(context, HttpResponseStatus.PROXY_AUTHENTICATION_REQUIRED);
       return;
     }
-    var outcome =
-        new SocksConnect.Outcome() {
-          @Override
-          public void granted(TcpRelay relay) {
-            startRelay(context, relay, text("HTTP/1.1 200 granted\r\n\r\n"));
-          }
-
-          @Override
-          public void refused(Socks5CommandStatus status) {
-            services.counters().requestsFailed.increment();
-            refuse(context, HttpRequests.toHttpStatus(status));
-          }
-        };
-
-    services
-        .client()
-        .connectTcp(
-            target, new SocksConnect(context.channel(), target, services.listener(), outcome));
+    connect(
+        context,
+        target,
+        () -> text("HTTP/1.1 200 granted\r\n\r\n"),
+        status -> refuse(context, HttpRequests.toHttpStatus(status)));
   }
 
   private static void refuse(ChannelHandlerContext context, HttpResponseStatus status) {

@@ -11,8 +11,6 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.masque.client.TunnelListener;
-import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
@@ -115,12 +113,13 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
   }
 
   /// Sends a tunnel's replies to the client, each prefixed with the SOCKS UDP header.
-  private final class Replies implements TunnelListener {
+  private final class Replies extends LocalReplies {
     private final Channel udpChannel;
     private final Flow flow;
     private final byte[] header;
 
     private Replies(Channel udpChannel, Flow flow) {
+      super(udpChannel, flow.sender(), flow.target(), services.counters(), services.listener());
       this.udpChannel = udpChannel;
       this.flow = flow;
       this.header = SocksDatagram.header(flow.target());
@@ -136,22 +135,6 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
               .writeBytes(header)
               .writeBytes(payload, payload.readerIndex(), length);
       LocalPort.send(udpChannel, datagram, flow.sender(), services.counters());
-    }
-
-    @Override
-    public void payloadsRead(UdpTunnel tunnel) {
-      var _ = udpChannel.flush();
-    }
-
-    @Override
-    public void tooLarge(UdpTunnel tunnel, int bytes, int largestBytes) {
-      services.counters().tooLarge.increment();
-      services.listener().tooLarge(flow.target(), bytes, largestBytes);
-    }
-
-    @Override
-    public void state(UdpTunnel tunnel, TunnelState state) {
-      services.listener().udpState(flow.target(), tunnel, state);
     }
   }
 }

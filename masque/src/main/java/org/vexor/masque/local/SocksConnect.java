@@ -34,34 +34,12 @@ final class SocksConnect implements ResponseHandler {
   private final Function<RequestStream, StreamListener> onGranted;
   private final Consumer<Socks5CommandStatus> onRefused;
 
-  /// Receives the result of the request. Exactly one method is called, on the event loop of the
-  /// local client's channel.
-  interface Outcome {
-    /// Called when the proxy has accepted the tunnel. The implementation must send the local client
-    /// its success response, and then start `relay`.
-    void granted(TcpRelay relay);
-
-    /// Called when the tunnel could not be opened, with the SOCKS reply code for the cause.
-    void refused(Socks5CommandStatus replyCode);
-  }
-
-  /// Creates a handler that relays the tunnel directly to and from `channel`.
+  /// Creates a handler that passes the tunnel's stream to a callback.
   ///
   /// @param channel the local client's connection, with auto-read disabled
   /// @param target `HOST:PORT`
   /// @param listener notified if authentication at the proxy fails, because SOCKS has no reply code
   ///   for that
-  SocksConnect(Channel channel, String target, TunnelObserver listener, Outcome outcome) {
-    this(
-        channel,
-        target,
-        listener,
-        stream -> relay(stream, channel, listener, outcome),
-        outcome::refused);
-  }
-
-  /// Creates a handler that passes the tunnel's stream to a callback.
-  ///
   /// @param onGranted called on the stream's event loop if the proxy accepts the tunnel; returns
   ///   the stream's listener
   /// @param onRefused called on the channel's event loop if the tunnel cannot be opened
@@ -107,13 +85,6 @@ final class SocksConnect implements ResponseHandler {
             listener.tcpData();
           }
         });
-  }
-
-  private static TcpRelay relay(
-      RequestStream stream, Channel channel, TunnelObserver listener, Outcome outcome) {
-    TcpRelay relay = newRelay(stream, channel, listener);
-    LoopTasks.run(channel.eventLoop(), () -> outcome.granted(relay));
-    return relay;
   }
 
   private void reportUnauthorized(ResponseHead head) {

@@ -21,7 +21,6 @@ import io.netty.handler.codec.socksx.v5.Socks5ServerEncoder;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import org.vexor.masque.relay.TcpRelay;
 
 /// Performs the server side of the SOCKS5 handshake (RFC 1928, RFC 1929) on one connection, and
 /// executes the client's command. Confined to the connection's event loop.
@@ -146,23 +145,11 @@ final class SocksConnection extends HandshakeHandler {
       respondAndClose(context, response(Socks5CommandStatus.ADDRESS_UNSUPPORTED));
       return;
     }
-    var outcome =
-        new SocksConnect.Outcome() {
-          @Override
-          public void granted(TcpRelay relay) {
-            startRelay(context, relay, response(Socks5CommandStatus.SUCCESS));
-          }
-
-          @Override
-          public void refused(Socks5CommandStatus status) {
-            services.counters().requestsFailed.increment();
-            respondAndClose(context, response(status));
-          }
-        };
-    services
-        .client()
-        .connectTcp(
-            target, new SocksConnect(context.channel(), target, services.listener(), outcome));
+    connect(
+        context,
+        target,
+        () -> response(Socks5CommandStatus.SUCCESS),
+        status -> respondAndClose(context, response(status)));
   }
 
   /// Returns whether a character may appear in a host name or address. Any further validation is

@@ -33,18 +33,7 @@ public final class SocksServer implements AutoCloseable {
   /// @param listenAddress the address to bind
   /// @param login the required credentials; empty disables authentication
   /// @throws IllegalStateException if the address cannot be bound
-  public static SocksServer start(
-      EventLoopGroup loops,
-      DatagramTransport udp,
-      MasqueClient client,
-      InetSocketAddress listenAddress,
-      ListenerLimits limits,
-      Optional<SocksLogin> login,
-      TunnelObserver listener) {
-    return new SocksServer(loops, udp, client, listenAddress, limits, login, listener);
-  }
-
-  private SocksServer(
+  public SocksServer(
       EventLoopGroup loops,
       DatagramTransport udp,
       MasqueClient client,

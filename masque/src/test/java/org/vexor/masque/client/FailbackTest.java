@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestFailure;
@@ -46,7 +47,8 @@ final class FailbackTest {
           ClientOptions.of(UriTemplate.ofProxy("https://proxy"), MasqueLab.clientTls()),
           List.of(quic, tcp),
           status,
-          0);
+          0,
+          FlowCounters.shared());
 
   /// The connections on which the tunnel was established, in order.
   private final List<FakeLink> carriers = new ArrayList<>();

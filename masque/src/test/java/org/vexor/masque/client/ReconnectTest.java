@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.client.ClientStatus.Phase;
+import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
@@ -34,7 +35,8 @@ final class ReconnectTest {
           ClientOptions.of(UriTemplate.ofProxy("https://proxy"), MasqueLab.clientTls()),
           List.of(dialer),
           status,
-          0);
+          0,
+          FlowCounters.shared());
 
   @BeforeEach
   void connect() {

@@ -115,7 +115,7 @@ final class TransferTest {
     MasqueLab.await(
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.masqueLab.register(
-        SocksServer.start(
+        new SocksServer(
             lab.masqueLab.loops(),
             lab.portLoops.transport(),
             lab.client,

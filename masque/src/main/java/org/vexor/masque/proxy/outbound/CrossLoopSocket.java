@@ -31,7 +31,9 @@ final class CrossLoopSocket implements TargetSocket {
 
   private volatile boolean closed;
 
-  private CrossLoopSocket(
+  /// Creates an instance that has no underlying socket yet. The caller must create one with
+  /// [#socketListener] as its listener, and pass it to [#socket].
+  CrossLoopSocket(
       EventLoop streamLoop, EventLoop socketLoop, TargetListener listener, LongAdder drops) {
     this.streamLoop = streamLoop;
     this.socketLoop = socketLoop;
@@ -62,13 +64,6 @@ final class CrossLoopSocket implements TargetSocket {
               }
             });
     return result;
-  }
-
-  /// Creates an instance that has no underlying socket yet. The caller must create one with
-  /// [#socketListener] as its listener, and pass it to [#socket].
-  static CrossLoopSocket between(
-      EventLoop streamLoop, EventLoop socketLoop, TargetListener listener, LongAdder drops) {
-    return new CrossLoopSocket(streamLoop, socketLoop, listener, drops);
   }
 
   /// Returns the listener to attach to the underlying socket. The listener's methods must be called

@@ -100,9 +100,7 @@ public final class TargetSockets {
         return CompletableFuture.failedFuture(e);
       }
     }
-    LoopSockets selected =
-        allLoopSockets.get(Math.floorMod(nextLoopIndex.getAndIncrement(), allLoopSockets.size()));
-    return CrossLoopSocket.open(loop, selected, target, listener, handOverDrops);
+    return CrossLoopSocket.open(loop, next(), target, listener, handOverDrops);
   }
 
   /// Opens a tunnel through an upstream proxy as [Upstream#open] does, and counts its drops in
@@ -122,13 +120,8 @@ public final class TargetSockets {
   /// @return a stage that completes on `loop`, or fails with [PortException]
   public CompletionStage<PublicPort> openPublic(
       EventLoop loop, Endpoint bindAddress, PublicPort.Listener listener) {
-    LoopSockets selected =
-        on(loop)
-            .orElseGet(
-                () ->
-                    allLoopSockets.get(
-                        Math.floorMod(nextLoopIndex.getAndIncrement(), allLoopSockets.size())));
-    return LoopPort.open(loop, selected, bindAddress, listener, handOverDrops);
+    return LoopPort.open(
+        loop, on(loop).orElseGet(this::next), bindAddress, listener, handOverDrops);
   }
 
   /// Returns the number of open sockets that are connected to targets.
@@ -140,5 +133,10 @@ public final class TargetSockets {
   /// usually because the queue was full.
   public long handOverDrops() {
     return handOverDrops.sum();
+  }
+
+  private LoopSockets next() {
+    return allLoopSockets.get(
+        Math.floorMod(nextLoopIndex.getAndIncrement(), allLoopSockets.size()));
   }
 }

@@ -101,7 +101,7 @@ final class ProbeResponse implements TargetListener {
                   } else if (addresses.hasNext()) {
                     openSocket(addresses);
                   } else {
-                    refuse(ProxyUdpTunnel.refusal(failure));
+                    refuse(SocketShortage.refusal(failure));
                   }
                 });
   }

@@ -25,7 +25,6 @@ import org.vexor.masque.proxy.outbound.TargetListener;
 import org.vexor.masque.proxy.outbound.TargetSocket;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
-import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.TargetFinder;
 import org.vexor.masque.proxy.request.TunnelRequest;
 import org.vexor.packet.Endpoint;
@@ -133,14 +132,9 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
                   } else if (addresses.hasNext()) {
                     open(addresses);
                   } else {
-                    refuse(refusal(failure));
+                    refuse(SocketShortage.refusal(failure));
                   }
                 });
-  }
-
-  static Refusal refusal(Throwable failure) {
-    return SocketShortage.refusal(failure)
-        .orElseGet(() -> Refusal.of(RefusalReason.UNROUTABLE, "no route to the target"));
   }
 
   private void refuse(Refusal refusal) {

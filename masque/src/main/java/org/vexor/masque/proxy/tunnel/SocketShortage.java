@@ -1,7 +1,6 @@
 package org.vexor.masque.proxy.tunnel;
 
 import io.netty.channel.ChannelException;
-import java.util.Optional;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
@@ -12,17 +11,17 @@ import org.vexor.masque.proxy.request.RefusalReason;
 final class SocketShortage {
   private SocketShortage() {}
 
-  /// If `failure` has that cause, records it and returns the refusal.
-  static Optional<Refusal> refusal(Throwable failure) {
+  /// Records `failure` if it has that cause. Any other is refused as an unroutable target.
+  static Refusal refusal(Throwable failure) {
     // Netty throws ChannelException if socket() fails, and an IOException if connect() does.
     boolean isShortage =
         failure instanceof ChannelException
             || (failure.getCause() instanceof KernelException kernel
                 && kernel.errno() == Errno.EMFILE);
     if (!isShortage) {
-      return Optional.empty();
+      return Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
     }
     FileDescriptors.PROCESS.recordFailure("open the socket of a tunnel", failure);
-    return Optional.of(Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets"));
+    return Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets");
   }
 }

@@ -184,9 +184,7 @@ final class TcpTunnel implements StreamListener {
           Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
       case ConnectException _ ->
           Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target refused the connection");
-      default ->
-          SocketShortage.refusal(failure)
-              .orElseGet(() -> Refusal.of(RefusalReason.UNROUTABLE, "no route to the target"));
+      default -> SocketShortage.refusal(failure);
     };
   }
 
