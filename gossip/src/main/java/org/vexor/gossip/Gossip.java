@@ -41,7 +41,6 @@ public final class Gossip {
     Endpoint address = Endpoint.parse(entrypoint);
     return switch (Bootstrap.discover(
         List.of(address), OptionalInt.empty(), ENTRYPOINT_TIMEOUT_MS)) {
-      case Bootstrap.Outcome.Unanswered unanswered -> throw new PortException(unanswered.reason());
       case Bootstrap.Outcome.Failed failed -> throw new PortException(failed.reason());
       case Bootstrap.Outcome.Learned learned -> join(address, learned);
     };

@@ -1,8 +1,8 @@
 package org.vexor.localnet;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
+import org.vexor.base.Digests;
 import org.vexor.localnet.bank.Bank;
 import org.vexor.solana.Hash;
 import org.vexor.solana.transaction.Message;
@@ -11,8 +11,8 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Accumulates the counts, digests and bank of a block under construction. Not thread-safe.
 final class BlockContent {
-  private final MessageDigest signatures = sha256();
-  private final MessageDigest wire = sha256();
+  private final MessageDigest signatures = Digests.sha256();
+  private final MessageDigest wire = Digests.sha256();
   private Optional<Bank> bank;
   private int transactions;
   private int votes;
@@ -30,14 +30,6 @@ final class BlockContent {
     transactions = 0;
     votes = 0;
     entries = 0;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
   }
 
   /// Executes and adds a transaction. Returns false if its fee cannot be paid.

@@ -2,11 +2,11 @@ package org.vexor.localnet;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.vexor.localnet.chain.LeaderPools;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.quic.PortLoops;
-import org.vexor.solana.Pubkey;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -46,18 +46,11 @@ final class TpuPorts implements AutoCloseable {
   }
 
   private static Stakes stakes(Cluster cluster) {
-    long total = cluster.members().stream().mapToLong(Cluster.Member::lamports).sum();
-    return new Stakes() {
-      @Override
-      public long of(Pubkey identity) {
-        return cluster.numberOf(identity).map(n -> cluster.members().get(n).lamports()).orElse(0L);
-      }
-
-      @Override
-      public long total() {
-        return total;
-      }
-    };
+    return Stakes.fixed(
+        cluster.members().stream()
+            .collect(
+                Collectors.toMap(
+                    member -> member.identity().publicKey(), Cluster.Member::lamports)));
   }
 
   /// Returns a node's TPU address.

@@ -1,22 +1,17 @@
 package org.vexor.quic;
 
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.apiguardian.api.API;
+import org.vexor.base.EnumCounters;
 
 /// The connection counters of an endpoint. Thread-safe.
 @API(status = API.Status.STABLE)
 public final class EndpointCounters {
   private final LongAdder started = new LongAdder();
   private final LongAdder established = new LongAdder();
-  private final Map<CloseReason.Kind, LongAdder> ended = new EnumMap<>(CloseReason.Kind.class);
+  private final EnumCounters<CloseReason.Kind> ended = new EnumCounters<>(CloseReason.Kind.class);
 
-  EndpointCounters() {
-    for (CloseReason.Kind kind : CloseReason.Kind.values()) {
-      ended.put(kind, new LongAdder());
-    }
-  }
+  EndpointCounters() {}
 
   void addStarted() {
     started.increment();
@@ -26,9 +21,8 @@ public final class EndpointCounters {
     established.increment();
   }
 
-  @SuppressWarnings("NullAway") // The constructor creates a counter for every kind.
   void addEnded(CloseReason.Kind kind) {
-    ended.get(kind).increment();
+    ended.of(kind).increment();
   }
 
   /// Returns the number of handshakes started.
@@ -43,9 +37,8 @@ public final class EndpointCounters {
   }
 
   /// Returns the number of connections and handshakes that closed for this reason.
-  @SuppressWarnings("NullAway") // The constructor creates a counter for every kind.
   public long ended(CloseReason.Kind kind) {
-    return ended.get(kind).sum();
+    return ended.of(kind).sum();
   }
 
   /// Returns the number of open connections and pending handshakes.

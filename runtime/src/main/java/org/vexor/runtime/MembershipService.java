@@ -26,8 +26,9 @@ final class MembershipService extends ReportingService {
     JoinPlan plan = node.cluster.joinPlan().orElseThrow();
     gossip =
         Membership.open(
-            plan.withSharedAddress(node.config.ports.advertiseSharedTvu())
-                .withAdvertised(reached -> advertised(node, plan, tvu.receiver(), reached)),
+            plan.withAdvertised(
+                reached -> advertised(node, plan, tvu.receiver(), reached),
+                node.config.ports.advertiseSharedTvu()),
             new Membership.Host(
                 host.engine("gossip", EngineOptions.DEFAULT),
                 host::currentTimeMillis,

@@ -1,7 +1,5 @@
 package org.vexor.turbine;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -9,8 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import org.vexor.testkit.Fixtures;
-import org.vexor.turbine.capture.Capture;
-import org.vexor.turbine.capture.CaptureReader;
+import org.vexor.turbine.fec.Captures;
 
 /// Loads captured shreds and their expected values.
 public final class ShredFixtures {
@@ -25,9 +22,7 @@ public final class ShredFixtures {
 
   /// Returns the datagrams of a capture file.
   public static List<byte[]> datagrams(String name) {
-    return assertInstanceOf(
-            Capture.Recognised.class, CaptureReader.read(Fixtures.solanaBytes(name)))
-        .datagrams();
+    return Captures.read(name);
   }
 
   /// Returns a data shred of [#AGAVE] with the variant and length of a legacy shred.

@@ -36,16 +36,6 @@ public final class AgentThread implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("votor").daemon().unstarted(this::run);
   }
 
-  /// Creates the agent and starts its thread.
-  ///
-  /// @param broadcast sends a datagram to all peers; must not modify the array
-  public static AgentThread start(
-      VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
-    AgentThread thread = unstarted(setup, broadcast, listener);
-    thread.startThread();
-    return thread;
-  }
-
   /// Creates the agent. Submitted tasks stay queued until [#startThread] is called.
   static AgentThread unstarted(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {

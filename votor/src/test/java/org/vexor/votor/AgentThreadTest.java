@@ -21,7 +21,8 @@ final class AgentThreadTest {
             TestValidators.SHRED_VERSION,
             _ -> Optional.empty(),
             VotorSetup.UNKNOWN_ROOT);
-    var thread = AgentThread.start(setup, _ -> {}, new VotorListener() {});
+    var thread = AgentThread.unstarted(setup, _ -> {}, new VotorListener() {});
+    thread.startThread();
     var keepResubmitting = new AtomicBoolean(true);
     var started = new CountDownLatch(1);
     thread.submit(

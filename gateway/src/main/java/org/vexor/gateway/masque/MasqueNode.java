@@ -198,19 +198,15 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return new TunnelEngine(client.client(), options, TunnelOptions.DEFAULT);
   }
 
-  @Override
-  public Optional<PacketEngine> publicPorts(EngineOptions options) {
-    return config.hasBoundPorts()
-        ? Optional.of(boundEngine(client.client(), options))
-        : Optional.empty();
-  }
-
   /// The TVU gets a connection of its own. On a lossy path, BBR limits a connection to the rate of
   /// its first traffic, such as gossip, and can take 15 s to raise that limit for the shreds.
   @Override
   public Optional<PacketEngine> publicPorts(String role, EngineOptions options) {
-    if (!role.equals("tvu") || !config.hasBoundPorts()) {
-      return publicPorts(options);
+    if (!config.hasBoundPorts()) {
+      return Optional.empty();
+    }
+    if (!role.equals("tvu")) {
+      return Optional.of(boundEngine(client.client(), options));
     }
     MasqueClient secondary = client.client().secondary();
     tvuClient = Optional.of(secondary);

@@ -3,10 +3,9 @@ package org.vexor.gossip.crds;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.apiguardian.api.API;
+import org.vexor.base.Digests;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
@@ -33,7 +32,7 @@ public final class CrdsValue {
   private CrdsValue(byte[] wireBytes, CrdsData data) {
     this.bytes = wireBytes;
     this.data = data;
-    this.hash = Hash.of(sha256().digest(wireBytes));
+    this.hash = Hash.of(Digests.sha256().digest(wireBytes));
     this.label = data.label();
   }
 
@@ -117,14 +116,6 @@ public final class CrdsValue {
   public SignedMessage signed() {
     return new SignedMessage(
         bytes, SIGNATURE_BYTES, bytes.length - SIGNATURE_BYTES, bytes, 0, data.owner().bytes(), 0);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
   }
 
   @Override

@@ -75,8 +75,7 @@ final class BootstrapTest {
             learn(OptionalInt.empty(), closedPort, server.localEndpoint()));
       }
       var unanswered =
-          assertInstanceOf(
-              Bootstrap.Outcome.Unanswered.class, learn(OptionalInt.empty(), closedPort));
+          assertInstanceOf(Bootstrap.Outcome.Failed.class, learn(OptionalInt.empty(), closedPort));
       assertTrue(unanswered.reason().contains(closedPort.toString()), unanswered.reason());
     }
   }

@@ -53,7 +53,6 @@ final class AgaveGossipTest {
         SHRED_VERSION,
         switch (Bootstrap.discover(List.of(entrypoint), OptionalInt.empty(), 5_000)) {
           case Bootstrap.Outcome.Learned learned -> learned.shredVersion();
-          case Bootstrap.Outcome.Unanswered unanswered -> throw new AssertionError(unanswered);
           case Bootstrap.Outcome.Failed failed -> throw new AssertionError(failed);
         });
     GossipService first = service(List.of(entrypoint));

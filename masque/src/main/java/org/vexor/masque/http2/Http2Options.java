@@ -34,10 +34,6 @@ public record Http2Options(boolean extendedConnect, int streams, int connectionW
     return Math.clamp(maxBytes, 2 * DATAGRAM_WINDOW_BYTES, 2_000 * STREAM_WINDOW_BYTES);
   }
 
-  public Http2Options withExtendedConnect(boolean offered) {
-    return new Http2Options(offered, streams, connectionWindowBytes);
-  }
-
   /// Returns a copy with a different limit on concurrent streams.
   public Http2Options withStreams(int count) {
     return new Http2Options(extendedConnect, count, connectionWindowBytes);

@@ -179,7 +179,10 @@ final class MasqueClientTest extends ClientLab {
     EchoProxy proxy =
         proxy(echo, 0)
             .tcp(
-                Http2Options.SERVER.withExtendedConnect(false),
+                new Http2Options(
+                    false,
+                    Http2Options.SERVER.streams(),
+                    Http2Options.SERVER.connectionWindowBytes()),
                 HttpVersion.HTTP_2,
                 HttpVersion.HTTP_1_1);
     MasqueClient client =

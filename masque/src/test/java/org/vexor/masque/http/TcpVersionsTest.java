@@ -239,7 +239,8 @@ final class TcpVersionsTest {
 
   @Test
   void failsLocallyWithoutExtendedConnect() throws Exception {
-    serverOptions = serverOptions.withExtendedConnect(false);
+    serverOptions =
+        new Http2Options(false, serverOptions.streams(), serverOptions.connectionWindowBytes());
     var tunnel = new RecordedTunnel();
     requestSender(HttpVersion.HTTP_2).send(head(), tunnel);
     assertEquals(RequestFailure.Kind.UNSUPPORTED, MasqueLab.await(tunnel.failure).kind());

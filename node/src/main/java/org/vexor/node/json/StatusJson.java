@@ -31,14 +31,8 @@ public final class StatusJson {
     status
         .drops()
         .forEach((reason, count) -> drops.put(reason.name().toLowerCase(Locale.ROOT), count));
-    status
-        .lastSecond()
-        .ifPresentOrElse(
-            rates -> json.set("last_second", ratesJson(rates)), () -> json.putNull("last_second"));
-    status
-        .lastMinute()
-        .ifPresentOrElse(
-            rates -> json.set("last_minute", ratesJson(rates)), () -> json.putNull("last_minute"));
+    json.set("last_second", status.lastSecond().map(StatusJson::ratesJson).orElse(null));
+    json.set("last_minute", status.lastMinute().map(StatusJson::ratesJson).orElse(null));
     return json;
   }
 

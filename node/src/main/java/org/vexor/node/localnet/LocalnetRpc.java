@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import org.vexor.base.BoundedMaps;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.chain.ChainView;
@@ -17,8 +16,6 @@ import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.serve.rpc.RpcParams;
 import org.vexor.serve.rpc.SendTransactionMethod;
 import org.vexor.serve.rpc.SubmitResult;
-import org.vexor.serve.rpc.TransactionStatus;
-import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.RankMapRpc;
 
 /// Serves JSON-RPC from the state of the first node of a localnet, which is a cluster that runs in
@@ -145,10 +142,5 @@ public final class LocalnetRpc implements RpcMethods {
 
   private static RpcParams.Invalid methodNotFound() {
     return new RpcParams.Invalid(RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found"));
-  }
-
-  /// The status of a transaction; empty if it is in no recent block.
-  Optional<TransactionStatus> cachedStatus(Signature signature) {
-    return transactions.status(signature);
   }
 }

@@ -13,16 +13,16 @@ import org.vexor.solana.Signature;
 /// Serves slot and signature subscriptions from the state of the first node of a localnet.
 public final class LocalnetSubscriptions implements SubscriptionSource {
   private final ChainView chainView;
-  private final LocalnetRpc rpc;
+  private final TransactionMethods transactions;
 
   public LocalnetSubscriptions(Localnet localnet) {
     chainView = localnet.view();
-    rpc = new LocalnetRpc(localnet);
+    transactions = new TransactionMethods(localnet);
   }
 
   @Override
   public Optional<TransactionStatus> cachedStatus(Signature signature) {
-    return rpc.cachedStatus(signature);
+    return transactions.status(signature);
   }
 
   @Override

@@ -47,10 +47,6 @@ public final class StatusClient {
     return find(userDirectory, StatusDirectory.alternatives());
   }
 
-  static Path find(StatusDirectory directory) throws StatusException {
-    return find(directory, List.of());
-  }
-
   /// Returns the socket of the only running process in `directory`, or else in `alternatives`.
   /// Sockets are named `PID.sock` by default, and every socket is a candidate unless it is named
   /// after a process that has exited. A single candidate in `directory` is returned without being

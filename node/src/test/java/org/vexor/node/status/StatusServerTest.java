@@ -95,7 +95,7 @@ final class StatusServerTest {
   @Test
   void findIgnoresStaleSocketsAndCleanupRemovesThoseOfExitedProcesses() throws Exception {
     var statusDirectory = new StatusDirectory(directory);
-    String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
+    String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory, List.of()));
     assertTrue(
         noNodeMessage.contains("no node, proxy or tunnel of this user is running"), noNodeMessage);
     Path deadProcessSocket =
@@ -103,16 +103,17 @@ final class StatusServerTest {
     createStaleSocket(deadProcessSocket);
     Path liveSocket = statusDirectory.socket(ProcessHandle.current().pid());
     try (var server = StatusServer.start(liveSocket, () -> "{}")) {
-      assertEquals(server.socket(), StatusClient.find(statusDirectory));
+      assertEquals(server.socket(), StatusClient.find(statusDirectory, List.of()));
       // A stale socket named after a running process (PID 1) that does not listen on it.
       createStaleSocket(statusDirectory.socket(1));
-      assertEquals(server.socket(), StatusClient.find(statusDirectory));
+      assertEquals(server.socket(), StatusClient.find(statusDirectory, List.of()));
     }
     Path customSocket = directory.resolve("status.sock");
     try (var customServer = StatusServer.start(customSocket, () -> "{}")) {
-      assertEquals(customServer.socket(), StatusClient.find(statusDirectory));
+      assertEquals(customServer.socket(), StatusClient.find(statusDirectory, List.of()));
       try (var _ = StatusServer.start(liveSocket, () -> "{}")) {
-        String severalNodesMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
+        String severalNodesMessage =
+            exceptionMessage(() -> StatusClient.find(statusDirectory, List.of()));
         assertTrue(
             severalNodesMessage.contains("--socket")
                 && severalNodesMessage.contains(customSocket.toString()),
@@ -182,7 +183,9 @@ final class StatusServerTest {
               "  %s/a.sock  node, process %d, --cluster testnet --config /etc/a.toml"
                   .formatted(directory, pid),
               "  %s/b.sock  proxy, process %d, --config /etc/b.toml".formatted(directory, pid)),
-          exceptionMessage(() -> StatusClient.find(directories.getFirst())).lines().toList());
+          exceptionMessage(() -> StatusClient.find(directories.getFirst(), List.of()))
+              .lines()
+              .toList());
       assertEquals(
           OptionalLong.of(pid), StatusClient.findNode(Path.of("/etc/a.toml"), directories));
       assertEquals(

@@ -2,7 +2,6 @@ package org.vexor.quic.cache;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.vexor.base.EnumCounters;
 import org.vexor.quic.Application;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectRequest;
@@ -51,7 +50,7 @@ public final class ConnectionCache implements AutoCloseable {
   private final Timer timer;
   private final Backoff backoff;
   private final CacheObserver observer;
-  private final Map<CacheEvent, LongAdder> counts = new EnumMap<>(CacheEvent.class);
+  private final EnumCounters<CacheEvent> counts = new EnumCounters<>(CacheEvent.class);
 
   /// The entries in access order, least recently used first.
   private final Map<Target, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -80,9 +79,6 @@ public final class ConnectionCache implements AutoCloseable {
     this.timer = timer;
     this.backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, random);
     this.observer = observer;
-    for (CacheEvent event : CacheEvent.values()) {
-      counts.put(event, new LongAdder());
-    }
     timer.after(options.keepAliveInterval(), this::maintain);
   }
 
@@ -156,14 +152,12 @@ public final class ConnectionCache implements AutoCloseable {
   }
 
   /// Returns how often an event has occurred.
-  @SuppressWarnings("NullAway") // The constructor creates a counter for every event.
   public long count(CacheEvent event) {
-    return counts.get(event).sum();
+    return counts.of(event).sum();
   }
 
-  @SuppressWarnings("NullAway") // The constructor creates a counter for every event.
   private void record(CacheEvent event, Target target, String detail) {
-    counts.get(event).increment();
+    counts.of(event).increment();
     observer.on(event, target, detail);
   }
 

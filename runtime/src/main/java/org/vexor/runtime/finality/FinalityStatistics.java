@@ -2,13 +2,12 @@ package org.vexor.runtime.finality;
 
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.vexor.base.EnumCounters;
 import org.vexor.runtime.finality.FinalBlock.Evidence;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.turbine.store.ChainEntry;
@@ -19,7 +18,7 @@ public final class FinalityStatistics implements ChainListener {
   private static final int MAX_UNCERTIFIED_BLOCKS = 64;
   private static final int LATENCY_SAMPLES = 64;
 
-  private final Map<Evidence, LongAdder> blocks = new EnumMap<>(Evidence.class);
+  private final EnumCounters<Evidence> blocks = new EnumCounters<>(Evidence.class);
   private final LongAdder refused = new LongAdder();
   private final long[] latenciesNs = new long[LATENCY_SAMPLES];
   private long samples;
@@ -52,9 +51,6 @@ public final class FinalityStatistics implements ChainListener {
   FinalityStatistics(LongSupplier clockNs) {
     this.clockNs = clockNs;
     health = new JobHealth("no current block finalized", clockNs);
-    for (Evidence evidence : Evidence.values()) {
-      blocks.put(evidence, new LongAdder());
-    }
   }
 
   void complete(long slot) {
@@ -177,7 +173,7 @@ public final class FinalityStatistics implements ChainListener {
   public void finalized(FinalBlock block) {
     hasDelivered = true;
     advancedNs = clockNs.getAsLong();
-    Optional.ofNullable(blocks.get(block.evidence())).ifPresent(LongAdder::increment);
+    blocks.of(block.evidence()).increment();
     if (block.evidence() != Evidence.ANCESTOR) {
       last = Optional.of(block);
       lastVerified = last;
@@ -195,7 +191,7 @@ public final class FinalityStatistics implements ChainListener {
 
   /// The number of blocks finalized with this kind of evidence.
   public long count(Evidence evidence) {
-    return Optional.ofNullable(blocks.get(evidence)).map(LongAdder::sum).orElse(0L);
+    return blocks.of(evidence).sum();
   }
 
   /// The number of certificates that failed verification.

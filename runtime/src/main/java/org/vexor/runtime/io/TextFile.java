@@ -15,15 +15,9 @@ public final class TextFile {
   ///
   /// @throws ConfigException if it cannot be read, is too large or is not text
   public static List<String> lines(Path file) throws ConfigException {
-    return read(file, UserFile.SETTINGS).lines().toList();
-  }
 
-  /// The text of a file of up to 64 MiB, with `\n` line endings and no byte-order mark.
-  ///
-  /// @throws ConfigException if it cannot be read, is too large or is not text
-  private static String read(Path file, UserFile kind) throws ConfigException {
     try {
-      return decode(file.toString(), kind.bytes(file));
+      return decode(file.toString(), UserFile.SETTINGS.bytes(file)).lines().toList();
     } catch (IOException e) {
       throw new ConfigException("cannot read " + file + ": " + FileFailure.reason(e), e);
     } catch (IllegalArgumentException e) {

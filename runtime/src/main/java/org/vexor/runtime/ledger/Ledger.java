@@ -18,7 +18,6 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Row;
-import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.fec.ShredSink;
@@ -34,7 +33,7 @@ import org.vexor.turbine.tvu.ChainProgress;
 
 /// Stores a running node's data shreds, received or recovered, and its finalized chain. Coding
 /// shreds are not stored.
-public final class Ledger implements ComponentSource, AutoCloseable {
+public final class Ledger implements ComponentSource {
   /// The number of slots fetched again at the end of a ledger that has no finality record, since
   /// they may have holes.
   private static final int UNCERTAIN_SLOTS = 32;
@@ -53,7 +52,6 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final long storedSlotAtStart;
   final long highestSlotAtStart;
   private volatile Optional<LedgerRepair> repair = Optional.empty();
-  private final Supervisor standalone = new Supervisor(System::nanoTime, LOG::log);
 
   private long reportedDrops;
   private long reportedPurges;
@@ -67,22 +65,6 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private long sampledStored;
   private long sampledDrops;
   private long sampledBlocks;
-
-  /// Opens a ledger outside a node, and writes on its own thread until it is closed.
-  ///
-  /// @param maxBytes the maximum size on disk
-  /// @throws IOException if the directory is not writable, or another process has locked it
-  public Ledger(Path directory, long maxBytes) throws IOException {
-    this(
-        directory,
-        maxBytes,
-        OptionalInt.empty(),
-        Optional.empty(),
-        System::nanoTime,
-        System::currentTimeMillis);
-    standalone.add(worker());
-    standalone.start();
-  }
 
   /// Opens a ledger that its [#worker] writes and closes.
   ///
@@ -361,11 +343,5 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         .measured(performance, metrics)
         .problem(Optional.of(new Problem(failure, advice())).filter(_ -> !failure.isEmpty()))
         .toList();
-  }
-
-  /// Writes pending shreds and closes a ledger that runs its own thread.
-  @Override
-  public void close() {
-    standalone.close();
   }
 }

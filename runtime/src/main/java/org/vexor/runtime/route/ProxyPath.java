@@ -27,14 +27,10 @@ public interface ProxyPath {
   /// Creates an engine whose ports are bound on the proxy, so that any peer can reach the node
   /// there. Empty if that is not configured.
   ///
+  /// @param role the use of the ports, such as `tvu`
   /// @return an engine that the caller drives, and must close before the proxy
-  default Optional<PacketEngine> publicPorts(EngineOptions options) {
-    return Optional.empty();
-  }
-
-  /// Like [#publicPorts(EngineOptions)], for the port of a role such as `tvu`.
   default Optional<PacketEngine> publicPorts(String role, EngineOptions options) {
-    return publicPorts(options);
+    return Optional.empty();
   }
 
   /// The route for a [org.vexor.quic.path.PathSelector] over a client that is bound on [#engine];

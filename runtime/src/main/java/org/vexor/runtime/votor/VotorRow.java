@@ -68,32 +68,14 @@ public final class VotorRow implements ComponentSource {
     metrics.gauge("heard", "Validators whose votes were received", now.voters());
     metrics.gauge(
         "heard_stake_percent", "Stake of the validators whose votes were received", percent);
-    String participationText =
-        "votes from %d of %d validators, %.0f %% of stake"
-            .formatted(now.voters(), map.get().validators().size(), percent);
-    String silent =
-        now.silent().stream()
-            .limit(MAX_NAMED_VALIDATORS)
-            .map(each -> each.identity().toString())
-            .collect(Collectors.joining(", "));
-    String more =
-        now.silent().size() > MAX_NAMED_VALIDATORS
-            ? " and " + (now.silent().size() - MAX_NAMED_VALIDATORS) + " more"
-            : "";
     String latencyText =
         monitor.voters().medianLatencyNs().isPresent()
             ? "votes %.0f ms after the last shred"
                 .formatted(monitor.voters().medianLatencyNs().getAsLong() / NS_PER_MS)
             : "";
-    int limit = admission.limits().connections();
-    String action = peers > 0 ? "" : remedy();
-    if (admission.connections() >= limit && peers < map.get().validators().size()) {
-      action =
-          "this heap allows %,d connections, so other validators are refused; add RAM or raise -Xmx"
-              .formatted(limit);
-    }
+    String action = action(peers, map.get());
     return Row.named("Votor")
-        .reason(participationText + (silent.isEmpty() ? "" : "; no votes from: " + silent + more))
+        .reason(describe(now, map.get(), percent))
         .measured(latencyText, metrics)
         .state(action.isEmpty() ? State.READY : State.DEGRADED, action)
         .toList();
@@ -111,5 +93,29 @@ public final class VotorRow implements ComponentSource {
             : "check the finality row, because this node admits only the validators of its last"
                 + " finalized slot (connections refused: %,d); ".formatted(notAdmitted);
     return refusals + "ask a validator operator to add this node's identity as a Votor peer";
+  }
+
+  /// Returns what the operator must do, or an empty string if the port is healthy.
+  private String action(int peers, RankMap map) {
+    AdmissionControl admission = node.server().admission();
+    int limit = admission.limits().connections();
+    if (admission.connections() >= limit && peers < map.validators().size()) {
+      return "this heap allows %,d connections, so other validators are refused; add RAM or raise -Xmx"
+          .formatted(limit);
+    }
+    return peers > 0 ? "" : remedy();
+  }
+
+  private static String describe(VoterTable.Participation now, RankMap map, double percent) {
+    String silent =
+        now.silent().stream()
+            .limit(MAX_NAMED_VALIDATORS)
+            .map(each -> each.identity().toString())
+            .collect(Collectors.joining(", "));
+    int unnamed = now.silent().size() - MAX_NAMED_VALIDATORS;
+    return "votes from %d of %d validators, %.0f %% of stake"
+            .formatted(now.voters(), map.validators().size(), percent)
+        + (silent.isEmpty() ? "" : "; no votes from: " + silent)
+        + (unnamed > 0 ? " and " + unnamed + " more" : "");
   }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,7 @@ final class FastRestartTest {
     Membership member =
         Membership.open(
             new JoinPlan(identity, 77, gossip, gossip.withPort(0), List.of(ENTRYPOINT), contacts)
-                .withSharedAddress(!isNode),
+                .withAdvertised(UnaryOperator.identity(), !isNode),
             new Membership.Host(
                 network.engine(EngineOptions.DEFAULT),
                 () -> START_MS + elapsedMs + (isNode ? clockErrorMs : 0),

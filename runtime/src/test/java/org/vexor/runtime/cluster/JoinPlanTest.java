@@ -62,7 +62,8 @@ final class JoinPlanTest {
     assertEquals(Optional.of(false), plan.wasReachable(GOSSIP));
     assertEquals(Optional.empty(), plan.wasReachable(TVU.withPort(1)));
     assertEquals(
-        Optional.empty(), plan.withAdvertised(address -> address.withPort(7)).wasReachable(TVU));
+        Optional.empty(),
+        plan.withAdvertised(address -> address.withPort(7), false).wasReachable(TVU));
   }
 
   @Test

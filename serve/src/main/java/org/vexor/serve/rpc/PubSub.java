@@ -1,11 +1,7 @@
 package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
@@ -19,15 +15,6 @@ import org.vexor.serve.http.SocketListener;
 /// The WebSocket endpoint of JSON-RPC. It passes subscription calls to the [Subscribers], which
 /// respond asynchronously, and executes all other calls like HTTP requests. Thread-safe.
 final class PubSub implements SocketListener {
-  private static final int MAX_JSON_DEPTH = 32;
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder(
-              JsonFactory.builder()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder().maxNestingDepth(MAX_JSON_DEPTH).build())
-                  .build())
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
 
   private final Subscribers subscribers;
   private final Function<String, Optional<String>> otherCalls;
@@ -42,7 +29,7 @@ final class PubSub implements SocketListener {
   /// Parses a client's JSON; returns a missing node if it is invalid.
   static JsonNode parse(String text) {
     try {
-      return MAPPER.readTree(text);
+      return RpcDispatcher.MAPPER.readTree(text);
     } catch (JacksonException _) {
       return MissingNode.getInstance();
     }
@@ -62,7 +49,7 @@ final class PubSub implements SocketListener {
   public void onMessage(SocketClient socket, String text) {
     JsonNode request = parse(text);
     List<JsonNode> subscriptionCalls = new ArrayList<>();
-    ArrayNode others = MAPPER.createArrayNode();
+    ArrayNode others = RpcDispatcher.MAPPER.createArrayNode();
     for (JsonNode call : request.isArray() ? request : List.of(request)) {
       if (isSubscriptionCall(call)) {
         subscriptionCalls.add(call);

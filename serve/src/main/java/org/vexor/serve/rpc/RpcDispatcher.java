@@ -46,7 +46,7 @@ final class RpcDispatcher {
 
   private static final int LARGE_CALL_WAIT_SECONDS = 5;
 
-  private final JsonMapper mapper =
+  static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
@@ -155,7 +155,7 @@ final class RpcDispatcher {
       Runnable onClose) {
     JsonNode root;
     try {
-      root = mapper.readTree(request);
+      root = MAPPER.readTree(request);
     } catch (StreamConstraintsException e) {
       refusals.add(Refusals.Limit.JSON_DEPTH);
       return errorReply(

@@ -23,9 +23,9 @@ import org.vexor.serve.simulation.FaultSchedule.Fault;
 import org.vexor.serve.simulation.FaultSchedule.Kind;
 import org.vexor.serve.stream.StreamBuffers;
 import org.vexor.serve.stream.StreamConfig;
+import org.vexor.serve.stream.StreamRig;
 import org.vexor.serve.stream.StreamService;
 import org.vexor.serve.stream.access.StreamLimits;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -98,7 +98,7 @@ final class ThreadedDeliveryTest {
       this.ledgerBytes = ledgerBytes;
       streamConfig =
           new StreamConfig(
-              Optional.of(GrpcConfig.of(ANY_PORT)),
+              Optional.of(StreamRig.grpcConfig(ANY_PORT)),
               Optional.of(new SseConfig(ANY_PORT, List.of())),
               Optional.empty(),
               Optional.empty(),

@@ -38,8 +38,8 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
 import org.vexor.serve.stream.access.StreamLimits;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 
@@ -148,7 +148,8 @@ final class BlocksFilterTest {
   void onlyCallsThatNeedALookupTableWaitForIt() throws Exception {
     var table = new AddressTable(key(1), List.of(key(2)));
     var response = new CompletableFuture<List<AddressTable>>();
-    var tables = new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(11, response.join()));
+    var tables =
+        TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(11, response.join()));
     try (var rig = rigWithTables(tables)) {
       var filtered = rig.subscribe(blocks(filter().addAccountInclude(key(2).toString())));
       var unfiltered = rig.subscribe(blocks(filter()));
@@ -220,7 +221,7 @@ final class BlocksFilterTest {
   private StreamRig rigWithBuffers(StreamBuffers buffers) throws IOException {
     var config =
         new StreamConfig(
-            Optional.of(GrpcConfig.of(StreamRig.ANY_PORT)),
+            Optional.of(StreamRig.grpcConfig(StreamRig.ANY_PORT)),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -235,7 +236,7 @@ final class BlocksFilterTest {
     var requested = new CompletableFuture<Void>();
     var resume = new CompletableFuture<Void>();
     var tables =
-        new LookupTableResolver(
+        TestResolvers.fetchingFrom(
             (keys, _, _) -> {
               requested.complete(null);
               resume.join();
@@ -268,7 +269,11 @@ final class BlocksFilterTest {
 
   private StreamRig rigWithTables(LookupTableResolver tables) throws IOException {
     return new StreamRig(
-        directory, GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), tables, Optional.empty());
+        directory,
+        StreamRig.grpcConfig(StreamRig.ANY_PORT),
+        Optional.empty(),
+        tables,
+        Optional.empty());
   }
 
   /// The second block takes 1.5 MB as batches and 2.2 MB as an update. The two do not fit in a
@@ -313,8 +318,8 @@ final class BlocksFilterTest {
     try (var rig =
         rigWithTables(
             hasRpc
-                ? new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(20, List.of()))
-                : new LookupTableResolver())) {
+                ? TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(20, List.of()))
+                : TestResolvers.offline())) {
       var blocks =
           rig.subscribe(
               blocks(filter().addAccountInclude(key(0).toString())).setCommitment(commitment));
@@ -342,7 +347,7 @@ final class BlocksFilterTest {
     var resume = new CompletableFuture<Void>();
     var lateTable = new AddressTable(key(2), List.of(key(0)));
     var tables =
-        new LookupTableResolver(
+        TestResolvers.fetchingFrom(
             (keys, _, _) -> {
               if (!keys.contains(lateTable.key())) {
                 return new ClusterRpc.Tables(20, List.of());

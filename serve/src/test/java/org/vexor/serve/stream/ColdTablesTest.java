@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
-import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 
@@ -30,7 +29,7 @@ final class ColdTablesTest {
   @Test
   void aTableThatArrivesDuringABatchLosesNoTransaction(@TempDir Path directory) throws Exception {
     var tables =
-        new LookupTableResolver(
+        TestResolvers.fetchingFrom(
             (keys, _, _) ->
                 new ClusterRpc.Tables(
                     Long.MAX_VALUE,
@@ -49,7 +48,7 @@ final class ColdTablesTest {
     try (var rig =
         new StreamRig(
             directory,
-            GrpcConfig.of(StreamRig.ANY_PORT),
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
             Optional.empty(),
             tables,
             Optional.empty())) {
@@ -80,9 +79,9 @@ final class ColdTablesTest {
     try (var rig =
         new StreamRig(
             directory,
-            GrpcConfig.of(StreamRig.ANY_PORT),
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
             Optional.empty(),
-            new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(11, response.join())),
+            TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(11, response.join())),
             Optional.empty())) {
       var unfiltered = rig.subscribe(all());
       var call = rig.subscribe(all().putTransactions("t", filter.build()));

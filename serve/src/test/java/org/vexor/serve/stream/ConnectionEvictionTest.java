@@ -22,7 +22,6 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.PingRequest;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcClient;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 
 /// Tests the stream ports at their connection limit.
 final class ConnectionEvictionTest {
@@ -44,7 +43,10 @@ final class ConnectionEvictionTest {
     Path tokens = Files.writeString(directory.resolve("tokens"), "customer " + TOKEN);
     var config =
         StreamRig.config(
-            GrpcConfig.of(StreamRig.ANY_PORT), Optional.of(tokens), Optional.empty(), 1 << 20);
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
+            Optional.of(tokens),
+            Optional.empty(),
+            1 << 20);
     var rig = new StreamRig(directory, config, false);
     closeables.add(rig);
     return rig;

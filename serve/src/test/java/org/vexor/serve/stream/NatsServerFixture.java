@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.testkit.net.FreePorts;
 
@@ -80,7 +79,10 @@ abstract class NatsServerFixture {
     return new StreamRig(
         directory.resolve(name),
         StreamRig.config(
-            GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), Optional.of(config), 1 << 20),
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
+            Optional.empty(),
+            Optional.of(config),
+            1 << 20),
         usesLedger);
   }
 

@@ -27,7 +27,6 @@ import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.serve.stream.grpc.GrpcClient;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tests the streams with slow subscribers, a stalled stream thread and compression, over real
@@ -42,7 +41,10 @@ final class OverloadTest {
     return new StreamRig(
         directory,
         StreamRig.config(
-            GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), Optional.empty(), 256 << 10),
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
+            Optional.empty(),
+            Optional.empty(),
+            256 << 10),
         usesLedger);
   }
 

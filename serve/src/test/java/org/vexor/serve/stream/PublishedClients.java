@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequest;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.solana.Base58;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -55,7 +54,8 @@ final class PublishedClients {
   private StreamRig newNode(boolean usesLedger) throws IOException {
     long logBytes = StreamBuffers.DEFAULT.logBytes();
     var config =
-        StreamRig.config(GrpcConfig.of(address), Optional.empty(), Optional.empty(), logBytes);
+        StreamRig.config(
+            StreamRig.grpcConfig(address), Optional.empty(), Optional.empty(), logBytes);
     return new StreamRig(directory, config, usesLedger);
   }
 

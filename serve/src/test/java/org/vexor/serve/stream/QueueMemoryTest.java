@@ -28,7 +28,6 @@ import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.access.SubscriberInfo;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 
 /// Tests which calls end when the queues exceed their memory budget, which is 1 MiB here.
 final class QueueMemoryTest {
@@ -43,7 +42,7 @@ final class QueueMemoryTest {
   private StreamRig startRig() throws IOException {
     var config =
         new StreamConfig(
-            Optional.of(GrpcConfig.of(StreamRig.ANY_PORT)),
+            Optional.of(StreamRig.grpcConfig(StreamRig.ANY_PORT)),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -41,8 +41,7 @@ import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
-import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.turbine.store.ChainEntry;
@@ -160,12 +159,13 @@ final class RecordedClientsTest {
   void heliusLibrariesDoNotGetFarAheadOfATransactionThatAwaitsItsTable() throws Exception {
     var table = new AddressTable(TestBlock.key(1), List.of(TestBlock.key(0)));
     var response = new CompletableFuture<List<AddressTable>>();
-    var tables = new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(99, response.join()));
+    var tables =
+        TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(99, response.join()));
     rig.close();
     rig =
         new StreamRig(
             directory,
-            GrpcConfig.of(StreamRig.ANY_PORT),
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
             Optional.empty(),
             tables,
             Optional.empty());

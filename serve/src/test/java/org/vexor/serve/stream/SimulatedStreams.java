@@ -19,13 +19,13 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.CallSetup;
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.sse.SseFeed;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 
 /// A node's stream outputs without threads or sockets, for simulations. The caller runs them step
 /// by step.
@@ -41,7 +41,7 @@ public final class SimulatedStreams implements Service {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
   private @Nullable Outputs outputs;
-  private LookupTableResolver tables = new LookupTableResolver();
+  private LookupTableResolver tables = TestResolvers.offline();
   private boolean runsTasksInline;
   private long nextTickNs;
   private long nextTableFetchNs;
@@ -65,7 +65,7 @@ public final class SimulatedStreams implements Service {
             Optional.empty());
     var config =
         new StreamConfig(
-            Optional.of(GrpcConfig.of(StreamRig.ANY_PORT)),
+            Optional.of(StreamRig.grpcConfig(StreamRig.ANY_PORT)),
             Optional.of(new SseConfig(StreamRig.ANY_PORT, List.of())),
             Optional.of(nats),
             Optional.empty(),

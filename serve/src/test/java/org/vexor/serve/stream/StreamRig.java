@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.vexor.base.MemoryBudget;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SlotStatus;
@@ -46,6 +47,7 @@ import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.testkit.Await;
 import org.vexor.turbine.block.AssemblerOptions;
@@ -59,11 +61,12 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// A test fixture with running [Streams], a ledger, a block assembler that feeds both, and gRPC and
 /// HTTP clients.
-final class StreamRig implements AutoCloseable {
+public final class StreamRig implements AutoCloseable {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   final Ledger ledger;
+  private final RunningLedger runningLedger;
   final Streams streams;
   final BlockAssembler assembler;
   final GrpcClient client;
@@ -116,9 +119,9 @@ final class StreamRig implements AutoCloseable {
   StreamRig(Path directory) throws IOException {
     this(
         directory,
-        GrpcConfig.of(ANY_PORT),
+        grpcConfig(ANY_PORT),
         Optional.empty(),
-        new LookupTableResolver(),
+        TestResolvers.offline(),
         Optional.empty());
   }
 
@@ -138,7 +141,7 @@ final class StreamRig implements AutoCloseable {
   }
 
   StreamRig(Path directory, StreamConfig config, boolean usesLedger) throws IOException {
-    this(directory, config, usesLedger, new LookupTableResolver(), Optional.empty());
+    this(directory, config, usesLedger, TestResolvers.offline(), Optional.empty());
   }
 
   static StreamConfig config(
@@ -160,7 +163,8 @@ final class StreamRig implements AutoCloseable {
       LookupTableResolver tables,
       Optional<ClusterRpc> rpc)
       throws IOException {
-    ledger = new Ledger(directory, 256 << 20);
+    runningLedger = new RunningLedger(directory);
+    ledger = runningLedger.ledger;
     streams =
         new Streams(
             config,
@@ -321,7 +325,13 @@ final class StreamRig implements AutoCloseable {
     http.shutdownNow();
     client.close();
     streams.close();
-    ledger.close();
+    runningLedger.close();
     assertEquals(List.of(), failures);
+  }
+
+  /// Returns plaintext gRPC settings, with compression and without the `meta` field.
+  public static GrpcConfig grpcConfig(InetSocketAddress address) {
+    return new GrpcConfig(
+        address, Optional.empty(), (int) MemoryBudget.GRPC_REQUEST.bytes(), false, true, false);
   }
 }

@@ -36,7 +36,7 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.Base58;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
@@ -51,13 +51,14 @@ final class StreamsTest {
 
   @Test
   void agaveBlocksAreTheSameLiveAndReplayed() throws Exception {
-    byte[] capture = Fixtures.solanaBytes("validator/agave-4.5.0-slots-157-159.bin.gz");
+    Path capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz");
     var request = all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance());
     List<SubscribeUpdate> live;
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(request);
-      rig.receive(
-          assertInstanceOf(Capture.Recognised.class, CaptureReader.read(capture)).datagrams());
+      List<byte[]> datagrams = new ArrayList<>();
+      assertInstanceOf(Capture.Recognised.class, CaptureReader.read(capture, datagrams::add));
+      rig.receive(datagrams);
       live = withoutTimestamps(call.until(status(159, SLOT_PROCESSED)));
     }
     List<Long> transactionCounts = new ArrayList<>();
@@ -280,9 +281,9 @@ final class StreamsTest {
     try (var rig =
         new StreamRig(
             directory,
-            GrpcConfig.of(StreamRig.ANY_PORT),
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
             Optional.empty(),
-            new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(10, rpcResponse.join())),
+            TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(10, rpcResponse.join())),
             Optional.empty())) {
       var unfiltered = rig.subscribe(all());
       var excluding =
@@ -319,7 +320,7 @@ final class StreamsTest {
   void aTableIsMissingOnlyIfTheRpcNodeHasReachedTheSlot() throws Exception {
     List<Long> requestedMinSlots = new CopyOnWriteArrayList<>();
     var tables =
-        new LookupTableResolver(
+        TestResolvers.fetchingFrom(
             (_, minSlot, _) -> {
               requestedMinSlots.add(minSlot);
               return new ClusterRpc.Tables(Math.max(9, minSlot), List.of());

@@ -52,7 +52,7 @@ import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.GrpcServer;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -76,9 +76,9 @@ final class TransportTest {
     try (var rig =
             new StreamRig(
                 directory,
-                GrpcConfig.of(StreamRig.ANY_PORT),
+                StreamRig.grpcConfig(StreamRig.ANY_PORT),
                 Optional.of(tokenFile),
-                new LookupTableResolver(),
+                TestResolvers.offline(),
                 Optional.empty());
         var botClient =
             new GrpcClient(
@@ -157,7 +157,7 @@ final class TransportTest {
             directory,
             new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
             Optional.empty(),
-            new LookupTableResolver(),
+            TestResolvers.offline(),
             Optional.empty())) {
       assertTrue(connects(rig, firstCredentials));
       assertFalse(connects(rig, InsecureChannelCredentials.create()));
@@ -285,9 +285,9 @@ final class TransportTest {
         var rig =
             new StreamRig(
                 directory,
-                GrpcConfig.of(StreamRig.ANY_PORT),
+                StreamRig.grpcConfig(StreamRig.ANY_PORT),
                 Optional.empty(),
-                new LookupTableResolver(),
+                TestResolvers.offline(),
                 Optional.of(new ClusterRpc(rpc)))) {
       var geyser = GeyserGrpc.newBlockingStub(rig.client.channel());
       var finalizedSlotRequest =

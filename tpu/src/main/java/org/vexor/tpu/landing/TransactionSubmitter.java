@@ -21,7 +21,6 @@ import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.leader.LeaderProblem;
 import org.vexor.tpu.leader.LeaderScheduleCache;
 import org.vexor.tpu.leader.ScheduleRefresher;
-import org.vexor.tpu.leader.ScheduleSource;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
 
@@ -75,7 +74,9 @@ public final class TransactionSubmitter implements AutoCloseable {
     ClusterRpc rpc = new ClusterRpc(clusterRpc.client().failFastOnRateLimit());
     rpcClient = rpc.client();
     scheduleCache = new LeaderScheduleCache(epochs);
-    scheduleRefresher = new ScheduleRefresher(scheduleCache, ScheduleSource.rpc(rpc, epochs));
+    scheduleRefresher =
+        new ScheduleRefresher(
+            scheduleCache, epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs));
     Consumer<String> log =
         problem -> {
           if (!closed) {

@@ -42,23 +42,6 @@ public final class LeaderTracker {
   private final LeaderFilter filter;
   private final SharedAddresses sharedAddresses;
 
-  /// Creates a tracker that looks up leaders in a [LeaderScheduleCache].
-  public LeaderTracker(
-      SlotClock clock, LeaderScheduleCache schedules, LeaderContacts contacts, FanOut fanOut) {
-    this(clock, schedules::leader, contacts, fanOut);
-  }
-
-  /// Creates a tracker.
-  ///
-  /// @param leaderOfSlot returns the leader of a slot; must be thread-safe and must not block
-  public LeaderTracker(
-      SlotClock clock,
-      LongFunction<Optional<Pubkey>> leaderOfSlot,
-      LeaderContacts contacts,
-      FanOut fanOut) {
-    this(clock, leaderOfSlot, contacts, fanOut, LeaderFilter.ALL);
-  }
-
   /// Creates a tracker that selects only the leaders that `filter` allows.
   ///
   /// @param leaderOfSlot returns the leader of a slot; must be thread-safe and must not block

@@ -8,7 +8,7 @@ import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.cluster.LeaderSchedule;
 
 /// Loads the leader schedule of the current epoch, and that of the next epoch before it begins. Not
-/// thread-safe. [#doWork] blocks while the [ScheduleSource] fetches a schedule.
+/// thread-safe. [#doWork] blocks while its source fetches a schedule.
 public final class ScheduleRefresher {
   /// How many slots before the end of an epoch the next schedule is loaded, but never earlier than
   /// the middle of the epoch. Validators know each schedule one epoch in advance.
@@ -31,9 +31,10 @@ public final class ScheduleRefresher {
   /// Creates a refresher that loads schedules from `source`.
   ///
   /// @param scheduleCache receives the loaded schedules
-  public ScheduleRefresher(LeaderScheduleCache scheduleCache, ScheduleSource source) {
+  public ScheduleRefresher(
+      LeaderScheduleCache scheduleCache, EpochCache.Source<LeaderSchedule, IOException> source) {
     this.scheduleCache = scheduleCache;
-    this.loader = new ScheduleLoader<>(source::schedule, () -> currentNs);
+    this.loader = new ScheduleLoader<>(source, () -> currentNs);
   }
 
   /// Loads the schedules that are needed around `slot`, with backoff after a failure.

@@ -26,10 +26,6 @@ final class PendingTransaction {
   private boolean paused;
   private int retriesLeft;
 
-  PendingTransaction(SendRequest request, long nowNs) {
-    this(request, nowNs, false);
-  }
-
   PendingTransaction(SendRequest request, long nowNs, boolean isOneShot) {
     this.isOneShot = isOneShot;
     this.request = request;

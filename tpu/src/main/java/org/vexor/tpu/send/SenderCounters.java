@@ -1,8 +1,7 @@
 package org.vexor.tpu.send;
 
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.base.EnumCounters;
 
 /// The counters of a transaction sender. Thread-safe.
 ///
@@ -10,42 +9,27 @@ import java.util.concurrent.atomic.LongAdder;
 /// attempt (one transaction to one leader) is in progress, acknowledged, or counted under one
 /// [LossReason].
 public final class SenderCounters {
-  private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
-  private final Map<StopReason, LongAdder> endings = new EnumMap<>(StopReason.class);
-  private final Map<LossReason, LongAdder> losses = new EnumMap<>(LossReason.class);
+  private final EnumCounters<Submission> submissions = new EnumCounters<>(Submission.class);
+  private final EnumCounters<StopReason> endings = new EnumCounters<>(StopReason.class);
+  private final EnumCounters<LossReason> losses = new EnumCounters<>(LossReason.class);
   private final LongAdder queued = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final LongAdder acknowledged = new LongAdder();
 
-  SenderCounters() {
-    for (Submission key : Submission.values()) {
-      submissions.put(key, new LongAdder());
-    }
-    for (StopReason key : StopReason.values()) {
-      endings.put(key, new LongAdder());
-    }
-    for (LossReason key : LossReason.values()) {
-      losses.put(key, new LongAdder());
-    }
-  }
-
-  @SuppressWarnings("NullAway") // The constructor adds a counter for every key.
-  private static <K> LongAdder counterFor(Map<K, LongAdder> counters, K key) {
-    return counters.get(key);
-  }
+  SenderCounters() {}
 
   /// Counts a submission result, and returns it.
   Submission add(Submission submission) {
-    counterFor(submissions, submission).increment();
+    submissions.of(submission).increment();
     return submission;
   }
 
   void add(StopReason stopReason) {
-    counterFor(endings, stopReason).increment();
+    endings.of(stopReason).increment();
   }
 
   void add(LossReason reason) {
-    counterFor(losses, reason).increment();
+    losses.of(reason).increment();
   }
 
   void addQueued() {
@@ -62,17 +46,17 @@ public final class SenderCounters {
 
   /// The number of submissions with this result.
   public long submissions(Submission submission) {
-    return counterFor(submissions, submission).sum();
+    return submissions.of(submission).sum();
   }
 
   /// The number of accepted transactions with this ending.
   public long endings(StopReason stopReason) {
-    return counterFor(endings, stopReason).sum();
+    return endings.of(stopReason).sum();
   }
 
   /// The number of attempts that failed for this reason.
   public long losses(LossReason reason) {
-    return counterFor(losses, reason).sum();
+    return losses.of(reason).sum();
   }
 
   /// The number of attempts queued.

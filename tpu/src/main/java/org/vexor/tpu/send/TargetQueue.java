@@ -45,10 +45,6 @@ final class TargetQueue {
     return table;
   }
 
-  SenderOptions options() {
-    return options;
-  }
-
   /// Returns the attempts that are waiting to be sent.
   AttemptQueue waiting() {
     return waiting;

@@ -1,23 +1,17 @@
 package org.vexor.tpu.server;
 
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.base.EnumCounters;
 
 /// The event counters of a TPU server. Thread-safe.
 public final class ServerCounters {
-  private final Map<ServerEvent, LongAdder> counts = new EnumMap<>(ServerEvent.class);
+  private final EnumCounters<ServerEvent> counts = new EnumCounters<>(ServerEvent.class);
   private final LongAdder bytes = new LongAdder();
 
-  ServerCounters() {
-    for (ServerEvent event : ServerEvent.values()) {
-      counts.put(event, new LongAdder());
-    }
-  }
+  ServerCounters() {}
 
-  @SuppressWarnings("NullAway") // The constructor adds a counter for every event.
   void add(ServerEvent event) {
-    counts.get(event).increment();
+    counts.of(event).increment();
   }
 
   void addReceived(int length) {
@@ -25,9 +19,8 @@ public final class ServerCounters {
     bytes.add(length);
   }
 
-  @SuppressWarnings("NullAway") // The constructor adds a counter for every event.
   public long count(ServerEvent event) {
-    return counts.get(event).sum();
+    return counts.of(event).sum();
   }
 
   /// Returns the total size of the received transactions.

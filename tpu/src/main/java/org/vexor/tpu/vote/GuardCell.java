@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.vexor.base.Digests;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
@@ -60,12 +60,8 @@ record GuardCell(long sequence, LastVote vote) {
   }
 
   private static byte[] digest(byte[] cell) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      sha256.update(cell, 0, CONTENT_LENGTH);
-      return sha256.digest();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    MessageDigest sha256 = Digests.sha256();
+    sha256.update(cell, 0, CONTENT_LENGTH);
+    return sha256.digest();
   }
 }

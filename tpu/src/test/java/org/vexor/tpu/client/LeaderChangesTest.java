@@ -27,6 +27,7 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderContact;
+import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.leader.LeaderScheduleCache;
 import org.vexor.tpu.leader.LeaderTracker;
 import org.vexor.tpu.leader.SlotClock;
@@ -60,7 +61,11 @@ final class LeaderChangesTest {
   private final LeaderScheduleCache scheduleCache = new LeaderScheduleCache(EPOCHS);
   private final LeaderTracker tracker =
       new LeaderTracker(
-          clock, scheduleCache, key -> Optional.ofNullable(contacts.get(key)), CURRENT_LEADER_ONLY);
+          clock,
+          scheduleCache::leader,
+          key -> Optional.ofNullable(contacts.get(key)),
+          CURRENT_LEADER_ONLY,
+          LeaderFilter.ALL);
   private final TransactionHistory history =
       new TransactionHistory(
           64,

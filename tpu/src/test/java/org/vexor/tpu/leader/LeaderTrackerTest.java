@@ -43,7 +43,11 @@ final class LeaderTrackerTest {
 
   private LeaderTracker tracker(FanOut fanOut) {
     return new LeaderTracker(
-        clock, scheduleCache, identity -> Optional.ofNullable(contacts.get(identity)), fanOut);
+        clock,
+        scheduleCache::leader,
+        identity -> Optional.ofNullable(contacts.get(identity)),
+        fanOut,
+        LeaderFilter.ALL);
   }
 
   private static Pubkey leaderKey(int leader) {

@@ -49,7 +49,7 @@ final class AttemptQueueTest {
         new SendRequest(signature, bytes, 1, priority, List.of()).withConnection(connection);
     nowNs++;
     return new PendingAttempt(
-        new PendingTransaction(request, nowNs), TARGET, bytes, isRetry, nowNs, 0);
+        new PendingTransaction(request, nowNs, false), TARGET, bytes, isRetry, nowNs, 0);
   }
 
   private PendingAttempt first(Pubkey feePayer) {

@@ -11,7 +11,7 @@ final class PendingTableTest {
   void rejectsADuplicateWhileTheOriginalEnds() throws Exception {
     var table = new PendingTable(10, SendListener.NONE);
     var request = SendRequest.of(Signature.of(new byte[Signature.LENGTH]), new byte[200], 1);
-    var original = new PendingTransaction(request, 0);
+    var original = new PendingTransaction(request, 0, false);
     assertEquals(Submission.ACCEPTED, table.add(original));
     var stopReason = new Thread(() -> table.end(original, StopReason.LANDED));
     var recentSignatures = PendingTable.class.getDeclaredField("recentSignatures");
@@ -20,10 +20,10 @@ final class PendingTableTest {
     synchronized (recentSignatures.get(table)) {
       stopReason.start();
       Await.until(() -> stopReason.getState() == Thread.State.BLOCKED);
-      assertEquals(Submission.DUPLICATE, table.add(new PendingTransaction(request, 0)));
+      assertEquals(Submission.DUPLICATE, table.add(new PendingTransaction(request, 0, false)));
     }
     stopReason.join();
-    assertEquals(Submission.DUPLICATE, table.add(new PendingTransaction(request, 0)));
+    assertEquals(Submission.DUPLICATE, table.add(new PendingTransaction(request, 0, false)));
     assertEquals(0, table.size());
   }
 }

@@ -105,7 +105,12 @@ final class TpuServerTest {
   /// and the sender does not resend the transaction.
   @Test
   void aTransactionThatIsTooLargeEndsItsConnection() {
-    TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(1_232), true);
+    ServerLimits base = ServerLimits.DEFAULT;
+    TpuServer server =
+        server(
+            new ServerLimits(
+                base.connections(), base.handshakes(), base.rates(), base.streams(), 1_232),
+            true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest transfer = lab.transfer(lab.target(server));
     var oversizedRequest =

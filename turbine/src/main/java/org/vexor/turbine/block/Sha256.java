@@ -1,20 +1,12 @@
 package org.vexor.turbine.block;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import org.vexor.base.Digests;
 import org.vexor.solana.Hash;
 
 /// A reusable SHA-256 digest.
 final class Sha256 {
-  private final MessageDigest digest;
-
-  Sha256() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
-  }
+  private final MessageDigest digest = Digests.sha256();
 
   void clear() {
     digest.reset();

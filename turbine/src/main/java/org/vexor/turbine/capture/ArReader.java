@@ -44,7 +44,7 @@ final class ArReader {
     }
     return members.isEmpty()
         ? new ParseResult.Mismatch("the archive is empty")
-        : new ParseResult.Parsed(members, 0);
+        : new ParseResult.Parsed(members);
   }
 
   /// Parses the ASCII decimal size field of a member header. Returns -1 if it has no digits.

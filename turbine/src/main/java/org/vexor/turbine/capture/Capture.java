@@ -1,6 +1,5 @@
 package org.vexor.turbine.capture;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +10,6 @@ public sealed interface Capture {
 
   /// A file that was read completely or, if it is a truncated pcap, up to its last complete record.
   ///
-  /// @param datagrams the datagrams in file order
   /// @param framesSkipped the number of pcap frames without a complete UDP datagram
   /// @param gzipped whether the file was compressed, with either gzip or xz
   /// @param framesCut the number of skipped frames that the pcap's snapshot length had truncated
@@ -19,20 +17,11 @@ public sealed interface Capture {
   ///   intact
   record Recognised(
       CaptureFormat format,
-      List<byte[]> datagrams,
       int framesSkipped,
       boolean gzipped,
       int framesCut,
       Optional<String> endsShort)
-      implements Capture {
-    public Recognised {
-      datagrams = List.copyOf(datagrams);
-    }
-
-    Recognised withDatagrams(List<byte[]> newDatagrams) {
-      return new Recognised(format, newDatagrams, framesSkipped, gzipped, framesCut, endsShort);
-    }
-  }
+      implements Capture {}
 
   /// The file matches no format.
   ///

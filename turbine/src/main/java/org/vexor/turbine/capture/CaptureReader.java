@@ -1,14 +1,12 @@
 package org.vexor.turbine.capture;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,18 +27,9 @@ public final class CaptureReader {
 
   private CaptureReader() {}
 
-  /// Reads all datagrams of a file into memory. Malformed content is reported in the result.
-  ///
-  /// @throws IOException if the file cannot be read
-  public static Capture read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return collect(in);
-    }
-  }
-
   /// Streams the datagrams of a file to a sink. Malformed content is reported in the result.
   ///
-  /// @param datagrams receives each datagram; the list in the result is empty
+  /// @param datagrams receives each datagram
   /// @throws IOException if the file cannot be read
   public static Capture read(Path file, DatagramSink datagrams) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -48,24 +37,7 @@ public final class CaptureReader {
     }
   }
 
-  /// Parses the content of a capture file.
-  public static Capture read(byte[] content) {
-    try {
-      return collect(new ByteArrayInputStream(content));
-    } catch (IOException e) {
-      return unrecognised(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static Capture collect(InputStream in) throws IOException {
-    List<byte[]> datagrams = new ArrayList<>();
-    return switch (read(in, datagrams::add)) {
-      case Capture.Recognised read -> read.withDatagrams(datagrams);
-      case Capture.NotRecognised failure -> failure;
-    };
-  }
-
-  private static Capture read(InputStream file, DatagramSink datagrams) throws IOException {
+  static Capture read(InputStream file, DatagramSink datagrams) throws IOException {
     BufferedInputStream in = new BufferedInputStream(file);
     Compression compression = Compression.of(in);
     if (compression == Compression.NONE) {
@@ -135,22 +107,16 @@ public final class CaptureReader {
     truncationMessage.ifPresent(
         detail -> datagrams.warning("truncated; using the complete records: " + detail));
     return new Capture.Recognised(
-        CaptureFormat.PCAP,
-        List.of(),
-        frames.skipped(),
-        compressed,
-        frames.truncated(),
-        truncationMessage);
+        CaptureFormat.PCAP, frames.skipped(), compressed, frames.truncated(), truncationMessage);
   }
 
   private static Capture recognise(byte[] content, boolean compressed, DatagramSink datagrams) {
     Map<CaptureFormat, String> reasons = new EnumMap<>(CaptureFormat.class);
     for (CaptureFormat format : CaptureFormat.values()) {
       switch (read(format, content)) {
-        case ParseResult.Parsed(var read, var skipped) -> {
+        case ParseResult.Parsed(var read) -> {
           read.forEach(datagrams::datagram);
-          return new Capture.Recognised(
-              format, List.of(), skipped, compressed, 0, Optional.empty());
+          return new Capture.Recognised(format, 0, compressed, 0, Optional.empty());
         }
         case ParseResult.Mismatch(var reason) -> reasons.put(format, reason);
       }
@@ -178,7 +144,7 @@ public final class CaptureReader {
     }
     int trailingBytes = content.length - view.length();
     return trailingBytes == 0 || trailingBytes == REPAIR_NONCE_BYTES
-        ? new ParseResult.Parsed(List.of(content), 0)
+        ? new ParseResult.Parsed(List.of(content))
         : new ParseResult.Mismatch(trailingBytes + " trailing bytes after the shred");
   }
 

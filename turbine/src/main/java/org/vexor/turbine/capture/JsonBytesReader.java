@@ -48,7 +48,7 @@ final class JsonBytesReader {
       return failure(parser, "an inner array");
     }
     return parser.nextToken() == null
-        ? new ParseResult.Parsed(items, 0)
+        ? new ParseResult.Parsed(items)
         : failure(parser, "the end of the file");
   }
 

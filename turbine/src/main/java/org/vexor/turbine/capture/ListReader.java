@@ -31,7 +31,7 @@ final class ListReader {
       items.add(Arrays.copyOfRange(content, offset, offset + (int) length));
       offset += (int) length;
     }
-    return items.isEmpty() ? new ParseResult.Mismatch("empty") : new ParseResult.Parsed(items, 0);
+    return items.isEmpty() ? new ParseResult.Mismatch("empty") : new ParseResult.Parsed(items);
   }
 
   private static long littleEndian(byte[] bytes, int offset, int width) {

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// The result of parsing a file as one format.
 sealed interface ParseResult {
-  record Parsed(List<byte[]> datagrams, int framesSkipped) implements ParseResult {}
+  record Parsed(List<byte[]> datagrams) implements ParseResult {}
 
   record Mismatch(String reason) implements ParseResult {}
 }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.vexor.base.BoundedMaps;
+import org.vexor.base.Digests;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
@@ -62,7 +63,7 @@ final class PingCache {
     in.put(secret).put(requester.identity().bytes()).putLong(period);
     Endpoint address = requester.address();
     in.putLong(address.high()).putLong(address.low()).putInt(address.port());
-    return RepairPackets.sha256().digest(in.array());
+    return Digests.sha256().digest(in.array());
   }
 
   /// Returns whether the hash in a pong answers a recent ping. This is much cheaper than verifying

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import org.vexor.base.Digests;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
@@ -141,17 +141,9 @@ final class RepairPackets {
 
   /// Returns the hash that the pong for this token must contain.
   static byte[] pongHash(byte[] token, int offset) {
-    MessageDigest sha256 = sha256();
+    MessageDigest sha256 = Digests.sha256();
     sha256.update(PONG_HASH_PREFIX);
     sha256.update(token, offset, 32);
     return sha256.digest();
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
   }
 }

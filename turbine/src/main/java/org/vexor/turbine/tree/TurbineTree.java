@@ -5,7 +5,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.vexor.base.Digests;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -95,11 +95,7 @@ public final class TurbineTree {
       position++;
     }
     innerPositions = position;
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    sha256 = Digests.sha256();
   }
 
   /// Returns the tree's nodes by descending stake, without unusable or duplicate addresses. A

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -51,13 +53,11 @@ final class CaptureReaderTest {
     "radiance/mainnet-slot0-d000.bin, SHRED, 1",
   })
   void recognisesEveryFormatByContent(String name, CaptureFormat format, int count) {
-    Capture.Recognised read =
-        assertInstanceOf(
-            Capture.Recognised.class, CaptureReader.read(Fixtures.solanaBytes(name)), name);
-    assertEquals(format, read.format());
+    Content read = read(Fixtures.solanaBytes(name));
+    assertEquals(format, read.capture().format());
     assertEquals(count, read.datagrams().size());
-    assertEquals(0, read.framesSkipped());
-    assertEquals(name.endsWith(".gz"), read.gzipped());
+    assertEquals(0, read.capture().framesSkipped());
+    assertEquals(name.endsWith(".gz"), read.capture().gzipped());
   }
 
   @ParameterizedTest
@@ -73,10 +73,10 @@ final class CaptureReaderTest {
   void readsAgaveShredsInEveryFormat(CaptureFormat format, int count) throws IOException {
     // Shreds 30 and 31 are data shreds, whose length is odd, and the next are coding shreds.
     List<byte[]> shreds = ShredFixtures.datagrams(ShredFixtures.AGAVE).subList(30, 30 + count);
-    Capture.Recognised read = read(encode(shreds, format));
-    assertEquals(format, read.format());
+    Content read = read(encode(shreds, format));
+    assertEquals(format, read.capture().format());
     assertArrayEquals(shreds.toArray(), read.datagrams().toArray());
-    assertEquals(0, read.framesSkipped());
+    assertEquals(0, read.capture().framesSkipped());
   }
 
   private static byte[] encode(List<byte[]> shreds, CaptureFormat format) throws IOException {
@@ -114,7 +114,7 @@ final class CaptureReaderTest {
   void reportsWhyEachFormatWasRuledOut() {
     byte[] text = "a page of prose, which holds no datagrams".getBytes(StandardCharsets.UTF_8);
     Map<CaptureFormat, String> reasons =
-        assertInstanceOf(Capture.NotRecognised.class, CaptureReader.read(text)).reasons();
+        assertInstanceOf(Capture.NotRecognised.class, recognise(text)).reasons();
     assertEquals(CaptureFormat.values().length, reasons.size());
     assertEquals("no pcap magic", reasons.get(CaptureFormat.PCAP));
     assertEquals("rejected as TOO_SHORT", reasons.get(CaptureFormat.SHRED));
@@ -123,7 +123,7 @@ final class CaptureReaderTest {
   @Test
   void rejectsTruncatedList() throws IOException {
     byte[] complete = captureFile(List.of(new byte[1203], new byte[1228]), false);
-    Capture truncated = CaptureReader.read(Arrays.copyOf(complete, complete.length - 1));
+    Capture truncated = recognise(Arrays.copyOf(complete, complete.length - 1));
     String message = assertInstanceOf(Capture.NotRecognised.class, truncated).message();
     assertTrue(message.contains("truncated item of 1228 bytes at byte 1207"), message);
   }
@@ -135,8 +135,8 @@ final class CaptureReaderTest {
       out.write("[[1,2,3],[4]]".getBytes(StandardCharsets.UTF_8));
     }
     byte[] bytes = compressed.toByteArray();
-    assertInstanceOf(Capture.Recognised.class, CaptureReader.read(bytes));
-    Capture truncated = CaptureReader.read(Arrays.copyOf(bytes, bytes.length - 9));
+    assertInstanceOf(Capture.Recognised.class, recognise(bytes));
+    Capture truncated = recognise(Arrays.copyOf(bytes, bytes.length - 9));
     String message = assertInstanceOf(Capture.NotRecognised.class, truncated).message();
     assertTrue(message.contains("corrupt gzip data"), message);
   }
@@ -145,8 +145,8 @@ final class CaptureReaderTest {
   void countsFramesWithoutUdpDatagram() throws IOException {
     byte[] pcap = captureFile(List.of(new byte[40], new byte[50]), true);
     pcap[24 + 16 + 9] = 6; // sets the first packet's IP protocol to TCP
-    Capture.Recognised read = assertInstanceOf(Capture.Recognised.class, CaptureReader.read(pcap));
-    assertEquals(1, read.framesSkipped());
+    Content read = read(pcap);
+    assertEquals(1, read.capture().framesSkipped());
     assertEquals(50, read.datagrams().getFirst().length);
   }
 
@@ -197,11 +197,11 @@ final class CaptureReaderTest {
   void readsTruncatedPcapUpToLastRecord() throws IOException {
     byte[] pcap = captureFile(List.of(new byte[40], new byte[50]), true);
     for (int missing : new int[] {1, 50 + 28, 50 + 28 + 3}) {
-      Capture.Recognised read = read(Arrays.copyOf(pcap, pcap.length - missing));
+      Content read = read(Arrays.copyOf(pcap, pcap.length - missing));
       assertEquals(1, read.datagrams().size());
-      assertTrue(read.endsShort().isPresent());
+      assertTrue(read.capture().endsShort().isPresent());
     }
-    assertEquals(Optional.empty(), read(pcap).endsShort());
+    assertEquals(Optional.empty(), read(pcap).capture().endsShort());
   }
 
   @Test
@@ -209,8 +209,8 @@ final class CaptureReaderTest {
     byte[] pcap = captureFile(List.of(new byte[40], new byte[50]), true);
     pcap[24 + 12] = (byte) (pcap[24 + 12] + 100); // raises the first frame's original length
     pcap[24 + 16 + 25] = (byte) (pcap[24 + 16 + 25] + 100); // raises its UDP length
-    Capture.Recognised read = read(pcap);
-    assertEquals(1, read.framesCut());
+    Content read = read(pcap);
+    assertEquals(1, read.capture().framesCut());
     assertEquals(50, read.datagrams().getFirst().length);
   }
 
@@ -258,13 +258,13 @@ final class CaptureReaderTest {
         .putInt(69)
         .putInt(69); // interface 9 does not exist
     file.put(frame).position(file.position() + 3).putInt(104);
-    Capture.Recognised read = read(Arrays.copyOf(file.array(), file.position()));
+    Content read = read(Arrays.copyOf(file.array(), file.position()));
     assertEquals(2, read.datagrams().size());
-    assertEquals(1, read.framesSkipped());
+    assertEquals(1, read.capture().framesSkipped());
     assertArrayEquals(new byte[41], read.datagrams().getFirst());
-    assertEquals(Optional.empty(), read.endsShort());
-    Capture.Recognised truncated = read(Arrays.copyOf(file.array(), file.position() - 5));
-    assertTrue(truncated.endsShort().isPresent());
+    assertEquals(Optional.empty(), read.capture().endsShort());
+    Content truncated = read(Arrays.copyOf(file.array(), file.position() - 5));
+    assertTrue(truncated.capture().endsShort().isPresent());
   }
 
   @Test
@@ -274,7 +274,7 @@ final class CaptureReaderTest {
       out.write(captureFile(List.of(new byte[40]), true));
     }
     assertEquals(1, read(compressed.toByteArray()).datagrams().size());
-    Capture zstd = CaptureReader.read(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, 0});
+    Capture zstd = recognise(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, 0});
     String message = assertInstanceOf(Capture.NotRecognised.class, zstd).message();
     assertEquals("zstd compression is not supported; decompress it with: zstd -d FILE", message);
   }
@@ -283,10 +283,6 @@ final class CaptureReaderTest {
   void skipsByteOrderMark() {
     assertEquals(
         2, read("\ufeff[[1,2,3],[4]]".getBytes(StandardCharsets.UTF_8)).datagrams().size());
-  }
-
-  static Capture.Recognised read(byte[] content) {
-    return assertInstanceOf(Capture.Recognised.class, CaptureReader.read(content));
   }
 
   @Test
@@ -301,10 +297,8 @@ final class CaptureReaderTest {
       @ForAll @Size(min = 1, max = 20) List<@Size(min = 300, max = 1500) byte[]> datagrams,
       @ForAll boolean pcap)
       throws IOException {
-    Capture.Recognised read =
-        assertInstanceOf(
-            Capture.Recognised.class, CaptureReader.read(captureFile(datagrams, pcap)));
-    assertEquals(pcap ? CaptureFormat.PCAP : CaptureFormat.U16_LIST, read.format());
+    Content read = read(captureFile(datagrams, pcap));
+    assertEquals(pcap ? CaptureFormat.PCAP : CaptureFormat.U16_LIST, read.capture().format());
     assertEquals(datagrams.size(), read.datagrams().size());
     for (int i = 0; i < datagrams.size(); i++) {
       assertArrayEquals(datagrams.get(i), read.datagrams().get(i));
@@ -314,7 +308,7 @@ final class CaptureReaderTest {
   @FuzzTest(maxDuration = "30s")
   void neverThrowsForAnyContent(byte[] content) {
     if (content != null) {
-      CaptureReader.read(content);
+      recognise(content);
     }
   }
 
@@ -334,5 +328,25 @@ final class CaptureReaderTest {
       }
     }
     return out.toByteArray();
+  }
+
+  record Content(Capture.Recognised capture, List<byte[]> datagrams) {}
+
+  static Content read(byte[] content) {
+    List<byte[]> datagrams = new ArrayList<>();
+    return new Content(
+        assertInstanceOf(Capture.Recognised.class, read(content, datagrams::add)), datagrams);
+  }
+
+  private static Capture recognise(byte[] content) {
+    return read(content, _ -> {});
+  }
+
+  private static Capture read(byte[] content, DatagramSink sink) {
+    try {
+      return CaptureReader.read(new ByteArrayInputStream(content), sink);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

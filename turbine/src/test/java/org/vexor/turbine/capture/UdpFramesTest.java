@@ -49,7 +49,7 @@ final class UdpFramesTest {
             "skipped 1 of 7 frames: malformed",
             "skipped 1 of 7 frames: not UDP"),
         warnings(pcap));
-    assertEquals(6, read(pcap).framesSkipped());
+    assertEquals(6, read(pcap).capture().framesSkipped());
     assertEquals(
         List.of(
             "skipped 1 of 1 frames: link type 239 is not supported; capture on a network interface"),
@@ -59,8 +59,8 @@ final class UdpFramesTest {
   @Property(tries = 300)
   void accountsForEveryGreFrame(@ForAll @Size(max = 80) byte[] payload, @ForAll boolean hasHeader) {
     byte[] frame = ipv4(47, 0, hasHeader ? gre(0, 0x0800, 0, payload) : payload);
-    Capture.Recognised read = read(pcap(101, frame));
-    assertEquals(1, read.datagrams().size() + read.framesSkipped());
+    var read = read(pcap(101, frame));
+    assertEquals(1, read.datagrams().size() + read.capture().framesSkipped());
   }
 
   private static byte[] udp(int payloadBytes) {

@@ -3,13 +3,13 @@ package org.vexor.votor.transport;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import org.vexor.base.EnumCounters;
 import org.vexor.base.MemoryBudget;
 import org.vexor.quic.Application;
 import org.vexor.quic.CloseReason;
@@ -36,7 +36,7 @@ public final class VotorServer implements AutoCloseable {
   private final DatagramReceiver receiver;
   private final Map<Pubkey, List<QuicConnection>> peers = new HashMap<>();
   private final Map<Pubkey, Long> bannedUntilNs = new HashMap<>();
-  private final Map<VotorClose, LongAdder> closed = new EnumMap<>(VotorClose.class);
+  private final EnumCounters<VotorClose> closed = new EnumCounters<>(VotorClose.class);
   private final LongAdder received = new LongAdder();
   private final LongAdder dropped = new LongAdder();
   private final QuicServer endpoint;
@@ -49,9 +49,6 @@ public final class VotorServer implements AutoCloseable {
       DatagramReceiver receiver) {
     this.isExpected = isExpected;
     this.receiver = receiver;
-    for (VotorClose reason : VotorClose.values()) {
-      closed.put(reason, new LongAdder());
-    }
     endpoint =
         QuicServer.bind(
             loops.transport(),
@@ -99,7 +96,7 @@ public final class VotorServer implements AutoCloseable {
   }
 
   private void close(QuicConnection connection, VotorClose reason) {
-    Optional.ofNullable(closed.get(reason)).ifPresent(LongAdder::increment);
+    closed.of(reason).increment();
     connection.close(reason.code(), reason.name());
   }
 
@@ -199,7 +196,7 @@ public final class VotorServer implements AutoCloseable {
 
   /// Returns the number of connections that this server has closed with the given reason.
   public long closed(VotorClose reason) {
-    return Optional.ofNullable(closed.get(reason)).map(LongAdder::sum).orElse(0L);
+    return closed.of(reason).sum();
   }
 
   /// Returns the connection limits and their counters. The limits are lower with a heap below 1.5

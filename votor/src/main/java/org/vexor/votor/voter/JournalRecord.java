@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Optional;
+import org.vexor.base.Digests;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
@@ -77,13 +77,9 @@ final class JournalRecord {
   }
 
   private static byte[] checksum(byte[] record, Pubkey voteAccount) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      sha256.update(voteAccount.bytes());
-      sha256.update(record, 0, PAYLOAD_BYTES);
-      return Arrays.copyOf(sha256.digest(), LENGTH - PAYLOAD_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    MessageDigest sha256 = Digests.sha256();
+    sha256.update(voteAccount.bytes());
+    sha256.update(record, 0, PAYLOAD_BYTES);
+    return Arrays.copyOf(sha256.digest(), LENGTH - PAYLOAD_BYTES);
   }
 }

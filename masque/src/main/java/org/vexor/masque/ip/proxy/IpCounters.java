@@ -1,12 +1,11 @@
 package org.vexor.masque.ip.proxy;
 
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.base.EnumCounters;
 
 /// The packet counters of a proxy's IP tunnels. Thread-safe.
 public final class IpCounters {
-  private final Map<IpDrop, LongAdder> drops = new EnumMap<>(IpDrop.class);
+  private final EnumCounters<IpDrop> drops = new EnumCounters<>(IpDrop.class);
   final LongAdder opened = new LongAdder();
   final LongAdder closed = new LongAdder();
   final LongAdder fromClients = new LongAdder();
@@ -14,15 +13,10 @@ public final class IpCounters {
   final LongAdder toClients = new LongAdder();
   final LongAdder toClientsBytes = new LongAdder();
 
-  IpCounters() {
-    for (IpDrop reason : IpDrop.values()) {
-      drops.put(reason, new LongAdder());
-    }
-  }
+  IpCounters() {}
 
-  @SuppressWarnings("NullAway") // The constructor adds every reason to the map.
   LongAdder drops(IpDrop reason) {
-    return drops.get(reason);
+    return drops.of(reason);
   }
 
   /// Returns the number of packets that were dropped for this reason.

@@ -2,13 +2,13 @@ package org.vexor.masque.proxy.access;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.vexor.base.Digests;
 import org.vexor.masque.proxy.access.CredentialLine.Kind;
 
 /// A password, token or key that admits a client, stored as a digest.
@@ -108,11 +108,7 @@ final class Credential {
   }
 
   static byte[] sha256(byte[] secret) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(secret);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("SHA-256 is not available in this JDK", e);
-    }
+    return Digests.sha256().digest(secret);
   }
 
   Kind kind() {

@@ -21,15 +21,9 @@ final class DiagnosisJson {
     AsRoot asRoot = diagnosis.hostEnvironment().root();
     json.put("uid", diagnosis.hostEnvironment().privileges().uid());
     json.put("best", diagnosis.isBest());
-    diagnosis
-        .choice()
-        .ifPresentOrElse(
-            selected -> json.put("backend", selected.backend().label()),
-            () -> json.putNull("backend"));
-    ArrayNode findings = json.putArray("findings");
-    diagnosis
-        .findings()
-        .forEach(finding -> findings.add(FindingJson.of(finding, "interface", asRoot)));
+    json.put(
+        "backend", diagnosis.choice().map(selected -> selected.backend().label()).orElse(null));
+    json.setAll(of(diagnosis.findings(), asRoot));
     ArrayNode attempts = json.putArray("attempts");
     diagnosis.prospects().forEach(candidate -> attempts.add(attemptJson(candidate)));
     return json;

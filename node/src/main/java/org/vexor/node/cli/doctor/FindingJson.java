@@ -19,9 +19,7 @@ final class FindingJson {
   static ObjectNode of(Finding finding, String subjectField, AsRoot asRoot) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());
-    finding
-        .subject()
-        .ifPresentOrElse(name -> json.put(subjectField, name), () -> json.putNull(subjectField));
+    json.put(subjectField, finding.subject().orElse(null));
     json.put("state", finding.state().word());
     json.put("fact", finding.fact());
     json.put("meaning", finding.meaning());
@@ -36,7 +34,7 @@ final class FindingJson {
     json.put("text", remedy.text());
     json.put("as_root", remedy.asRoot());
     json.put("paste", remedy.paste(asRoot));
-    remedy.undo().ifPresentOrElse(undo -> json.put("undo", undo), () -> json.putNull("undo"));
+    json.put("undo", remedy.undo().orElse(null));
     json.put("disturbs", remedy.disturbs());
     json.put("note", remedy.note());
     return json;

@@ -20,10 +20,7 @@ public final class ProxyDiagnosisJson {
     // warnings.
     json.put("best", diagnosis.isOptimal());
     // "http" is the version that would be used, or null if none works.
-    diagnosis
-        .choice()
-        .ifPresentOrElse(
-            chosenVersion -> json.put("http", chosenVersion.label()), () -> json.putNull("http"));
+    json.put("http", diagnosis.choice().map(HttpVersion::label).orElse(null));
     ArrayNode findings = json.putArray("findings");
     // A finding's "http" field names the version that it is about. Fixes are given without `sudo`.
     diagnosis

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.bootstrap.Bootstrap;
@@ -169,7 +168,6 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
     return switch (Bootstrap.discover(
         entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {
-      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.reason());
       case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.reason());
       case Bootstrap.Outcome.Learned clusterInfo -> spy(entrypointAddresses, clusterInfo);
     };
@@ -227,15 +225,14 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
   /// `--until` is known or the service stops. With `--watch`, redraws the table every second.
   private void discoverNodes(GossipService service) {
     PrintWriter err = spec.commandLine().getErr();
-    // The latch is never counted down; waiting on it is an interruptible sleep.
-    var sleepLatch = new CountDownLatch(1);
     try {
       for (int second = 1; second <= durationSeconds && service.isRunning(); second++) {
         boolean hasEnoughNodes =
             targetNodeCount > 0 && service.node().contacts().size() >= targetNodeCount;
-        if (hasEnoughNodes || sleepLatch.await(1, TimeUnit.SECONDS)) {
+        if (hasEnoughNodes) {
           return;
         }
+        TimeUnit.SECONDS.sleep(1);
         if (watch) {
           err.print("\u001b[H\u001b[J"); // Move the cursor home and clear the screen.
           ContactTable.print(rows(service), MAX_WATCH_ROWS, err);

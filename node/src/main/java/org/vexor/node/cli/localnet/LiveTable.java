@@ -33,29 +33,11 @@ final class LiveTable extends TextOutput {
     completeSlotCount += report.isGood() ? 1 : 0;
     transactionCount += report.transactions();
     recoveredShredCount += report.recovered();
-    addRowAndRedraw(LocalnetText.slotLine(report));
+    super.slot(report);
   }
 
-  /// Adds a row for a slot that ended before its leader could start it.
   @Override
-  public void skipped(long slot, int leaderIndex, long lateNs) {
-    addRowAndRedraw(LocalnetText.skippedLateLine(slot, leaderIndex, lateNs));
-  }
-
-  /// Adds a row for a slot that the cluster voted to skip.
-  @Override
-  public void passedOver(long slot, int leaderIndex, String reason) {
-    addRowAndRedraw(LocalnetText.skippedByVotesLine(slot, leaderIndex, reason));
-  }
-
-  /// Adds a row stating that finalization has stalled or, if `durationNs` is 0, has resumed.
-  @Override
-  public void standstill(long durationNs, String reason) {
-    addRowAndRedraw(LocalnetText.standstillLine(durationNs, reason));
-  }
-
-  private void addRowAndRedraw(String row) {
-    PrintWriter out = out();
+  void addRow(String row) {
     rows.addLast(row);
     if (rows.size() > MAX_ROWS) {
       rows.removeFirst();

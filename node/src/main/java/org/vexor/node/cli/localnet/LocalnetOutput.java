@@ -34,6 +34,6 @@ public interface LocalnetOutput extends LocalnetListener {
     if (json) {
       return new JsonLinesOutput(out);
     }
-    return isTerminal ? new LiveTable(out) : new PlainTextOutput(out);
+    return isTerminal ? new LiveTable(out) : new TextOutput(out);
   }
 }

@@ -7,11 +7,11 @@ import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
+import org.vexor.localnet.SlotReport;
 
-/// The base class of the human-readable localnet outputs. It prints the start-up lines, the table
-/// header and the summary; subclasses print the slots.
-abstract class TextOutput implements LocalnetOutput {
-  private final PrintWriter out;
+/// The human-readable output of a localnet, with one line for each slot.
+class TextOutput implements LocalnetOutput {
+  final PrintWriter out;
   // The following fields are set by start(); their initial values are placeholders.
   private int nodeCount;
   private long plannedSlotCount;
@@ -20,10 +20,6 @@ abstract class TextOutput implements LocalnetOutput {
 
   TextOutput(PrintWriter out) {
     this.out = out;
-  }
-
-  final PrintWriter out() {
-    return out;
   }
 
   @Override
@@ -58,6 +54,31 @@ abstract class TextOutput implements LocalnetOutput {
   @Override
   public void end(LocalnetSummary summary, List<String> failures) {
     LocalnetText.summaryLines(summary, plannedSlotCount, failures).forEach(out::println);
+    out.flush();
+  }
+
+  @Override
+  public void slot(SlotReport report) {
+    addRow(LocalnetText.slotLine(report));
+  }
+
+  @Override
+  public void skipped(long slot, int leaderIndex, long lateNs) {
+    addRow(LocalnetText.skippedLateLine(slot, leaderIndex, lateNs));
+  }
+
+  @Override
+  public void passedOver(long slot, int leaderIndex, String reason) {
+    addRow(LocalnetText.skippedByVotesLine(slot, leaderIndex, reason));
+  }
+
+  @Override
+  public void standstill(long durationNs, String reason) {
+    addRow(LocalnetText.standstillLine(durationNs, reason));
+  }
+
+  void addRow(String row) {
+    out.println(row);
     out.flush();
   }
 }

@@ -90,12 +90,6 @@ public final class StatusOptions implements Validated {
     }
   }
 
-  /// Rejects nothing, because a command also runs without its status socket.
-  @Override
-  public List<?> validate() {
-    return List.of();
-  }
-
   @Override
   public List<String> validationWarnings() {
     CommandSpec command = spec.commandLine().getCommandSpec();

@@ -113,7 +113,6 @@ final class LinkOptions {
                       Optional.empty()),
                   tvuAddress,
                   messages));
-      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.reason());
       case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.reason());
     };
   }

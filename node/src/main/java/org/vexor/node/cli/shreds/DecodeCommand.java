@@ -88,12 +88,7 @@ public final class DecodeCommand implements Callable<Integer> {
 
   private static DecodedCapture decode(Path file, Optional<Pubkey> leader, PrintWriter err)
       throws UserException {
-    var ed25519 = new Ed25519Verifier();
-    LeaderCheck.Verifier rootVerifier =
-        (leaderKey, root, signature) -> ed25519.verify(root.bytes(), signature, leaderKey);
-    var decoder =
-        new CaptureDecoder(
-            checks(), leader.map(leaderKey -> new LeaderCheck(leaderKey, rootVerifier)));
+    var decoder = new CaptureDecoder(checks(), leader.map(LeaderCheck::new));
     CaptureFiles.read(file, file, decoder::add, err);
     return decoder.finish();
   }

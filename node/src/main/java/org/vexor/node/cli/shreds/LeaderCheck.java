@@ -5,25 +5,19 @@ import java.util.Map;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Ed25519Verifier;
 
 /// Verifies the leader's signatures of Merkle roots, and caches the results. Not thread-safe.
 public final class LeaderCheck {
-  /// Verifies one Ed25519 signature.
-  @FunctionalInterface
-  public interface Verifier {
-    /// Whether `key` has signed the 32 bytes of `root`.
-    boolean verify(Pubkey key, Hash root, Signature signature);
-  }
 
   private record SignedRoot(Hash root, Signature signature) {}
 
   private final Pubkey leader;
-  private final Verifier verifier;
+  private final Ed25519Verifier verifier = new Ed25519Verifier();
   private final Map<SignedRoot, Boolean> cachedResults = new HashMap<>();
 
-  public LeaderCheck(Pubkey leader, Verifier verifier) {
+  public LeaderCheck(Pubkey leader) {
     this.leader = leader;
-    this.verifier = verifier;
   }
 
   Pubkey leader() {
@@ -32,6 +26,7 @@ public final class LeaderCheck {
 
   boolean isSignedByLeader(Hash root, Signature signature) {
     return cachedResults.computeIfAbsent(
-        new SignedRoot(root, signature), signedRoot -> verifier.verify(leader, root, signature));
+        new SignedRoot(root, signature),
+        signedRoot -> verifier.verify(root.bytes(), signature, leader));
   }
 }

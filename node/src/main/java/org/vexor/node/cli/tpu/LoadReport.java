@@ -3,7 +3,9 @@ package org.vexor.node.cli.tpu;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SenderCounters;
@@ -27,19 +29,11 @@ public record LoadReport(
   private static final double NS_PER_US = 1e3;
 
   private long submittedTransactions() {
-    long submittedTransactions = 0;
-    for (Submission submission : Submission.values()) {
-      submittedTransactions += counters.submissions(submission);
-    }
-    return submittedTransactions;
+    return Arrays.stream(Submission.values()).mapToLong(counters::submissions).sum();
   }
 
   private long lostAttempts() {
-    long lostAttempts = 0;
-    for (LossReason reason : LossReason.values()) {
-      lostAttempts += counters.losses(reason);
-    }
-    return lostAttempts;
+    return Arrays.stream(LossReason.values()).mapToLong(counters::losses).sum();
   }
 
   private static String label(Enum<?> constant) {
@@ -55,18 +49,8 @@ public record LoadReport(
         transactionBytes,
         seconds,
         submittedTransactions() / seconds);
-    for (Submission submission : Submission.values()) {
-      long count = counters.submissions(submission);
-      if (count > 0) {
-        out.printf("  %-15s %d%n", label(submission), count);
-      }
-    }
-    for (StopReason stopReason : StopReason.values()) {
-      long count = counters.endings(stopReason);
-      if (count > 0) {
-        out.printf("  %-15s %d%n", label(stopReason), count);
-      }
-    }
+    printCounts(out, Submission.values(), counters::submissions);
+    printCounts(out, StopReason.values(), counters::endings);
     out.printf(
         "attempts      %d to %d target%s = %d acknowledged + %d lost%n",
         counters.queued(),
@@ -74,14 +58,19 @@ public record LoadReport(
         targets == 1 ? "" : "s",
         counters.acknowledged(),
         lostAttempts());
-    for (LossReason reason : LossReason.values()) {
-      long count = counters.losses(reason);
-      if (count > 0) {
-        out.printf("  %-15s %d%n", label(reason), count);
-      }
-    }
+    printCounts(out, LossReason.values(), counters::losses);
     printPercentiles(out, "waited", meter.queueingTimes());
     printPercentiles(out, "acknowledged", meter.acknowledgementTimes());
+  }
+
+  private static <E extends Enum<E>> void printCounts(
+      PrintWriter out, E[] kinds, ToLongFunction<E> counter) {
+    for (E kind : kinds) {
+      long count = counter.applyAsLong(kind);
+      if (count > 0) {
+        out.printf("  %-15s %d%n", label(kind), count);
+      }
+    }
   }
 
   private static void printPercentiles(PrintWriter out, String name, Histogram histogram) {

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.transaction.Instruction;
@@ -31,7 +30,7 @@ public final class TransferLoad {
   private static final Pubkey MEMO_PROGRAM =
       Pubkey.fromBase58("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
-  private final Payer payer;
+  private final TransactionSigner payer;
   private final Pubkey recipient;
   private final Hash blockhash;
   private final boolean usesV1Format;
@@ -41,18 +40,6 @@ public final class TransferLoad {
 
   private long generatedCount;
 
-  private record Payer(Ed25519Signer signer) implements TransactionSigner {
-    @Override
-    public Pubkey pubkey() {
-      return signer.publicKey();
-    }
-
-    @Override
-    public Signature sign(byte[] message) {
-      return signer.sign(message);
-    }
-  }
-
   /// Creates a generator.
   ///
   /// @param bytes the transaction size, rounded down to the nearest size that can be encoded; 0 for
@@ -60,7 +47,7 @@ public final class TransferLoad {
   /// @throws IllegalArgumentException if `bytes` is neither 0 nor between the size of a transfer
   ///   without a memo and 4,096
   public TransferLoad(Keypair from, Hash blockhash, int bytes) {
-    this.payer = new Payer(new Ed25519Signer(from));
+    this.payer = TransactionSigner.of(new Ed25519Signer(from));
     this.recipient = Keypair.generate().publicKey();
     this.blockhash = blockhash;
     this.usesV1Format = bytes > MAX_LEGACY_BYTES;

@@ -127,11 +127,6 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
         .filter(_ -> target.equals("*") && KillSwitch.isFull(routes));
   }
 
-  @Override
-  public List<?> validate() {
-    return List.of();
-  }
-
   /// Only a warning, since the proxy's routes decide whether the tunnel is full.
   @Override
   public List<String> validationWarnings() {

@@ -2,6 +2,7 @@ package org.vexor.node.cli.shreds;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -100,7 +101,8 @@ final class ReplayCommandTest {
   @Test
   void sendsTheDatagramsOfTheFileInOrder() throws Exception {
     Path file = writeCapture();
-    List<byte[]> datagrams = ((Capture.Recognised) CaptureReader.read(file)).datagrams();
+    List<byte[]> datagrams = new ArrayList<>();
+    assertInstanceOf(Capture.Recognised.class, CaptureReader.read(file, datagrams::add));
     try (DatagramChannel channel = openReceiver()) {
       CliRun run = CliRun.of("shreds", "replay", file.toString(), "--to", address(channel));
       assertEquals(0, run.exitCode(), run.err());

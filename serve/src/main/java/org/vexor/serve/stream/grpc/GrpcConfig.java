@@ -3,7 +3,6 @@ package org.vexor.serve.stream.grpc;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.vexor.base.MemoryBudget;
 
 /// The settings of the gRPC server.
 ///
@@ -25,11 +24,4 @@ public record GrpcConfig(
 
   /// The PEM files with the server's certificate chain and private key.
   public record Tls(Path certificate, Path key) {}
-
-  /// Returns the default settings for `address`: plaintext, no `meta` field, and compression
-  /// enabled.
-  public static GrpcConfig of(InetSocketAddress address) {
-    return new GrpcConfig(
-        address, Optional.empty(), (int) MemoryBudget.GRPC_REQUEST.bytes(), false, true, false);
-  }
 }

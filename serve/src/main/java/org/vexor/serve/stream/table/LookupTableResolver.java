@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.vexor.base.MemoryBudget;
 import org.vexor.base.Metrics;
 import org.vexor.base.Shutdown;
 import org.vexor.runtime.health.Problem;
@@ -78,16 +77,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
   public interface Source {
     ClusterRpc.Tables tables(List<Pubkey> keys, long minContextSlot, String commitment)
         throws IOException;
-  }
-
-  /// Creates a cache of the default size that fetches nothing.
-  public LookupTableResolver() {
-    this(Optional.empty(), MemoryBudget.LOOKUP_TABLES.bytes(), System::nanoTime);
-  }
-
-  /// Creates a cache of the default size that fetches tables from `source`.
-  public LookupTableResolver(Source source) {
-    this(Optional.of(source), MemoryBudget.LOOKUP_TABLES.bytes(), System::nanoTime);
   }
 
   /// Creates a cache.

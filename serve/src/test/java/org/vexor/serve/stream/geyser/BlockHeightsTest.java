@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.ledger.Ledger;
+import org.vexor.serve.stream.RunningLedger;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.StreamEvent;
@@ -155,7 +156,8 @@ final class BlockHeightsTest {
 
   @Test
   void afterARestartTheLedgerIsCountedBackToItsLastGap(@TempDir Path directory) throws IOException {
-    try (var ledger = new Ledger(directory, 256 << 20)) {
+    try (var running = new RunningLedger(directory)) {
+      Ledger ledger = running.ledger;
       store(ledger, TestBlock.of(5, 4));
       ledger.finalized(new ChainEntry.Gap(6, 9, ChainEntry.Reason.UNAVAILABLE));
       store(ledger, TestBlock.of(10, 9));
@@ -163,7 +165,8 @@ final class BlockHeightsTest {
       store(ledger, TestBlock.of(15, 12));
     }
     StreamEvent.Completed[] blocks = {block(5, 4), block(10, 9), block(12, 10), block(15, 12)};
-    try (var ledger = new Ledger(directory, 256 << 20)) {
+    try (var running = new RunningLedger(directory)) {
+      Ledger ledger = running.ledger;
       heights = newHeights(Optional.of(ledger.content().finality()));
       answer(12, 100);
       assertEquals(List.of(-1L, 99L, 100L, 101L), heightsOf(blocks));

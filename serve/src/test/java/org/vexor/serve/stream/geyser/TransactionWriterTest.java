@@ -21,6 +21,7 @@ import org.vexor.proto.SubscribeUpdateTransactionInfo;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.Resolution;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -53,7 +54,7 @@ final class TransactionWriterTest {
   @Test
   void everyFieldOfTheSchemaIsWritten() throws Exception {
     try (var tables =
-        new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
+        TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
       var legacyMessage =
           writeAndParse(tables, TransactionView.LEGACY, List.of(), TransactionConfig.NONE)
               .getTransaction()
@@ -156,7 +157,7 @@ final class TransactionWriterTest {
     var view = new TransactionView();
     if (bytes != null && view.parse(bytes, 0, bytes.length) == TransactionRefusal.NONE) {
       var accounts = new TransactionAccounts();
-      new LookupTableResolver().resolve(view, 0, false, accounts);
+      TestResolvers.offline().resolve(view, 0, false, accounts);
       recordFields(
           SubscribeUpdate.parseFrom(
               new TransactionWriter().update(POSITION, 0, view, accounts, true)));

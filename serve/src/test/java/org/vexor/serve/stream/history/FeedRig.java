@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.serve.stream.TestBlock;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.ChainEntry;
@@ -86,7 +86,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     history =
         new EventHistory(
             Optional.of(stored).filter(_ -> usesLedger),
-            new LookupTableResolver(),
+            TestResolvers.offline(),
             () -> clusterSlot,
             _ -> verifiesFinality,
             memoryBytes,

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.turbine.store.ChainEntry;
 
 final class StreamingHealthTest {
   private final EventHistory history =
       new EventHistory(
           Optional.empty(),
-          new LookupTableResolver(),
+          TestResolvers.offline(),
           () -> Long.MAX_VALUE,
           _ -> false,
           1 << 20,

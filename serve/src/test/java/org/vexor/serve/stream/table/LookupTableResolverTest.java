@@ -109,7 +109,7 @@ final class LookupTableResolverTest {
 
   @Test
   void takesNoAddressesFromBlocksBecauseAnExtensionMayHaveFailed() {
-    var tables = new LookupTableResolver();
+    var tables = TestResolvers.offline();
     deliverBatch(tables, 5, 0, tableInstruction(CREATE));
     deliverBatch(tables, 5, 32, tableInstruction(EXTEND, key(8), key(9)));
     deliverBatch(tables, 5, 64, tableInstruction(EXTEND, key(2), RECIPIENT));
@@ -139,7 +139,7 @@ final class LookupTableResolverTest {
   @Test
   void fetchesTablesAtTheirFirstUse() throws Exception {
     try (var tables =
-        new LookupTableResolver(
+        TestResolvers.fetchingFrom(
             (keys, _, _) ->
                 new ClusterRpc.Tables(
                     0, keys.equals(List.of(TABLE)) ? List.of(TABLE_CONTENT) : List.of()))) {
@@ -256,7 +256,7 @@ final class LookupTableResolverTest {
   void loadsSavedTablesOnlyIfIntactAndFromTheSameCluster(@TempDir Path directory)
       throws IOException {
     var saved =
-        new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(10, List.of(TABLE_CONTENT)));
+        TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(10, List.of(TABLE_CONTENT)));
     assertFalse(resolvesRecipient(saved));
     saved.fetch();
     new TableFile(directory, 1, saved).save();
@@ -264,7 +264,7 @@ final class LookupTableResolverTest {
     byte[] intact = Files.readAllBytes(file);
     byte[] damaged = intact.clone();
     damaged[60] ^= 1;
-    var tables = new LookupTableResolver();
+    var tables = TestResolvers.offline();
     new TableFile(directory, 2, tables).load();
     Files.write(file, damaged);
     assertThrows(IOException.class, new TableFile(directory, 1, tables)::load);

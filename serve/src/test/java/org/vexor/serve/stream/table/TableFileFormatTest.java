@@ -25,7 +25,7 @@ final class TableFileFormatTest {
         getClass().getResourceAsStream("lookup-tables-v" + version + ".cache")) {
       Files.copy(sample, directory.resolve("lookup-tables.cache"));
     }
-    var tables = new LookupTableResolver((_, _, _) -> new ClusterRpc.Tables(0, List.of()));
+    var tables = TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(0, List.of()));
     new TableFile(directory, 1234, tables).load();
 
     Map<Pubkey, byte[]> loaded = tables.snapshot();
