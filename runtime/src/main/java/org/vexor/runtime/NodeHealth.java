@@ -65,7 +65,11 @@ public final class NodeHealth {
                     .flatMap(each -> problemOf(each).map(found -> Row.locate(found, each)).stream())
                     .findFirst())
         .or(job)
-        .map(problem -> Row.causesIn(rows()).explain("", problem).orElse(problem));
+        .map(
+            problem ->
+                problem.kind().isIndependent()
+                    ? problem
+                    : Row.causesIn(rows()).explain("", problem).orElse(problem));
   }
 
   private static Optional<Problem> problemOf(Service service) {

@@ -48,6 +48,11 @@ public record Problem(
       this.isShared = isShared;
       this.causes = List.of(causes);
     }
+
+    /// Whether no other row can explain this kind, so that a health check need not build the rows.
+    public boolean isIndependent() {
+      return !isShared && causes.isEmpty();
+    }
   }
 
   public static final Problem DRAINING = new Problem(Kind.DRAINING, "shutting down", "");

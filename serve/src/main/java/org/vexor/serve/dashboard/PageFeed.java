@@ -114,9 +114,11 @@ public final class PageFeed implements EventSource, AutoCloseable {
             problem
                 .map(
                     each ->
-                        Row.causesIn(components.status())
-                            .componentOf(each.kind())
-                            .orElse(each.component()))
+                        each.kind().isIndependent()
+                            ? each.component()
+                            : Row.causesIn(components.status())
+                                .componentOf(each.kind())
+                                .orElse(each.component()))
                 .orElse(""));
   }
 

@@ -3,12 +3,11 @@ package org.vexor.serve.dashboard;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.vexor.base.Digests;
 import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;
@@ -96,11 +95,7 @@ public final class PageSite {
   }
 
   private static String sha256(byte[] bytes) {
-    try {
-      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    return Base64.getEncoder().encodeToString(Digests.sha256().digest(bytes));
   }
 
   private static ServerResponse response(String type, byte[] body, String policy) {
