@@ -15,6 +15,7 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.DecodeQueue;
+import org.vexor.turbine.block.ShredArrivals;
 import org.vexor.turbine.block.TransactionVisitor;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.source.ShredSource;
@@ -162,6 +163,11 @@ public final class Subscriptions {
   private BlockListener fanOut(Stream<BlockListener> listeners) {
     List<BlockListener> all = listeners.toList();
     return new BlockListener() {
+      @Override
+      public void arrived(ShredArrivals arrivals) {
+        dispatch(all, each -> each.arrived(arrivals));
+      }
+
       @Override
       public void finished(BlockSummary block) {
         dispatch(all, each -> each.finished(block));

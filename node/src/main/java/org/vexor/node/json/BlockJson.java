@@ -23,8 +23,7 @@ public final class BlockJson {
 
   /// Converts a block.
   ///
-  /// @param leader the public key against which the shred signatures were verified; empty unless it
-  ///   was a single key
+  /// @param leader the public key against which the shred signatures were verified, if they were
   public static ObjectNode of(BlockSummary block, Optional<Pubkey> leader) {
     ObjectNode json = NODES.objectNode();
     json.put("slot", block.slot());

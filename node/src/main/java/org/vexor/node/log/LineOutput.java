@@ -33,7 +33,8 @@ import org.vexor.runtime.status.RowDetails;
 public final class LineOutput implements AutoCloseable {
   /// Formats the marker line that replaces dropped lines in a JSON output.
   public static final LongFunction<String> JSON_MARKER =
-      count -> "{\"event\":\"lost\",\"lines\":" + count + "}";
+      count ->
+          "{\"event\":\"lost\",\"lines\":%s,\"time\":\"%s\"}".formatted(count, Timestamps.now());
 
   /// The number of queued characters at which further lines are dropped.
   private static final int CAPACITY_CHARS = 4 << 20;

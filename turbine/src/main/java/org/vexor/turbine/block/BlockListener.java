@@ -55,6 +55,11 @@ public interface BlockListener {
     abandoned(partial, AbandonReason.TOO_OLD);
   }
 
+  /// Called directly before each outcome, with the arrivals of that slot's shreds.
+  ///
+  /// @hidden
+  default void arrived(ShredArrivals arrivals) {}
+
   /// Called when the certified block `by` replaces the earlier outcome of its slot, before the
   /// shreds of that block are offered to the assembler.
   default void replaced(BlockRef by) {}

@@ -53,6 +53,9 @@ public final class DecodeQueue implements BlockListener {
   /// The slot whose outcome is reported next, if it is to be decoded.
   private Optional<SlotAssembler> closing = Optional.empty();
 
+  /// The arrivals of the slot whose outcome is reported next.
+  private ShredArrivals closingArrivals = new ShredArrivals(0, 0, 0);
+
   /// Creates a queue for one assembler, whose own [AssemblerOptions#checks] are ignored.
   ///
   /// @param onDecoder receives each event first, on the thread that decoded it. Calls never overlap
@@ -71,6 +74,11 @@ public final class DecodeQueue implements BlockListener {
   void onClosing(SlotAssembler slot) {
     closing = closedSlots++ % decodeEvery == 0 ? Optional.of(slot) : Optional.empty();
     closing.ifPresent(SlotAssembler::pin);
+  }
+
+  @Override
+  public void arrived(ShredArrivals arrivals) {
+    closingArrivals = arrivals;
   }
 
   @Override
@@ -109,6 +117,7 @@ public final class DecodeQueue implements BlockListener {
   private void report(
       BlockSummary outline, boolean isFinished, BiConsumer<BlockListener, BlockSummary> event) {
     Optional<SlotAssembler> pinned = closing;
+    ShredArrivals arrivals = closingArrivals;
     List<FecSet> sets = pinned.map(SlotAssembler::setsInOrder).orElse(List.of());
     submit(
         new Task(
@@ -116,7 +125,10 @@ public final class DecodeQueue implements BlockListener {
             () -> {
               BlockSummary block =
                   pinned.map(slot -> decode(outline, slot, sets, isFinished)).orElse(outline);
-              return listener -> event.accept(listener, block);
+              return listener -> {
+                listener.arrived(arrivals);
+                event.accept(listener, block);
+              };
             }));
   }
 

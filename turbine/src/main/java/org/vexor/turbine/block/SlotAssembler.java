@@ -42,6 +42,9 @@ final class SlotAssembler {
   private int dataPresent;
   private int dataReceived;
   private boolean contradictory;
+  private long firstReceivedNs = Long.MAX_VALUE;
+  private long lastReceivedNs = Long.MIN_VALUE;
+  private int repaired;
 
   /// For each FEC set, in index order, the time at which a shred of that set or of a later set
   /// first arrived. From then on, the set's missing shreds are expected to arrive.
@@ -67,6 +70,17 @@ final class SlotAssembler {
     ShredFate fate = insert(shred, root, rootOffset, leaf);
     fates[fate.ordinal()]++;
     return fate;
+  }
+
+  /// Records the arrival of a new shred. Shreds are not verified in the order of their arrival.
+  void recordArrival(long receivedNs, boolean isRepaired) {
+    firstReceivedNs = Math.min(firstReceivedNs, receivedNs);
+    lastReceivedNs = Math.max(lastReceivedNs, receivedNs);
+    repaired += isRepaired ? 1 : 0;
+  }
+
+  ShredArrivals arrivals() {
+    return new ShredArrivals(firstReceivedNs, lastReceivedNs, repaired);
   }
 
   /// Returns whether the shred was already recovered, and has not been received since.

@@ -84,7 +84,8 @@ final class VerifyStage {
       }
     }
     sources.beforeOffer(forbidsForwarding);
-    boolean isNew = assembler.add(shred, root, leaf, kept);
+    boolean isNew =
+        assembler.add(shred, root, leaf, kept, receivedNs, origin == BudgetedVerifier.REPAIR);
     SourceStatistics sourceStats =
         switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();

@@ -2,12 +2,18 @@ package org.vexor.node.cli.ledger;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.shreds.BlockText;
 import org.vexor.node.cli.shreds.CaptureDecoder;
 import org.vexor.node.cli.shreds.DecodeCommand;
+import org.vexor.node.cli.shreds.DecodedBlock;
+import org.vexor.node.log.Timestamps;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,10 +57,20 @@ final class LedgerSlotCommand implements Callable<Integer> {
       for (long slot : slots) {
         content.currentShreds(slot).forEach(decoder::add);
       }
+      List<DecodedBlock> blocks = new ArrayList<>();
+      for (DecodedBlock decoded : decoder.finish().blocks()) {
+        var timesNs = new LongSummaryStatistics();
+        int _ = content.read(decoded.block().slot(), (timeNs, _) -> timesNs.accept(timeNs));
+        var stored =
+            new DecodedBlock.Stored(
+                Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMin())),
+                Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMax())));
+        blocks.add(new DecodedBlock(decoded.block(), Optional.empty(), 0, Optional.of(stored)));
+      }
+      BlockText.print(spec.commandLine().getOut(), blocks, json);
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
     }
-    BlockText.print(spec.commandLine().getOut(), decoder.finish().blocks(), json);
     return 0;
   }
 }

@@ -56,8 +56,10 @@ final class EventsOption {
       // JSON finality events use a writer whose flush waits up to a second for a write to a regular
       // file. This normally puts the event for a finalized block in the file before the ledger
       // records the block, so that a crash does not lose the event.
+      var blocks = new BlockEvents(output.writer(), json);
       node.digests(json)
-          .listener(new BlockEvents(output.writer(), json))
+          .service(blocks)
+          .listener(blocks)
           .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));
       if (json && !noSlotLines && !"-".equals(eventsDestination)) {
         node.service(new EventsNotice(String.valueOf(eventsDestination)));

@@ -3,6 +3,7 @@ package org.vexor.node.cli.run;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
+import org.vexor.node.log.Timestamps;
 import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.finality.FinalBlock;
 import org.vexor.runtime.finality.FinalBlock.Evidence;
@@ -29,26 +30,30 @@ public final class FinalityEvents implements NodeListener {
 
   @Override
   public void finalized(FinalBlock block) {
-    print(json ? toJson(block) : toText(block));
+    print(json ? withTime(toJson(block)) : toText(block));
   }
 
   @Override
   public void unverified(FinalBlock block) {
-    print(json ? toJson(block) : toText(block));
+    finalized(block);
   }
 
   @Override
   public void gap(ChainEntry.Gap gap) {
-    print(json ? toJson(gap).toString() : gap.describe());
+    print(json ? withTime(toJson(gap)) : gap.describe());
   }
 
   @Override
   public void unverifiedGap(ChainEntry.Gap gap) {
-    print(json ? toJson(gap).put("verified", false).toString() : "unverified " + gap.describe());
+    print(json ? withTime(toJson(gap).put("verified", false)) : "unverified " + gap.describe());
   }
 
   private static ObjectNode toJson(ChainEntry.Gap gap) {
     return GapJson.write(gap, JsonNodeFactory.instance.objectNode().put("event", "gap"));
+  }
+
+  private static String withTime(ObjectNode event) {
+    return event.put("time", Timestamps.now()).toString();
   }
 
   private void print(String line) {
@@ -56,7 +61,7 @@ public final class FinalityEvents implements NodeListener {
     output.flush();
   }
 
-  private static String toJson(FinalBlock block) {
+  private static ObjectNode toJson(FinalBlock block) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     boolean isVerified = block.evidence() != Evidence.UNVERIFIED;
     event.put("event", isVerified ? "finalized" : "unverified");
@@ -77,7 +82,7 @@ public final class FinalityEvents implements NodeListener {
     if (block.parentSlot() >= 0) {
       event.put("parent_slot", block.parentSlot());
     }
-    return event.toString();
+    return event;
   }
 
   private static String toText(FinalBlock block) {

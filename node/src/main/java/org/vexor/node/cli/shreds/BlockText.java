@@ -48,10 +48,14 @@ public final class BlockText {
     block.blockId().ifPresent(id -> out.printf("  block id      %s%n", id));
     block.parentBlockId().ifPresent(id -> out.printf("  parent id     %s%n", id));
     out.printf(
-        "  shreds        %d received, %d recovered, %d duplicates, rejected: %s%n",
+        "  shreds        %d %s, rejected: %s%n",
         block.shreds(),
-        block.recovered(),
-        block.duplicates(),
+        decodedBlock
+            .stored()
+            .map(times -> "stored from " + times.firstTime() + " to " + times.lastTime())
+            .orElse(
+                "received, %d recovered, %d duplicates"
+                    .formatted(block.recovered(), block.duplicates())),
         DecodedBlock.formatCounts(decodedBlock.rejected()));
     for (SetSummary set : block.fecSets()) {
       out.printf(

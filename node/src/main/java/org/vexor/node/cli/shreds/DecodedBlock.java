@@ -1,6 +1,7 @@
 package org.vexor.node.cli.shreds;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,13 @@ import org.vexor.turbine.block.BlockSummary;
 ///
 /// @param leader the key that the signatures were verified with; empty if they were not verified
 /// @param badSignatures the number of shreds dropped for an invalid signature
-public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badSignatures) {
+/// @param stored present if the block is from a ledger, which stores recovered shreds like received
+///   ones
+public record DecodedBlock(
+    BlockSummary block, Optional<Pubkey> leader, int badSignatures, Optional<Stored> stored) {
+  /// When a ledger stored the first and the last shred of a slot.
+  public record Stored(String firstTime, String lastTime) {}
+
   /// The reason under which reports count shreds with an invalid leader signature.
   static final String BAD_SIGNATURE = "bad_signature";
 
@@ -25,6 +32,11 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
     if (badSignatures > 0) {
       json.withObject("rejected").put(BAD_SIGNATURE, badSignatures);
     }
+    stored.ifPresent(
+        times ->
+            json.put("first_shred_time", times.firstTime())
+                .put("last_shred_time", times.lastTime())
+                .remove(List.of("recovered", "duplicates")));
     return json;
   }
 

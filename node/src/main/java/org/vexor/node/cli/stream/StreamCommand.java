@@ -18,6 +18,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,6 +32,7 @@ import org.vexor.node.cli.files.InputFile;
 import org.vexor.node.cli.files.SecretFileConverter;
 import org.vexor.node.cli.options.ReportOptions;
 import org.vexor.node.cli.options.Validated;
+import org.vexor.node.log.Timestamps;
 import org.vexor.node.settings.Secret;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SlotStatus;
@@ -229,20 +231,19 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   private void print(SubscribeUpdateDeshred update) {
     PrintWriter out = spec.commandLine().getOut();
     if (update.hasDeshredTransaction()) {
-      out.println(
-          formatTransaction(
-              update.getDeshredTransaction().getSlot(),
-              update.getDeshredTransaction().getTransaction()));
+      out.println(formatTransaction(update));
     } else if (update.hasSlot()
         && update.getSlot().getStatus() != SlotStatus.SLOT_FIRST_SHRED_RECEIVED) {
-      out.println(formatSlotUpdate(update.getSlot()));
+      out.println(formatSlotUpdate(update));
     }
     if (out.checkError()) {
       throw Status.CANCELLED.withDescription("standard output is closed").asRuntimeException();
     }
   }
 
-  private String formatTransaction(long slot, SubscribeUpdateDeshredTransactionInfo info) {
+  private String formatTransaction(SubscribeUpdateDeshred update) {
+    long slot = update.getDeshredTransaction().getSlot();
+    SubscribeUpdateDeshredTransactionInfo info = update.getDeshredTransaction().getTransaction();
     String signature = Base58.encode(info.getSignature().toByteArray());
     int firstShredIndex = info.getCompletedDataSetStartingShredIndex();
     int lastShredIndex = info.getCompletedDataSetEndingShredIndexExclusive() - 1;
@@ -261,17 +262,18 @@ public final class StreamCommand implements Callable<Integer>, Validated {
         .getMessage()
         .getAccountKeysList()
         .forEach(key -> keys.add(Base58.encode(key.toByteArray())));
-    return line.toString();
+    return withTime(line, update);
   }
 
   /// Formats the new status of a slot. In JSON, a dead slot (one whose block the server has
   /// abandoned) is reported as the event `taken_back`, which means that the consumer should discard
   /// the transactions of that slot.
-  private String formatSlotUpdate(SubscribeUpdateSlot update) {
+  private String formatSlotUpdate(SubscribeUpdateDeshred message) {
+    SubscribeUpdateSlot update = message.getSlot();
     long slot = update.getSlot();
     if (update.getStatus() == SlotStatus.SLOT_DEAD) {
       return json
-          ? newEvent("taken_back", slot).put("why", update.getDeadError()).toString()
+          ? withTime(newEvent("taken_back", slot).put("why", update.getDeadError()), message)
           : "slot " + slot + " dead: " + update.getDeadError();
     }
     String status =
@@ -281,8 +283,18 @@ public final class StreamCommand implements Callable<Integer>, Validated {
           default -> (json ? "" : "status ") + update.getStatusValue();
         };
     return json
-        ? newEvent("slot", slot).put("status", status).toString()
+        ? withTime(newEvent("slot", slot).put("status", status), message)
         : "slot " + slot + " " + status;
+  }
+
+  /// Adds the server's time of the update, or the local time if the server sent none.
+  private static String withTime(ObjectNode event, SubscribeUpdateDeshred update) {
+    var created = update.getCreatedAt();
+    Instant time =
+        update.hasCreatedAt()
+            ? Instant.ofEpochSecond(created.getSeconds(), created.getNanos())
+            : Instant.now();
+    return event.put("time", Timestamps.of(time)).toString();
   }
 
   private static ObjectNode newEvent(String name, long slot) {

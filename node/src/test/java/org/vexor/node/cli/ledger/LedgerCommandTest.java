@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.StandardProtocolFamily;
@@ -11,6 +14,8 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +57,7 @@ final class LedgerCommandTest {
   }
 
   @Test
-  void importsInspectsVerifiesAndExports() {
+  void importsInspectsVerifiesAndExports() throws IOException {
     String capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString();
     String ledger = directory.resolve("ledger").toString();
     String out = runSuccessfully("ledger", "import", ledger, capture).out();
@@ -77,9 +82,40 @@ final class LedgerCommandTest {
           CliRun.of("ledger", "export", ledger, file).exitCode(),
           "export must not overwrite an existing file");
     }
-    assertEquals(
-        runSuccessfully("shreds", "decode", "--json", capture).out(),
-        runSuccessfully("ledger", "slot", "--json", ledger, "157-159").out());
+    var mapper = new ObjectMapper();
+    JsonNode decoded =
+        mapper.readTree(runSuccessfully("shreds", "decode", "--json", capture).out());
+    JsonNode stored =
+        mapper.readTree(runSuccessfully("ledger", "slot", "--json", ledger, "157-159").out());
+    decoded.forEach(block -> ((ObjectNode) block).remove(List.of("recovered", "duplicates")));
+    stored.forEach(
+        block -> ((ObjectNode) block).remove(List.of("first_shred_time", "last_shred_time")));
+    assertEquals(decoded, stored);
+  }
+
+  @Test
+  void printsWhenTheShredsOfASlotWereStored() throws IOException {
+    String ledger = directory.resolve("ledger").toString();
+    Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    runSuccessfully(
+        "ledger",
+        "import",
+        ledger,
+        Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString());
+    JsonNode block =
+        new ObjectMapper()
+            .readTree(runSuccessfully("ledger", "slot", "--json", ledger, "157").out())
+            .get(0);
+    String first = block.path("first_shred_time").asText();
+    String last = block.path("last_shred_time").asText();
+    List<Instant> times = List.of(start, Instant.parse(first), Instant.parse(last), Instant.now());
+    assertEquals(times.stream().sorted().toList(), times);
+    String text = runSuccessfully("ledger", "slot", ledger, "157").out();
+    assertTrue(
+        text.contains(
+            "  shreds        %s stored from %s to %s, rejected: none\n"
+                .formatted(block.path("shreds"), first, last)),
+        text);
   }
 
   @Test

@@ -16,7 +16,7 @@ final class FinalityEventsTest {
   private static final BlockRef BLOCK = new BlockRef(11, Hash.ZERO);
 
   /// Prints a finalized block, a gap and an unverified block. In the returned lines, double quotes
-  /// are replaced with single quotes, and the block ID with `ID`.
+  /// are replaced with single quotes, the block ID with `ID`, and times with `TIME`.
   private static List<String> printSampleEvents(boolean json) {
     var text = new StringWriter();
     var events = new FinalityEvents(new PrintWriter(text), json);
@@ -41,16 +41,23 @@ final class FinalityEventsTest {
             0,
             OptionalLong.empty(),
             OptionalLong.empty()));
-    return text.toString().replace('"', '\'').replace(Hash.ZERO.toString(), "ID").lines().toList();
+    return normalize(text).lines().toList();
+  }
+
+  private static String normalize(StringWriter text) {
+    return text.toString()
+        .replace('"', '\'')
+        .replace(Hash.ZERO.toString(), "ID")
+        .replaceAll("'[-\\d]{10}T[:\\d]{8}\\.\\d{6}Z'", "TIME");
   }
 
   @Test
   void printsJsonEvents() {
     assertEquals(
         List.of(
-            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
-            "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable'}",
-            "{'event':'unverified','slot':11,'block_id':'ID'}"),
+            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10,'time':TIME}",
+            "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable','time':TIME}",
+            "{'event':'unverified','slot':11,'block_id':'ID','time':TIME}"),
         printSampleEvents(true));
   }
 
@@ -60,8 +67,8 @@ final class FinalityEventsTest {
     new FinalityEvents(new PrintWriter(text), true)
         .unverifiedGap(new ChainEntry.Gap(12, 20, ChainEntry.Reason.UNAVAILABLE));
     assertEquals(
-        "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable','verified':false}",
-        text.toString().replace('"', '\'').strip());
+        "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable','verified':false,'time':TIME}",
+        normalize(text).strip());
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.vexor.node.cli.stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.Timestamp;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -56,6 +57,7 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
         request.complete(received);
         updates.onNext(
             SubscribeUpdateDeshred.newBuilder()
+                .setCreatedAt(Timestamp.newBuilder().setSeconds(1_800_000_000).setNanos(5_000_000))
                 .setSlot(
                     SubscribeUpdateSlot.newBuilder()
                         .setSlot(7)
@@ -133,7 +135,9 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
               "--json");
 
       assertEquals(
-          "{\"event\":\"slot\",\"slot\":7,\"status\":\"complete\"}\n", run.out(), run.err());
+          "{\"event\":\"slot\",\"slot\":7,\"status\":\"complete\",\"time\":\"2027-01-15T08:00:00.005000Z\"}\n",
+          run.out(),
+          run.err());
       assertEquals("secret7", token);
       // A filter without the field `vote` selects both votes and other transactions.
       assertEquals(
