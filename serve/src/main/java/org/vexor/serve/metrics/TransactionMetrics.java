@@ -27,9 +27,11 @@ public record TransactionMetrics(TransactionHistory history) implements MetricsS
     var stages =
         out.counter(
             "vexor_leader_transactions_total",
-            "Transactions by leader: sent, acknowledged and landed");
+            "Transactions by leader: sent, acknowledged, landed, and missed (pending for a whole slot of the leader, which did not include them)");
     var ratios =
-        out.gauge("vexor_leader_landing_ratio", "Ratio of landed to sent transactions, by leader");
+        out.gauge(
+            "vexor_leader_landing_ratio",
+            "Landed / (landed + missed) transactions since the start, by leader; absent until the leader has either");
     var acknowledgeTimes =
         out.family(
             "vexor_leader_acknowledge_seconds",
@@ -45,7 +47,8 @@ public record TransactionMetrics(TransactionHistory history) implements MetricsS
       stages.add(leader.sent(), "leader", name, "what", "sent");
       stages.add(leader.acknowledged(), "leader", name, "what", "acknowledged");
       stages.add(leader.landed(), "leader", name, "what", "landed");
-      ratios.add(leader.landingRate(), "leader", name);
+      stages.add(leader.missed(), "leader", name, "what", "missed");
+      leader.landingRate().ifPresent(ratio -> ratios.add(ratio, "leader", name));
       acknowledgeTimes.addBuckets(leader.acknowledgeTimes(), "leader", name);
       landingTimes.addBuckets(leader.landTimes(), "leader", name);
     }

@@ -14,9 +14,18 @@ final class HistoryEntry {
   /// first.
   private static final int MAX_ATTEMPTS = 16;
 
+  /// The number of leaders that can be blamed for one transaction. It bounds the memory of an
+  /// entry.
+  private static final int MAX_RECIPIENTS = 8;
+
+  /// A leader that has not been judged yet, and the slot in which it was first sent the
+  /// transaction.
+  record Recipient(Pubkey leader, long slot) {}
+
   private final Signature signature;
   private final long acceptedNs;
   private final List<Attempt> attempts = new ArrayList<>(2);
+  private final List<Recipient> recipients = new ArrayList<>(2);
   private Stage stage;
 
   /// The furthest stage that sending has reached, ignoring inclusion and expiry. `stage` reverts to
@@ -49,7 +58,12 @@ final class HistoryEntry {
     advanceStage(Stage.QUEUED);
   }
 
-  void recordSent(TpuTarget target, long nowNs) {
+  void recordSent(TpuTarget target, long slot, long nowNs) {
+    if (slot >= 0
+        && recipients.size() < MAX_RECIPIENTS
+        && recipients.stream().noneMatch(each -> each.leader().equals(target.identity()))) {
+      recipients.add(new Recipient(target.identity(), slot));
+    }
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
       attempts.set(index, attempts.get(index).withSentTime(nowNs));
@@ -135,6 +149,21 @@ final class HistoryEntry {
                   sighting.error()));
     }
     return isFirst;
+  }
+
+  /// Removes and returns the recipients, so that each is judged once.
+  List<Recipient> takeRecipients() {
+    List<Recipient> taken = List.copyOf(recipients);
+    recipients.clear();
+    return taken;
+  }
+
+  /// The slot up to which an expired transaction is taken to have been valid: that of its last
+  /// retry, or two leader windows after an attempt without retries. Expiry is proved much later.
+  long lastValidSlot() {
+    return attempts.isEmpty()
+        ? -1
+        : Math.max(attempts.getLast().slot(), attempts.getFirst().slot() + 8);
   }
 
   boolean wasSentTo(Pubkey leader) {

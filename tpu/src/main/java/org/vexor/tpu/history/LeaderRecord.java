@@ -18,9 +18,14 @@ final class LeaderRecord {
   private final Histogram acknowledgeLatency = new Histogram(MAX_MICROS, SIGNIFICANT_DIGITS);
   private final Histogram landingLatency = new Histogram(MAX_MICROS, SIGNIFICANT_DIGITS);
   private long sentCount;
+  private long missedCount;
 
   void onSent() {
     sentCount++;
+  }
+
+  void onMissed() {
+    missedCount++;
   }
 
   void onAcknowledged(long latencyNs) {
@@ -41,6 +46,7 @@ final class LeaderRecord {
         sentCount,
         acknowledgeLatency.getTotalCount(),
         landingLatency.getTotalCount(),
+        missedCount,
         percentileNs(acknowledgeLatency, 50),
         percentileNs(acknowledgeLatency, 99),
         percentileNs(landingLatency, 50),

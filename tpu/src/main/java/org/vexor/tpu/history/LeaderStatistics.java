@@ -1,5 +1,6 @@
 package org.vexor.tpu.history;
 
+import java.util.OptionalDouble;
 import org.vexor.solana.Pubkey;
 
 /// Delivery statistics of one leader.
@@ -9,6 +10,8 @@ import org.vexor.solana.Pubkey;
 /// @param acknowledged the number of those transmissions that the leader acknowledged
 /// @param landed the number of transactions that were sent to the leader and included in one of its
 ///   blocks
+/// @param missed the number of transactions that were sent to the leader, stayed pending for a
+///   whole slot of it, and then landed elsewhere or expired
 /// @param acknowledgeP50Ns the median time from queueing to acknowledgement
 /// @param acknowledgeP99Ns the 99th percentile of that time
 /// @param landP50Ns the median time from submission until the transaction was seen in one of the
@@ -21,15 +24,18 @@ public record LeaderStatistics(
     long sent,
     long acknowledged,
     long landed,
+    long missed,
     long acknowledgeP50Ns,
     long acknowledgeP99Ns,
     long landP50Ns,
     long landP99Ns,
     LatencyCounts acknowledgeTimes,
     LatencyCounts landTimes) {
-  /// Returns `landed` divided by `sent`, or 0 if nothing was sent. A transaction is usually sent to
-  /// several leaders and lands with only one, so ratios below 1 are normal.
-  public double landingRate() {
-    return sent == 0 ? 0 : (double) landed / sent;
+  /// Returns the share that the leader included of the transactions that it could have; empty if
+  /// there were none.
+  public OptionalDouble landingRate() {
+    return landed + missed == 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of((double) landed / (landed + missed));
   }
 }

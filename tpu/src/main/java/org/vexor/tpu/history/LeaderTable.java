@@ -26,6 +26,10 @@ final class LeaderTable {
     recordOf(leader).onLanded(latencyNs);
   }
 
+  synchronized void onMissed(Pubkey leader) {
+    recordOf(leader).onMissed();
+  }
+
   synchronized List<LeaderStatistics> statistics() {
     return records.entrySet().stream()
         .map(entry -> entry.getValue().statistics(entry.getKey()))

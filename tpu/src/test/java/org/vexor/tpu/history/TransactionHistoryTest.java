@@ -7,9 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.HistoryListener.Step;
@@ -92,7 +97,7 @@ final class TransactionHistoryTest {
     assertEquals(1, leader.sent());
     assertEquals(1, leader.acknowledged());
     assertEquals(1, leader.landed());
-    assertEquals(1.0, leader.landingRate());
+    assertEquals(OptionalDouble.of(1), leader.landingRate());
     assertEquals(5, leader.acknowledgeP50Ns() / NS_PER_MS);
     assertEquals(400.0, leader.landP99Ns() / (double) NS_PER_MS, 4);
   }
@@ -106,6 +111,69 @@ final class TransactionHistoryTest {
     history.seen(signature, sighting(104, NS_PER_MS));
     assertEquals(0, history.leaders().getFirst().landed());
     assertEquals(Stage.SEEN, story(1).stage());
+  }
+
+  /// Sends a transaction to both leaders.
+  private void send(int number, long inSlot) {
+    slot = inSlot;
+    history.accepted(signature(number));
+    for (TpuTarget target : List.of(FIRST_LEADER, SECOND_LEADER)) {
+      history.queued(signature(number), target);
+      history.sent(signature(number), target, 0);
+    }
+  }
+
+  /// Returns `landed/missed` of the first and the second leader.
+  private String landedAndMissed() {
+    return history.leaders().stream()
+        .sorted(Comparator.comparingInt(each -> each.leader().byteAt(0)))
+        .map(each -> each.landed() + "/" + each.missed())
+        .collect(Collectors.joining(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100, 102, 1/0 0/0", // it landed before the second leader's window
+    "103, 104, 0/0 1/0", // it was sent during the first leader's last slot
+    "102, 104, 0/1 1/0",
+    "100, 109, 1/0 0/1" // the first leader included it in its next window
+  })
+  void blamesOnlyALeaderThatHadAWholeSlot(long sentSlot, long landedSlot, String expected) {
+    send(1, sentSlot);
+    send(1, sentSlot + 1);
+    history.seen(signature(1), sighting(landedSlot, NS_PER_MS));
+    assertEquals(expected, landedAndMissed());
+  }
+
+  @Test
+  void blamesNobodyForAnUnknownOutcomeAndEachLeaderOnceForAnExpiry() {
+    send(1, 100);
+    slot = 300;
+    history.abandoned(signature(1), "no RPC node");
+    assertEquals("0/0 0/0", landedAndMissed());
+    history.expired(signature(1), "blockhash expired");
+    history.ended(signature(1), StopReason.EXPIRED);
+    assertEquals("0/1 0/1", landedAndMissed());
+  }
+
+  @Test
+  void doesNotBlameALeaderWhoseWindowFollowsTheLastRetry() {
+    history.accepted(signature(1));
+    history.queued(signature(1), FIRST_LEADER);
+    history.sent(signature(1), FIRST_LEADER, 0);
+    send(1, 246);
+    slot = 300;
+    history.expired(signature(1), "blockhash expired");
+    assertEquals("0/1 0/0", landedAndMissed());
+  }
+
+  @Test
+  void theWaitInTheSendersQueueIsNoChance() {
+    history.accepted(signature(1));
+    history.queued(signature(1), FIRST_LEADER);
+    send(1, 104);
+    history.seen(signature(1), sighting(105, NS_PER_MS));
+    assertEquals("0/0 1/0", landedAndMissed());
   }
 
   @Test

@@ -212,14 +212,14 @@ final class LandingReport {
       out.printf(
           Locale.ROOT,
           "  leader %s  %d sent, %d acknowledged (p50 %.0f ms, p99 %.0f ms), %d landed in its"
-              + " blocks (p50 %.0f ms)%n",
+              + " blocks (p50 %.0f ms), %d missed%n",
           leader.leader(),
           leader.sent(),
           leader.acknowledged(),
           leader.acknowledgeP50Ns() / NS_PER_MS,
           leader.acknowledgeP99Ns() / NS_PER_MS,
           leader.landed(),
-          leader.landP50Ns() / NS_PER_MS);
+          leader.landP50Ns() / NS_PER_MS, leader.missed());
     }
     out.flush();
   }
