@@ -13,11 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.vexor.base.Metrics;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.io.FileFailure;
@@ -38,6 +41,12 @@ public final class LineOutput implements AutoCloseable {
 
   /// The number of queued characters at which further lines are dropped.
   private static final int CAPACITY_CHARS = 4 << 20;
+
+  /// The number of deferred lines at which further ones are dropped.
+  static final int DEFERRED_CAPACITY = 16_384;
+
+  /// The number of deferred lines per write, which bounds how long they delay other lines.
+  private static final int DEFERRED_BATCH = 256;
 
   /// The pause after a write that failed or wrote nothing.
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -86,6 +95,9 @@ public final class LineOutput implements AutoCloseable {
 
   // This field and those below are guarded by `this`. The lock is never held during I/O.
   private StringBuilder queue = new StringBuilder();
+
+  /// The lines of [#offerDeferred]. Each counts as offered when it moves to `queue`.
+  private final Queue<Supplier<String>> deferred = new ArrayDeque<>();
 
   /// The number of lines offered so far, including dropped lines.
   private long offeredLines;
@@ -214,12 +226,46 @@ public final class LineOutput implements AutoCloseable {
       lastProgressNs = System.nanoTime();
     }
     if (queue.length() >= capacityChars) {
-      droppedSinceMarker++;
-      droppedLines++;
-      lastDropNs = System.nanoTime();
+      countDrop();
     } else {
       queue.append(line).append('\n');
       notifyAll();
+    }
+  }
+
+  /// Like [#offer], for lines that can come in floods. They are formatted on the writer thread, and
+  /// have their own queue, so they cannot displace other lines.
+  public synchronized void offerDeferred(Supplier<String> line) {
+    if (deferred.size() >= DEFERRED_CAPACITY) {
+      offeredLines++;
+      countDrop();
+    } else {
+      deferred.add(line);
+      notifyAll();
+    }
+  }
+
+  private void countDrop() {
+    droppedSinceMarker++;
+    droppedLines++;
+    lastDropNs = System.nanoTime();
+  }
+
+  /// Moves a batch of deferred lines to the queue, formatting them outside the lock.
+  private void formatDeferred() {
+    for (int i = 0; i < DEFERRED_BATCH; i++) {
+      Supplier<String> next;
+      synchronized (this) {
+        if (deferred.isEmpty() || queue.length() >= capacityChars) {
+          return;
+        }
+        next = deferred.element();
+      }
+      String line = next.get();
+      synchronized (this) {
+        deferred.remove();
+        offer(line);
+      }
     }
   }
 
@@ -230,7 +276,7 @@ public final class LineOutput implements AutoCloseable {
   }
 
   private synchronized void flush() {
-    if (completedLines >= offeredAtFlushTimeout && awaitWritten(FLUSH_TIMEOUT) > 0) {
+    if (completedLines >= offeredAtFlushTimeout && awaitWritten(offeredLines, FLUSH_TIMEOUT) > 0) {
       offeredAtFlushTimeout = offeredLines;
     }
   }
@@ -238,7 +284,10 @@ public final class LineOutput implements AutoCloseable {
   /// Waits until the lines offered so far are written or the timeout expires, and returns how many
   /// of them are still pending.
   synchronized long awaitWritten(Duration timeout) {
-    long targetCount = offeredLines;
+    return awaitWritten(offeredLines + deferred.size(), timeout);
+  }
+
+  private synchronized long awaitWritten(long targetCount, Duration timeout) {
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     try {
       while (completedLines < targetCount && deadlineNs - System.nanoTime() > 0) {
@@ -255,7 +304,7 @@ public final class LineOutput implements AutoCloseable {
   private record Batch(StringBuilder text, long droppedCount, long offeredCount) {}
 
   private synchronized Batch takeBatch() throws InterruptedException {
-    while (queue.isEmpty() && !isReopenRequested && !isClosed) {
+    while (queue.isEmpty() && deferred.isEmpty() && !isReopenRequested && !isClosed) {
       wait();
     }
     var batch = new Batch(queue, droppedSinceMarker, offeredLines);
@@ -273,6 +322,7 @@ public final class LineOutput implements AutoCloseable {
   private void writeLoop() {
     try {
       while (!isClosed) {
+        formatDeferred();
         Batch batch = takeBatch();
         if (batch.droppedCount() > 0) {
           batch.text().append(markerFormatter.apply(batch.droppedCount())).append('\n');
@@ -351,7 +401,8 @@ public final class LineOutput implements AutoCloseable {
     var metrics = new Metrics();
     metrics.counter("dropped", "Lines dropped at a full queue", droppedLines);
     metrics.counter("lines", "Lines offered to the output", offeredLines);
-    metrics.gauge("pending", "Lines waiting to be written", offeredLines - completedLines);
+    metrics.gauge(
+        "pending", "Lines waiting to be written", offeredLines - completedLines + deferred.size());
     String action =
         "check the free disk space, the permissions, or the program that reads this output";
     return Row.instance(RowDetails.Kind.OUTPUT, name)

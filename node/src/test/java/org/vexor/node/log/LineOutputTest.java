@@ -2,6 +2,7 @@ package org.vexor.node.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -70,6 +73,42 @@ final class LineOutputTest {
       // Writing works again, but the status stays degraded for a minute after a dropped line.
       assertEquals(State.DEGRADED, output.status().state());
     }
+  }
+
+  @Test
+  void aFloodOfDeferredLinesDisplacesNoOtherLine() throws Exception {
+    var disk = new Disk();
+    try (var output = new LineOutput("test", () -> disk, true, count -> "lost " + count, 1_000)) {
+      output.offer("first");
+      Await.until(() -> output.status().reason().contains("No space left"));
+      for (int i = 0; i < LineOutput.DEFERRED_CAPACITY + 5; i++) {
+        output.offerDeferred(() -> Thread.currentThread().getName());
+      }
+      output.offer("block");
+      disk.capacityBytes = Integer.MAX_VALUE;
+      assertEquals(0, output.awaitWritten(TIMEOUT));
+      assertEquals(
+          Map.of(
+              "first",
+              1L,
+              "block",
+              1L,
+              "lost 5",
+              1L,
+              "write-test",
+              (long) LineOutput.DEFERRED_CAPACITY),
+          disk.content
+              .toString(UTF_8)
+              .lines()
+              .collect(Collectors.groupingBy(line -> line, Collectors.counting())));
+      assertEquals(5, output.status().metrics().get("dropped").longValue());
+    }
+  }
+
+  @Test
+  void theMarkerHasATime() {
+    String marker = LineOutput.JSON_MARKER.apply(3).replace('"', '\'');
+    assertTrue(marker.matches("\\{'event':'lost','lines':3,'time':'.{19}\\.\\d{6}Z'}"), marker);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package org.vexor.tpu.history;
 
+import java.util.Optional;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
 /// Receives each event in the history of a transaction, on the thread that caused the event. It is
@@ -13,6 +15,11 @@ public interface HistoryListener {
   ///
   /// @param detail the leader, the slot or the reason, for display; may be empty
   void step(Signature signature, Step step, String detail);
+
+  /// Called once when a `SendTransactionService` stops tracking a transaction that it has sent.
+  ///
+  /// @param leader the leader of the block that includes the transaction, if any
+  default void settled(TransactionStory story, Optional<Pubkey> leader) {}
 
   /// The kinds of event in a transaction's history. Most correspond to the [Stage] of the same
   /// name.

@@ -1,5 +1,6 @@
 package org.vexor.tpu.landing;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -108,6 +109,7 @@ final class Lifecycle {
     if (submission == Submission.ACCEPTED) {
       outcomes.count(EndReason.SENT_ONCE);
       overflows.add(request.retries() > 0 ? 1 : 0);
+      history.find(request.signature()).ifPresent(history::settled);
     } else if (submission == Submission.DUPLICATE) {
       boolean _ = sender.replace(request) && sender.resend(request.signature());
     } else if (isNew) {
@@ -231,5 +233,22 @@ final class Lifecycle {
         outcomes.report(entry, new TransactionOutcome.Unknown(detail));
       }
     }
+    history.settled(finalStory(entry, reason == EndReason.EXPIRED, detail));
+  }
+
+  /// The pool decides the outcome: the history may have evicted the transaction, or ended it as
+  /// unknown before its expiry was proved.
+  private TransactionStory finalStory(PooledTransaction entry, boolean isExpired, String detail) {
+    Optional<TransactionStory> story = history.find(entry.signature);
+    boolean isIncluded = entry.inclusion.isPresent();
+    return new TransactionStory(
+        entry.signature,
+        isIncluded ? Stage.SEEN : isExpired ? Stage.EXPIRED : Stage.ENDED,
+        story.map(TransactionStory::acceptedNs).orElse(entry.submittedNs),
+        story.map(TransactionStory::attempts).orElse(List.of()),
+        story.flatMap(TransactionStory::inclusion).or(() -> entry.inclusion),
+        isIncluded ? "" : (isExpired ? "EXPIRED: " : "UNKNOWN: ") + detail,
+        entry.commitment,
+        story.map(TransactionStory::dropped).orElse(List.of()));
   }
 }

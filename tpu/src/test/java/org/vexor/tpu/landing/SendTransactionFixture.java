@@ -41,6 +41,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
@@ -76,6 +77,7 @@ abstract class SendTransactionFixture {
   /// The history events of all transactions, except `QUEUED` and `LOST`.
   final List<Step> steps = new ArrayList<>();
 
+  final List<TransactionStory> settled = new ArrayList<>();
   final List<String> requestedMethods = new ArrayList<>();
 
   /// The statuses that the RPC node returns for any status request.
@@ -163,7 +165,19 @@ abstract class SendTransactionFixture {
             evidence != TransactionPool.Evidence.RPC,
             hasRpc ? Optional.of(node) : Optional.empty(),
             hasRpc ? Optional.empty() : Optional.of(() -> List.of(new TpuTarget(PAYER, address))));
-    driver = new SendDriver(cluster, this::startSender, rules, this::onStep, POOL_SIZE);
+    var listener =
+        new HistoryListener() {
+          @Override
+          public void step(Signature signature, Step step, String detail) {
+            onStep(signature, step);
+          }
+
+          @Override
+          public void settled(TransactionStory story, Optional<Pubkey> leader) {
+            settled.add(story);
+          }
+        };
+    driver = new SendDriver(cluster, this::startSender, rules, listener, POOL_SIZE);
     clock = driver.clock();
     service = driver.service();
     advanceSlots(1);
@@ -208,7 +222,7 @@ abstract class SendTransactionFixture {
             });
   }
 
-  private void onStep(Signature signature, Step step, String detail) {
+  private void onStep(Signature signature, Step step) {
     if (step == Step.QUEUED) {
       sentInSlots.computeIfAbsent(signature, _ -> new ArrayList<>()).add(slot);
     } else if (step != Step.LOST) {

@@ -10,15 +10,16 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.io.FileFailure;
+import org.vexor.tpu.history.HistoryListener;
 import picocli.CommandLine.Option;
 
-/// The options that control the output of block and finality events.
+/// The options that control the output of events.
 final class EventsOption {
   @Option(
       names = "--events",
       paramLabel = "FILE|-",
       description = {
-        "Append block and finality events to FILE as JSON lines, instead of printing them as text; - for standard output.",
+        "Append block, finality and transaction events to FILE as JSON lines, instead of printing them as text; - for standard output.",
         "SIGUSR1 reopens FILE, as does SIGHUP with --log or without a terminal"
       })
   private @Nullable String eventsDestination;
@@ -28,6 +29,9 @@ final class EventsOption {
       description =
           "Do not print a text line for each slot; --quiet and --log-format json imply this. Does not affect --events")
   private boolean noSlotLines;
+
+  /// The listener of the transactions that the node sends; set by [#open].
+  HistoryListener transactions = HistoryListener.NONE;
 
   /// Opens the output for events, and adds the listeners that write to it to the node's
   /// configuration. With `--events`, the events are written as JSON. Otherwise they are printed as
@@ -61,6 +65,7 @@ final class EventsOption {
           .service(blocks)
           .listener(blocks)
           .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));
+      transactions = json ? new TransactionEvents(output) : transactions;
       if (json && !noSlotLines && !"-".equals(eventsDestination)) {
         node.service(new EventsNotice(String.valueOf(eventsDestination)));
       }

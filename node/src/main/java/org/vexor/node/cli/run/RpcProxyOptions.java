@@ -15,6 +15,7 @@ import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.leader.LeaderList;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +54,10 @@ final class RpcProxyOptions {
   /// @param routes supplies the routes over which transactions are sent: direct, or through a
   ///   MASQUE proxy
   Optional<RpcProxyService> service(
-      ClusterOptions cluster, SendingService.Routes routes, Optional<LeaderList> leaderList)
+      ClusterOptions cluster,
+      SendingService.Routes routes,
+      Optional<LeaderList> leaderList,
+      HistoryListener listener)
       throws UserException {
     if (bindAddress == null) {
       return Optional.empty();
@@ -66,7 +70,8 @@ final class RpcProxyOptions {
               BuildVersion.version(),
               routes,
               leaderList,
-              Optional.ofNullable(tpuIdentityFile)));
+              Optional.ofNullable(tpuIdentityFile),
+              listener));
     } catch (IOException | IllegalArgumentException e) {
       throw new UserException("--rpc-bind: " + e.getMessage(), e);
     }

@@ -96,7 +96,8 @@ public final class RunCommand
             MasqueClientStarter.begin(masqueOptions, nodeOptions.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy, startup);
       Optional<RpcProxyService> rpcProxyService =
-          rpcProxyOptions.service(nodeOptions.cluster, environment::routes, leaderList);
+          rpcProxyOptions.service(
+              nodeOptions.cluster, environment::routes, leaderList, eventsOption.transactions);
       rpcProxyService.ifPresent(config::service);
       leaderList.map(LeaderListService::new).ifPresent(config::service);
       config

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.Attempt;
@@ -23,7 +24,7 @@ import org.vexor.tpu.history.TransactionStory;
 /// Prints the outcomes of sent transactions, as text or JSON. A [TransactionStory] is the delivery
 /// history of one transaction. A transaction has "landed" when it is included in a block; its stage
 /// is then `SEEN`, and `inclusion()` describes the inclusion.
-final class LandingReport {
+public final class LandingReport {
   private static final double NS_PER_MS = 1e6;
 
   private final TransactionHistory history;
@@ -89,18 +90,29 @@ final class LandingReport {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
       boolean isDuplicate = !reported.add(signature) || landedBefore.contains(signature);
-      history.find(signature).ifPresent(story -> out.println(toJson(story, isDuplicate)));
+      history
+          .find(signature)
+          .ifPresent(
+              story -> {
+                var leader = story.inclusion().map(Sighting::slot).flatMap(history::leaderOf);
+                ObjectNode json = toJson(story, outcome(story), leader);
+                out.println(isDuplicate ? json.put("double", true) : json);
+              });
     }
     out.flush();
   }
 
-  private ObjectNode toJson(TransactionStory story, boolean isDuplicate) {
+  /// Converts a transaction, for `--json` and for the events of a node.
+  ///
+  /// @param leader the leader of the block that includes the transaction
+  public static ObjectNode toJson(
+      TransactionStory story, TransactionOutcome outcome, Optional<Pubkey> leader) {
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
             .put("signature", story.signature().toString())
             .put("stage", story.stage().name().toLowerCase(Locale.ROOT))
-            .put("outcome", outcome(story).getClass().getSimpleName().toLowerCase(Locale.ROOT));
+            .put("outcome", outcome.getClass().getSimpleName().toLowerCase(Locale.ROOT));
     story
         .inclusion()
         .ifPresent(
@@ -108,6 +120,7 @@ final class LandingReport {
               json.put("slot", inclusion.slot())
                   .put("via", inclusion.via().name().toLowerCase(Locale.ROOT))
                   .put("ms", (inclusion.atNs() - story.acceptedNs()) / NS_PER_MS);
+              leader.ifPresent(key -> json.put("leader", key.toString()));
               inclusion.error().ifPresent(error -> json.put("error", error));
               LandingLatency.slots(story).ifPresent(slots -> json.put("slots", slots));
             });
@@ -117,9 +130,7 @@ final class LandingReport {
     if (!story.dropped().isEmpty()) {
       story.dropped().forEach(json.putArray("dropped")::add);
     }
-    if (isDuplicate) {
-      json.put("double", true);
-    }
+
     if (!story.reason().isEmpty()) {
       json.put("reason", story.reason());
     }
@@ -219,7 +230,8 @@ final class LandingReport {
           leader.acknowledgeP50Ns() / NS_PER_MS,
           leader.acknowledgeP99Ns() / NS_PER_MS,
           leader.landed(),
-          leader.landP50Ns() / NS_PER_MS, leader.missed());
+          leader.landP50Ns() / NS_PER_MS,
+          leader.missed());
     }
     out.flush();
   }

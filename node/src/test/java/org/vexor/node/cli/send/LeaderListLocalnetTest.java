@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +105,7 @@ final class LeaderListLocalnetTest {
     assertEquals(30, reports.size());
     for (JsonNode report : reports) {
       assertLandsWith(leaders.get(2), Signature.fromBase58(report.path("signature").asText()));
+      assertEquals(leaders.get(2).toString(), report.path("leader").asText());
     }
     assertTrue(run.out().contains(leaders.get(2).toString()), run.out());
     assertFalse(
@@ -128,6 +131,7 @@ final class LeaderListLocalnetTest {
   @Test
   void aNodeFollowsChangesOfItsList() throws Exception {
     Files.writeString(list, leaders.get(0).toString());
+    Path events = directory.resolve("events.jsonl");
     try (VexorProcess node =
         VexorProcess.start(
             "run",
@@ -137,6 +141,7 @@ final class LeaderListLocalnetTest {
             "--entrypoint=" + cluster.localnet().entrypoint(),
             "--rpc=" + cluster.url(),
             "--rpc-bind=127.0.0.1:0",
+            "--events=" + events,
             "--leader-allowlist=" + list)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       try (var proxy =
@@ -171,6 +176,28 @@ final class LeaderListLocalnetTest {
             refusal::getMessage);
       }
       assertEquals(0, node.terminate());
+    }
+    assertEventsNameTheLeaders(events, List.of(leaders.get(0), leaders.get(1), leaders.get(1)));
+  }
+
+  private void assertEventsNameTheLeaders(Path file, List<Pubkey> expected) throws IOException {
+    List<JsonNode> events =
+        new ObjectMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(Files.readString(file))
+                .readAll()
+                .stream()
+                .filter(event -> event.path("event").asText().equals("transaction"))
+                .sorted(Comparator.comparingLong(event -> event.path("slot").asLong()))
+                .toList();
+    assertEquals(
+        expected,
+        events.stream().map(event -> Pubkey.fromBase58(event.path("leader").asText())).toList());
+    for (JsonNode event : events) {
+      Signature signature = Signature.fromBase58(event.path("signature").asText());
+      assertEquals(
+          cluster.localnet().view().slotOf(signature).orElseThrow(), event.path("slot").asLong());
+      assertTrue(event.path("ms").asDouble() > 0 && event.has("time"), event::toString);
     }
   }
 

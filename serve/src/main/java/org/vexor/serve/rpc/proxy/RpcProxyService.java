@@ -24,6 +24,7 @@ import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.Subscribers;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.leader.LeaderFilter;
 
@@ -62,12 +63,13 @@ public final class RpcProxyService implements JobService {
       String version,
       SendingService.Routes routes,
       Optional<? extends LeaderFilter> filter,
-      Optional<Path> tpuIdentity) {
+      Optional<Path> tpuIdentity,
+      HistoryListener listener) {
     this.address = address;
     this.version = version;
     this.sending =
         SendingService.overQuic(
-            routes, filter.isPresent() ? filter.get() : LeaderFilter.ALL, tpuIdentity);
+            routes, filter.isPresent() ? filter.get() : LeaderFilter.ALL, tpuIdentity, listener);
     this.restrictsLeaders = filter.isPresent();
   }
 

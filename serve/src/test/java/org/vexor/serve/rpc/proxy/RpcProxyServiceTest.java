@@ -59,6 +59,7 @@ import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.turbine.shredder.Shredder;
 
@@ -81,7 +82,12 @@ final class RpcProxyServiceTest {
       HttpPort.start(new HttpSite().on("POST", "/", this::respondAsUpstream), ANY_PORT);
   private final RpcProxyService proxy =
       new RpcProxyService(
-          ANY_PORT, "1.2.3", () -> Egress.DIRECT, Optional.empty(), Optional.empty());
+          ANY_PORT,
+          "1.2.3",
+          () -> Egress.DIRECT,
+          Optional.empty(),
+          Optional.empty(),
+          HistoryListener.NONE);
   private final VexorNode node =
       VexorNode.start(
           NodeConfig.builder()
