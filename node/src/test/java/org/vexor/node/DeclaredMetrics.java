@@ -127,7 +127,9 @@ final class DeclaredMetrics extends TreeScanner<Void, String> {
       componentByClass.put(
           className, row.getValue().toString().toLowerCase(Locale.ROOT).replaceAll("[ -]", "_"));
     }
-    if (method.find() && arguments.size() >= 3) {
+    // A source's metric with an alias is exported only under that name.
+    boolean isAliasOnly = className.equals("Sources") && arguments.size() > 3;
+    if (method.find() && arguments.size() >= 3 && !isAliasOnly) {
       var type = Metrics.Type.valueOf(method.group(1).toUpperCase(Locale.ROOT));
       byClass
           .computeIfAbsent(className, _ -> new ArrayList<>())

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
@@ -32,7 +31,7 @@ final class MonitoringFilesTest {
     return METRIC_NAME
         .matcher(Files.readString(file))
         .results()
-        .map(MatchResult::group)
+        .map(name -> name.group().replaceAll("_bucket$", ""))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

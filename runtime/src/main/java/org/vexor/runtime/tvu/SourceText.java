@@ -1,26 +1,39 @@
 package org.vexor.runtime.tvu;
 
+import java.math.BigDecimal;
 import java.util.Locale;
+import org.vexor.turbine.source.SourceCounts;
 import org.vexor.turbine.source.SourceStatistics;
 
 /// Formats the statistics of a shred source.
 public final class SourceText {
-  private static final double NS_PER_MS = 1e6;
-
   private SourceText() {}
 
-  /// For example `1,200 shreds, first 800 times, median lead 1.25 ms`.
-  public static String of(SourceStatistics statistics) {
-    String lead =
-        statistics.medianLeadNs().isEmpty()
-            ? ""
-            : String.format(
-                Locale.ROOT,
-                ", median lead %.2f ms",
-                statistics.medianLeadNs().getAsLong() / NS_PER_MS);
-    String lost = statistics.lost() == 0 ? "" : ", %,d lost".formatted(statistics.lost());
-    return "%,d shreds, first %,d times".formatted(statistics.shreds(), statistics.first())
-        + lead
-        + lost;
+  /// For example `1,200 shreds, first 60.0 %, delivered 99.5 %, delay p50 0 ms, p99 < 1.5 ms`.
+  ///
+  /// @param counts those of `source` for the period to describe
+  public static String of(SourceStatistics source, SourceCounts counts) {
+    String lost = source.lost() == 0 ? "" : "; %,d lost since the start".formatted(source.lost());
+    if (counts.shreds() == 0) {
+      return "0 shreds" + lost;
+    }
+    // A late copy can belong to a shred that was counted before the period.
+    long all = Math.max(counts.allShreds(), counts.shreds());
+    return String.format(
+        Locale.ROOT,
+        "%,d shreds, first %.1f %%, delivered %.1f %%, delay p50 %s, p99 %s%s",
+        counts.shreds(),
+        100.0 * counts.first() / all,
+        100.0 * counts.shreds() / all,
+        delay(counts.delayBoundNs(0.5)),
+        delay(counts.delayBoundNs(0.99)),
+        lost);
+  }
+
+  private static String delay(long boundNs) {
+    long ns = Math.min(boundNs, SourceCounts.DELAY_BOUNDS_NS.getLast());
+    return (ns == 0 ? "" : ns < boundNs ? "> " : "< ")
+        + BigDecimal.valueOf(ns, 6).stripTrailingZeros().toPlainString()
+        + " ms";
   }
 }

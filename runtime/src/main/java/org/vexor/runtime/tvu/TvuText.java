@@ -57,7 +57,8 @@ final class TvuText {
             ? ""
             : "lost before that: " + totalWithParts(lost) + System.lineSeparator())
         + receiver.sourceStatistics().stream()
-            .map(each -> "source %s: %s%n".formatted(each.name(), SourceText.of(each)))
+            .map(
+                each -> "source %s: %s%n".formatted(each.name(), SourceText.of(each, each.total())))
             .collect(Collectors.joining());
   }
 

@@ -40,6 +40,10 @@ public final class ComponentMetrics {
               ? List.of()
               : List.of(details.kind().label(), details.instance());
       for (Metrics.Sample sample : details.samples()) {
+        writeAlias(out, sample, labels);
+        if (details.kind() == RowDetails.Kind.SOURCE && !sample.alias().isEmpty()) {
+          continue; // exported only as vexor_source_*
+        }
         Metric metric = Metric.of(sample);
         // Counters are exported as untyped, because some collectors append _total to the name of
         // a counter, which would rename these released metrics.
@@ -48,7 +52,6 @@ public final class ComponentMetrics {
                 metric.help(),
                 metric.type() == Metrics.Type.COUNTER ? "untyped" : "gauge")
             .add("", metric.inBaseUnit(sample.value()).doubleValue(), labels);
-        writeAlias(out, sample, labels);
       }
     }
   }

@@ -30,13 +30,29 @@ public final class Exposition {
 
     /// Adds the buckets, the sum and the count of a histogram, with times in seconds.
     void addBuckets(LatencyCounts latencies, String label, String value) {
-      for (int i = 0; i < LatencyCounts.BOUNDS_NS.size(); i++) {
-        String bound = Double.toString(LatencyCounts.BOUNDS_NS.get(i) / NS_PER_SECOND);
-        add("_bucket", latencies.upTo().get(i), List.of(label, value, "le", bound));
+      addBuckets(
+          LatencyCounts.BOUNDS_NS,
+          latencies.upTo(),
+          latencies.count(),
+          latencies.sumNs(),
+          label,
+          value);
+    }
+
+    void addBuckets(
+        List<Long> boundsNs,
+        List<Long> upTo,
+        long count,
+        double sumNs,
+        String label,
+        String value) {
+      for (int i = 0; i < boundsNs.size(); i++) {
+        String bound = Double.toString(boundsNs.get(i) / NS_PER_SECOND);
+        add("_bucket", upTo.get(i), List.of(label, value, "le", bound));
       }
-      add("_bucket", latencies.count(), List.of(label, value, "le", "+Inf"));
-      add("_sum", latencies.sumNs() / NS_PER_SECOND, List.of(label, value));
-      add("_count", latencies.count(), List.of(label, value));
+      add("_bucket", count, List.of(label, value, "le", "+Inf"));
+      add("_sum", sumNs / NS_PER_SECOND, List.of(label, value));
+      add("_count", count, List.of(label, value));
     }
 
     void add(String suffix, Number value, List<String> labels) {

@@ -6,13 +6,12 @@ import org.vexor.packet.BackendReport;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.finality.FinalBlock.Evidence;
+import org.vexor.turbine.source.SourceCounts;
 import org.vexor.turbine.source.SourceStatistics;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// The metrics of a node that no status row declares.
 public record NodeMetrics(NodeContext node) implements MetricsSource {
-  private static final double NS_PER_SECOND = 1e9;
-
   @Override
   public void write(Exposition out) {
     writeEngine(out, node.engineStatus());
@@ -24,20 +23,29 @@ public record NodeMetrics(NodeContext node) implements MetricsSource {
         .samples()
         .forEach(sample -> ComponentMetrics.writeAlias(out, sample, List.of()));
     new ChainPosition(node).write(out);
-    writeSparse(out, node.receiver());
+    writeReceiver(out, node.receiver());
   }
 
-  /// These two are declared even while they have no sample, which the alias of a row's metric is
-  /// not.
-  private static void writeSparse(Exposition out, TvuReceiver receiver) {
+  private static void writeReceiver(Exposition out, TvuReceiver receiver) {
+    // Declared even while it has no sample, which the alias of a row's metric is not.
     var drops =
         out.counter(
             "vexor_tvu_dropped_total",
             "Packets dropped by the shred filter or signature verification, by reason");
     receiver.counters().drops().forEach((name, count) -> drops.add(count, "reason", name));
     for (SourceStatistics source : receiver.sourceStatistics()) {
-      var lead = out.gauge("vexor_source_ahead_seconds", "Median lead over the next source");
-      source.medianLeadNs().ifPresent(ns -> lead.add(ns / NS_PER_SECOND, "source", source.name()));
+      SourceCounts counts = source.total();
+      out.family(
+              "vexor_source_delay_seconds",
+              "Delay behind the first copy of a shred; 0 for the first",
+              "histogram")
+          .addBuckets(
+              SourceCounts.DELAY_BOUNDS_NS,
+              counts.delaysUpTo(),
+              counts.shreds(),
+              counts.delaySumNs(),
+              "source",
+              source.name());
     }
   }
 

@@ -99,6 +99,11 @@ final class CaptureFeed implements ShredFeed, DatagramSink {
     return condition;
   }
 
+  @Override
+  public String silenceAction() {
+    return "remove the source if its replay has ended";
+  }
+
   /// Interrupts the replay thread and waits for it to exit. The file is closed when the replay
   /// ends.
   @Override

@@ -24,12 +24,9 @@ import org.vexor.runtime.status.ComponentStatus;
 /// The kernel drops a membership without notice when its interface disappears. Therefore, while no
 /// packets arrive, this class joins with a new socket every second and then closes the old one. If
 /// the old membership was still valid, replacing the socket causes no IGMP traffic. Not
-/// thread-safe, except for [#condition()].
+/// thread-safe, except for [#condition()] and [#silenceAction].
 final class MulticastMembership {
   private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-
-  /// After this many consecutive checks without a packet, the feed is reported as degraded.
-  private static final int MAX_IDLE_CHECKS = 10;
 
   private final PacketEngine engine;
   private final Endpoint group;
@@ -101,6 +98,7 @@ final class MulticastMembership {
       port =
           Optional.of(
               engine.open(PortOptions.bind(bindAddress).withReuseAddress(), this::onDatagram));
+      boolean _ = port.get().enableTimestamps();
       if (interfaceName.isPresent()) {
         interfaceIndex = findInterfaceIndex(interfaceName.get());
         boolean _ = port.get().join(group, interfaceIndex);
@@ -138,15 +136,13 @@ final class MulticastMembership {
   private void reportJoined() {
     String description = "joined " + group + interfaceName.map(name -> " on " + name).orElse("");
     condition =
-        idleChecks <= MAX_IDLE_CHECKS
-            ? ShredFeed.Condition.ready(description)
-            : new ShredFeed.Condition(
-                ComponentStatus.State.DEGRADED,
-                description + ", but no packets arrive",
-                reversePathAdvice()
-                    + (interfaceName.isPresent()
-                        ? "check the feed"
-                        : "check the feed and the group's route, or add ?interface=NAME to the source"));
+        ShredFeed.Condition.ready(description + (idleChecks > 1 ? reversePathAdvice() : ""));
+  }
+
+  String silenceAction() {
+    return interfaceName.isPresent()
+        ? "check the feed"
+        : "check the feed and the group's route, or add ?interface=NAME to the source";
   }
 
   /// A strict reverse path filter drops the packets of a publisher that is not routed through the
@@ -164,7 +160,7 @@ final class MulticastMembership {
     }
     String name = joined.group(1);
     return Math.max(rpFilter(files, "all"), rpFilter(files, name)) == 1
-        ? "a strict rp_filter drops publishers that are not routed through %s: run `sysctl -w net/ipv4/conf/%<s/rp_filter=2`, or "
+        ? ", where a strict rp_filter drops publishers that are not routed through %s (run `sysctl -w net/ipv4/conf/%<s/rp_filter=2`)"
             .formatted(name)
         : "";
   }

@@ -17,6 +17,9 @@ interface ShredFeed extends AutoCloseable {
   /// The feed's current status. Thread-safe.
   Condition condition();
 
+  /// What the operator should do if the feed delivers no valid shreds. Thread-safe.
+  String silenceAction();
+
   /// The number of datagrams that were dropped before this feed could read them. Thread-safe.
   default long droppedByKernel() {
     return 0;

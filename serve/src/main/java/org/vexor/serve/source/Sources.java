@@ -1,5 +1,6 @@
 package org.vexor.serve.source;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +14,11 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.Row;
 import org.vexor.runtime.status.RowDetails;
 import org.vexor.runtime.supervisor.Worker;
@@ -22,16 +26,18 @@ import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.SourceText;
 import org.vexor.serve.source.ShredFeed.Condition;
 import org.vexor.turbine.source.ShredSource;
+import org.vexor.turbine.source.SourceCounts;
 import org.vexor.turbine.source.SourceStatistics;
 
 /// The service that runs a node's additional shred sources (`--source`), which supplement turbine
 /// and repair.
 public final class Sources implements Service {
-  private static final double NS_PER_US = 1e3;
+  /// A source is degraded once other sources have delivered valid shreds for this long without it.
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
 
   private final List<String> urls;
   private final List<ShredSource> sources = new ArrayList<>();
-  private Supplier<List<SourceStatistics>> statsSupplier = List::of;
+  private Supplier<List<ComponentStatus>> rows = List::of;
   private final IdleMode idleMode;
   private final Optional<String> defaultInterface;
   private final List<ShredFeed> feeds = new ArrayList<>();
@@ -99,7 +105,7 @@ public final class Sources implements Service {
         throw new ConfigException("--source " + urls.get(i) + ": " + e.getMessage(), e);
       }
     }
-    statsSupplier = node.receiver()::sourceStatistics;
+    rows = () -> rows(node);
   }
 
   private UdpFeed startUdpFeed(NodeContext node, SourceAddress.Udp address, ShredSource source) {
@@ -124,45 +130,80 @@ public final class Sources implements Service {
   /// The status of turbine, of repair and of each configured source.
   @Override
   public List<ComponentStatus> status() {
-    List<SourceStatistics> sourceStats = statsSupplier.get();
-    // The built-in sources, turbine and repair, come first and have no feed.
-    int builtInCount = sourceStats.size() - feeds.size();
-    List<ComponentStatus> statuses = new ArrayList<>();
-    for (int i = 0; i < sourceStats.size(); i++) {
-      statuses.add(
-          toStatus(
-              sourceStats.get(i),
-              i < builtInCount ? Condition.ready("") : feeds.get(i - builtInCount).condition(),
-              i < builtInCount ? 0 : feeds.get(i - builtInCount).droppedByKernel()));
-    }
-    return statuses;
+    return rows.get();
   }
 
-  private static ComponentStatus toStatus(
-      SourceStatistics stats, Condition condition, long droppedByKernel) {
+  private List<ComponentStatus> rows(NodeContext node) {
+    // Turbine and repair come first. Repair delivers only on request, so its silence is no fault.
+    List<SourceStatistics> statistics = node.receiver().sourceStatistics();
+    List<ComponentStatus> result = new ArrayList<>();
+    for (int i = 0; i < statistics.size(); i++) {
+      SourceStatistics source = statistics.get(i);
+      int feedIndex = i - (statistics.size() - feeds.size());
+      result.add(
+          i == 0
+              ? turbineRow(node, source)
+              : feedIndex < 0 ? row(source, 0).build() : feedRow(feeds.get(feedIndex), source));
+    }
+    return result;
+  }
+
+  private static ComponentStatus turbineRow(NodeContext node, SourceStatistics turbine) {
+    // Leaders send only to a node in gossip, and only after they have discovered it.
+    boolean isExpected =
+        turbine.total().shreds() > 0
+            || (node.membership().isPresent()
+                && turbine.silence().toNanos() > ReceiveHealth.DISCOVERY_NS);
+    return row(turbine, 0)
+        .reason(
+            node.receiver().hasTimestamps()
+                ? "on the TVU port"
+                : "without kernel timestamps, so its delay is overstated")
+        .problem(
+            ", ",
+            silence(turbine, "check that the TVU port is reachable from the cluster")
+                .filter(_ -> isExpected))
+        .build();
+  }
+
+  private static ComponentStatus feedRow(ShredFeed feed, SourceStatistics source) {
+    Condition condition = feed.condition();
+    return row(source, feed.droppedByKernel())
+        .reason(condition.description())
+        .state(condition.state(), condition.action())
+        .problem(
+            ", ",
+            silence(source, feed.silenceAction()).filter(_ -> condition.state() == State.READY))
+        .build();
+  }
+
+  private static Optional<Problem> silence(SourceStatistics source, String action) {
+    return Optional.of(source.silence())
+        .filter(time -> time.compareTo(MAX_SILENCE) >= 0)
+        .map(
+            time ->
+                new Problem(
+                    "no valid shred for %d s while other sources deliver"
+                        .formatted(time.toSeconds()),
+                    action));
+  }
+
+  private static Row row(SourceStatistics source, long droppedByKernel) {
+    SourceCounts total = source.total();
     var metrics = new Metrics();
     metrics.counter(
-        "shreds", "Distinct shreds from this source", stats.shreds(), "vexor_source_shreds_total");
+        "shreds", "Distinct shreds from this source", total.shreds(), "vexor_source_shreds_total");
     metrics.counter(
         "first",
         "Shreds that this source delivered first",
-        stats.first(),
+        total.first(),
         "vexor_source_first_total");
-    stats
-        .medianLeadNs()
-        .ifPresent(
-            ns ->
-                metrics.gauge(
-                    "ahead_median_us", "Median lead over the next source", ns / NS_PER_US));
     metrics.counter(
-        "lost", "Packets dropped at a full queue", stats.lost(), "vexor_source_lost_total");
+        "lost", "Packets dropped at a full queue", source.lost(), "vexor_source_lost_total");
     metrics.counter(
         "dropped_by_kernel", "Packets dropped at a full socket buffer", droppedByKernel);
-    return Row.instance(RowDetails.Kind.SOURCE, stats.name())
-        .reason(condition.description())
-        .measured(SourceText.of(stats), metrics)
-        .state(condition.state(), condition.action())
-        .build();
+    return Row.instance(RowDetails.Kind.SOURCE, source.name())
+        .measured("last minute: " + SourceText.of(source, source.recent()), metrics);
   }
 
   @Override

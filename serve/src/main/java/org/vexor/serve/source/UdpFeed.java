@@ -60,8 +60,9 @@ final class UdpFeed implements ShredFeed, Agent {
                   this::onDatagram,
                   clockNs.getAsLong()));
     } else {
-      boundAddress =
-          engine.open(PortOptions.bind(address.endpoint()), this::onDatagram).localEndpoint();
+      PacketPort port = engine.open(PortOptions.bind(address.endpoint()), this::onDatagram);
+      boolean _ = port.enableTimestamps();
+      boundAddress = port.localEndpoint();
       membership = Optional.empty();
     }
   }
@@ -133,6 +134,14 @@ final class UdpFeed implements ShredFeed, Agent {
             condition.description() + ", datagrams lost in the last minute",
             "add CPU, or raise net.core.rmem_max")
         : condition;
+  }
+
+  @Override
+  public String silenceAction() {
+    return membership
+        .map(MulticastMembership::silenceAction)
+        .orElseGet(
+            () -> "check the feed, and that the firewall admits UDP port " + boundAddress.port());
   }
 
   /// Does nothing: [#onClose] closes the engine.

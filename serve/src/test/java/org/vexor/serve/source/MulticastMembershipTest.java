@@ -53,10 +53,7 @@ final class MulticastMembershipTest {
       }
       hosts.join();
       hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
-      assertEquals(
-          ComponentStatus.State.DEGRADED,
-          stateAfterSeconds(membership, 30),
-          "a joined group without packets must be degraded");
+      assertEquals(ComponentStatus.State.READY, stateAfterSeconds(membership, 30));
       assertEquals(1, engine.ports().size());
     }
   }
@@ -83,10 +80,10 @@ final class MulticastMembershipTest {
               "net.ipv4.conf.v0.rp_filter=" + own);
       Optional<String> name = isInterfaceNamed ? Optional.of("v0") : Optional.empty();
       var membership = new MulticastMembership(engine, GROUP, name, (_, _) -> {}, nowNs);
-      assertEquals(ComponentStatus.State.DEGRADED, stateAfterSeconds(membership, 12));
+      assertEquals(ComponentStatus.State.READY, stateAfterSeconds(membership, 2));
       String condition = membership.condition().toString();
       assertEquals(isStrict, condition.contains("conf/v0/rp_filter=2"), condition);
-      assertEquals(!isInterfaceNamed, condition.contains("?interface="), condition);
+      assertEquals(!isInterfaceNamed, membership.silenceAction().contains("?interface="));
     }
   }
 

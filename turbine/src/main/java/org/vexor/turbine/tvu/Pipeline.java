@@ -19,6 +19,7 @@ final class Pipeline {
   private final IntakeCounters counters;
   private final VerifyStage verification;
   private final List<PacketPort> ports = new ArrayList<>();
+  private boolean hasTimestamps;
 
   Pipeline(
       TvuReceiver.Wiring wiring,
@@ -123,9 +124,16 @@ final class Pipeline {
     // Another thread may enable the XDP shred filter for all receive queues. Passing -1 leaves the
     // filter off, but makes this port collect the filter's drop counts for its own queues.
     boolean _ = port.requireShreds(-1);
+    if (wiring.sources().size() > 0) {
+      hasTimestamps = port.enableTimestamps();
+    }
     ports.add(port);
     counters.include(port.counters());
     return agent;
+  }
+
+  boolean hasTimestamps() {
+    return hasTimestamps;
   }
 
   PacketPort port() {

@@ -110,6 +110,7 @@ final class VerifyStage {
     if (now - nextPlanNs >= 0) {
       nextPlanNs = now + PLAN_INTERVAL_NS;
       window.tick(now);
+      sources.tick(now);
       ChainProgress chain = window.chain();
       closeSettledSlots(chain);
       assembler.focus(
@@ -189,6 +190,7 @@ final class VerifyStage {
   /// Abandons all open slots, notifying the listener.
   void finish() {
     verifier.finish();
+    sources.finish();
     assembler.finish();
   }
 }

@@ -106,13 +106,17 @@ final class ShredSourcesTest {
     sendOverTurbine(shreds.subList(0, 100)); // arrives a millisecond later
     deliver(privateSource, shreds.subList(0, 50), 9 * MS);
     deliver(publicSource, shreds.subList(0, 10), 9 * MS); // duplicates from the same source
+    for (int tick = 0; tick < 2 * FirstArrivals.SETTLE_TICKS; tick++) {
+      nowNs[0] += 50 * MS;
+      drain();
+    }
     assertEquals(1, finished.size());
     assertEquals(shreds.size(), statistics("open").shreds());
     assertEquals(shreds.size(), statistics("open").first());
-    assertEquals(1.0, statistics("open").medianLeadNs().orElseThrow() / 1e6, 0.1);
+    assertEquals(0, statistics("open").delayBoundNs(1));
     assertEquals(100, statistics("turbine").shreds());
     assertEquals(0, statistics("turbine").first());
-    assertTrue(statistics("turbine").medianLeadNs().isEmpty());
+    assertEquals(MS, statistics("turbine").delayBoundNs(0.5));
     assertEquals(50, statistics("secret").shreds());
     assertEquals(0, receiver.counters().unaccounted());
     assertEquals(Map.of(), receiver.counters().drops());
@@ -159,11 +163,12 @@ final class ShredSourcesTest {
     assertFalse(privateSource.name().isEmpty());
   }
 
-  private SourceStatistics statistics(String name) {
+  private SourceCounts statistics(String name) {
     return receiver.sourceStatistics().stream()
         .filter(element -> element.name().equals(name))
         .findFirst()
-        .orElseThrow();
+        .orElseThrow()
+        .total();
   }
 
   private void deliver(ShredSource source, List<byte[]> datagrams, long receivedNs) {
@@ -202,7 +207,7 @@ final class ShredSourcesTest {
         .collect(Collectors.toSet());
   }
 
-  private static List<byte[]> shreds(long slot) {
+  static List<byte[]> shreds(long slot) {
     var shreds = new ArrayList<byte[]>();
     var shredder = new Shredder(new Ed25519Signer(LEADER)::sign, VERSION);
     shredder.startSlot(slot, slot - 1, new byte[32]);

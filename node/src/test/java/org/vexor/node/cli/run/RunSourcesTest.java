@@ -73,16 +73,12 @@ final class RunSourcesTest {
           statusRow(socket, "source file:" + capture.file()).path("figures");
       // The file delivered every shred first, ahead of the UDP source.
       assertEquals(capture.shreds(), fileSourceMetrics.path("first").asLong());
-      assertTrue(
-          fileSourceMetrics.path("ahead_median_us").asDouble() > 0, fileSourceMetrics.toString());
       assertEquals(0, node.terminate());
-      String summary =
-          node.awaitErr(line -> line.startsWith("source file:"))
-              .replaceAll("lead .* ms", "lead T ms");
-      // "T" masks the measured lead time. The counts are compared without thousands separators.
+      String summary = node.awaitErr(line -> line.startsWith("source file:"));
+      // The counts are compared without thousands separators.
       assertEquals(
-          "source file:%s: %d shreds, first %d times, median lead T ms"
-              .formatted(capture.file(), capture.shreds(), capture.shreds()),
+          "source file:%s: %d shreds, first 100.0 %%, delivered 100.0 %%, delay p50 0 ms, p99 0 ms"
+              .formatted(capture.file(), capture.shreds()),
           summary.replaceAll("(?<=\\d),(?=\\d{3})", ""));
     }
   }
