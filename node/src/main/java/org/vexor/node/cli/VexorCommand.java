@@ -18,6 +18,7 @@ import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.ServiceLayout;
 import org.vexor.node.settings.Settings;
+import org.vexor.packet.OptionName;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -163,6 +164,7 @@ public final class VexorCommand implements Callable<Integer> {
   }
 
   private static CommandLine configure(CommandLine rootCommandLine, List<Class<?>> commands) {
+    OptionName.useFlags();
     commands.forEach(rootCommandLine::addSubcommand);
     CommandTree.all(rootCommandLine.getCommandSpec()).stream()
         .filter(VexorCommand::needsConfigOption)

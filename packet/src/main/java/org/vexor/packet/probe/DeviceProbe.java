@@ -7,6 +7,7 @@ import org.vexor.base.text.ShellWord;
 import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.xdp.device.DriverPolicy;
 import org.vexor.packet.xdp.device.NativeModeFix;
 
@@ -67,7 +68,7 @@ public final class DeviceProbe {
     return new Probe.Unsupported(
         Cause.QUEUE_TAKEN,
         "another AF_XDP socket is bound to queue " + queueList + " of " + device.link().name(),
-        "stop its process, or select other queues with --queues");
+        "stop its process, or select other queues with " + OptionName.QUEUES);
   }
 
   private Probe foreignProgramFailure(String name, AttachedXdp program, String programName) {
@@ -123,7 +124,7 @@ public final class DeviceProbe {
     return new Probe.Unsupported(
         Cause.DRIVER,
         policy.evidence(),
-        mayWork ? "try --xdp-mode native, with console access to the host" : "");
+        mayWork ? "try " + OptionName.XDP_MODE_NATIVE + ", with console access to the host" : "");
   }
 
   /// Checks whether the driver supports zero-copy.

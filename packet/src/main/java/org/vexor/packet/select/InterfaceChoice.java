@@ -9,6 +9,7 @@ import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.linux.netlink.Route;
 import org.vexor.linux.netlink.RouteKind;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.OptionName;
 
 /// The result of choosing the network interface for AF_XDP. That is the interface that the user
 /// named or, without a name, the one on which packets to the bind address are expected to arrive.
@@ -128,7 +129,7 @@ sealed interface InterfaceChoice {
             + " route to select the interface",
         usableLinks.isEmpty()
             ? "bring an interface up: ip link set dev IF up"
-            : "select one with --interface: " + names(usableLinks));
+            : "select one with " + OptionName.INTERFACE + ": " + names(usableLinks));
   }
 
   private static InterfaceChoice requireEthernet(Link link, String reason) {

@@ -3,6 +3,7 @@ package org.vexor.packet.select;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
@@ -15,9 +16,6 @@ final class QueueSharing {
   /// On a physical NIC with at least this many queues, queue 0 is left free for a validator even if
   /// none is found.
   private static final int MIN_QUEUES_TO_RESERVE_ONE = 4;
-
-  private static final String CONFLICT_REMEDY =
-      "use another --interface, or --queues all if the validator does not use XDP on this one";
 
   private QueueSharing() {}
 
@@ -58,7 +56,8 @@ final class QueueSharing {
               .formatted(
                   validator.get().evidence(),
                   validator.get().needsProgram() ? "XDP hook" : "queue"),
-          CONFLICT_REMEDY);
+          "select another interface with %s, or use %s if the validator does not use XDP on this one"
+              .formatted(OptionName.INTERFACE, OptionName.ALL_QUEUES));
     }
     int firstAllowedQueue =
         validator.isPresent() || (isPhysical && activeQueueCount >= MIN_QUEUES_TO_RESERVE_ONE)

@@ -14,6 +14,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.DeviceFacts;
@@ -352,7 +353,7 @@ final class XdpCandidate implements Candidate {
       throw new PortException(
           "queue %d of %s does not exist; the interface has %d"
               .formatted(selectedIds.getLast(), interfaceName, activeQueues),
-          activeQueues == 1 ? "--queues 1" : "choose from --queues 0-" + (activeQueues - 1));
+          "choose from queues 0-%s with %s".formatted(activeQueues - 1, OptionName.QUEUES));
     }
     return selectedIds;
   }

@@ -7,6 +7,7 @@ import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.netlink.NetworkSnapshot;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
@@ -97,7 +98,8 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
       return Optional.of(
           new PortException(
               "native XDP is untested on a bond of %s (%s)".formatted(driver, device.link().name()),
-              orGenericMode("try --xdp-mode native, with console access to the host")));
+              orGenericMode(
+                  "try " + OptionName.XDP_MODE_NATIVE + ", with console access to the host")));
     }
     return new DeviceProbe(HostEnvironment.here().root())
         .automaticMode(device)
@@ -106,11 +108,15 @@ record XdpTarget(Link link, String reason, List<DeviceFacts> devices, DeviceMode
         .or(
             () ->
                 DriverPolicy.whyOnRequest(driver)
-                    .map(cost -> new PortException(cost, "opt in with --backend af_xdp")));
+                    .map(
+                        cost ->
+                            new PortException(cost, "opt in with " + OptionName.BACKEND_AF_XDP)));
   }
 
   static String orGenericMode(String remedy) {
     return (remedy.isEmpty() ? "" : remedy + "; or ")
-        + "opt in to generic XDP with --backend af_xdp, which slows the host's other traffic";
+        + "opt in to generic XDP with "
+        + OptionName.BACKEND_AF_XDP
+        + ", which slows the host's other traffic";
   }
 }

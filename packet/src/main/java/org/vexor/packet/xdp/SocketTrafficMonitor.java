@@ -7,6 +7,7 @@ import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.OverflowBalance;
@@ -21,20 +22,17 @@ final class SocketTrafficMonitor {
   private enum Reason {
     /// The destination is not an address of the interface or of its master (bond or bridge). For
     /// example, it is an address of the loopback interface.
-    ADDRESS("they are sent to addresses that %s does not have, such as %s", ""),
-    INTERFACE(
-        "they arrive on an interface other than %s", "select that interface with --interface"),
-    LOCAL("they come from this host", ""),
-    FRAGMENTS("they exceed the MTU of %s and arrive fragmented", ""),
+    ADDRESS("they are sent to addresses that %s does not have, such as %s"),
+    INTERFACE("they arrive on an interface other than %s"),
+    LOCAL("they come from this host"),
+    FRAGMENTS("they exceed the MTU of %s and arrive fragmented"),
     /// There is no known reason.
-    NONE("the cause is unknown", "");
+    NONE("the cause is unknown");
 
     private final String causeFormat;
-    private final String remedy;
 
-    Reason(String causeFormat, String remedy) {
+    Reason(String causeFormat) {
       this.causeFormat = causeFormat;
-      this.remedy = remedy;
     }
   }
 
@@ -227,15 +225,18 @@ final class SocketTrafficMonitor {
                     + " AF_XDP: %s")
                 .formatted(
                     socketDatagrams, socketDatagrams + xdpDatagrams, cause(mostFrequentReason)),
-            mostFrequentReason.remedy,
+            mostFrequentReason == Reason.INTERFACE
+                ? "select that interface with " + OptionName.INTERFACE
+                : "",
             true));
   }
 
   private String cause(Reason reason) {
     if (reason == Reason.NONE && !device.allQueues()) {
-      return "they arrive on %sreceive queues that Vexor does not use (see --queues)"
+      return "they arrive on %sreceive queues that Vexor does not use (see %s)"
           .formatted(
-              device.link().kind().equals("bond") && !device.isGeneric() ? "members or " : "");
+              device.link().kind().equals("bond") && !device.isGeneric() ? "members or " : "",
+              OptionName.QUEUES);
     }
     if (reason == Reason.NONE && device.isGeneric()) {
       return "local processes or virtual machines send them, possibly with GSO, which"

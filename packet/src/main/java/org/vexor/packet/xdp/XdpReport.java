@@ -10,6 +10,7 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.BackendReport.Note;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
@@ -21,7 +22,7 @@ final class XdpReport {
   static final Note FIREWALL_BYPASS =
       new Note(
           "AF_XDP bypasses the host's firewall: XDP runs before netfilter",
-          "restrict senders with --tvu-allow CIDR");
+          "restrict senders with " + OptionName.SENDERS);
 
   private XdpReport() {}
 

@@ -81,7 +81,7 @@ final class InterfaceChoiceTest {
         ETH0, chosenLink(choose("[::]:9004", Optional.empty(), List.of(LO, ETH0, ETH2_DOWN, TUN))));
     InterfaceChoice.None ambiguous =
         assertNoneChosen(choose("0.0.0.0:9004", Optional.empty(), ALL_LINKS));
-    assertEquals("select one with --interface: eth0, eth1", ambiguous.remedy());
+    assertEquals("select one with Selection.withInterface: eth0, eth1", ambiguous.remedy());
   }
 
   @Test

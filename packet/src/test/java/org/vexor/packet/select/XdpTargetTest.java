@@ -60,10 +60,10 @@ final class XdpTargetTest {
   @ParameterizedTest
   @CsvSource({
     "veth, default",
-    "igb, opt in with --backend af_xdp",
-    "virtio_net, opt in with --backend af_xdp",
+    "igb, opt in with Selection.withPreference(BackendPreference.AF_XDP)",
+    "virtio_net, opt in with Selection.withPreference(BackendPreference.AF_XDP)",
     "veth veth, default",
-    "veth i40e, try --xdp-mode native"
+    "veth i40e, try Selection.withXdpMode(DeviceMode.NATIVE)"
   })
   void nativeModeIsTheDefaultOnlyWhereItIsHarmless(String drivers, String expected) {
     List<DeviceFacts> devices =

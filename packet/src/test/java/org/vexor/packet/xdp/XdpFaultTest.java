@@ -150,7 +150,7 @@ final class XdpFaultTest {
       lab.await(() -> !isXdpActive(lab), "AF_XDP is inactive after the confirmation timeout");
       BackendReport.Attempt attempt = lab.xdp().report().attempts().getFirst();
       assertTrue(attempt.outcome().contains("not confirmed within 1 s"), attempt.outcome());
-      assertTrue(attempt.remedy().contains("press Enter"), attempt.remedy());
+      assertTrue(attempt.remedy().contains("call PacketEngines.confirm"), attempt.remedy());
       int index = lab.hosts().left().interfaceIndex();
       assertTrue(XdpLab.inNamespace(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
       lab.exchange(peerPort, "during fallback", xdpAddress);

@@ -153,7 +153,7 @@ final class XdpMembersTest {
     awaitNote(engine, "member m1: AF_XDP");
 
     assertFalse(host.ip("link", "show", "m0").contains("prog/xdp"));
-    assertFalse(engine.report().toText().contains("press Enter"));
+    assertFalse(engine.report().toText().contains("call PacketEngines.confirm"));
   }
 
   @Test

@@ -193,7 +193,7 @@ final class XdpQueuesTest {
           assertInstanceOf(
               Prospect.Closed.class,
               XdpLab.inNamespace(host, () -> PacketEngines.availability(automatic)).getFirst());
-      assertTrue(predicted.remedy().contains("--backend af_xdp"));
+      assertTrue(predicted.remedy().contains("Selection.withPreference(BackendPreference.AF_XDP)"));
       try (PacketEngine engine = XdpLab.inNamespace(host, () -> PacketEngines.open(automatic))) {
         assertEquals(predicted.outcome(), engine.report().attempts().getFirst().outcome());
         assertTrue(requestsLro.getAsBoolean());

@@ -6,6 +6,7 @@ import org.vexor.base.text.ShellWord;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
+import org.vexor.packet.OptionName;
 
 /// Checks whether a network interface can currently be used for AF_XDP.
 final class DeviceHealthCheck {
@@ -82,14 +83,17 @@ final class DeviceHealthCheck {
           DeviceProblem.Kind.ENDED,
           "connectivity to this host was not confirmed within " + confirmSeconds + " s",
           "if the host stayed reachable, "
-              + (hasExpiredOnBond ? "" : "press Enter to reattach the XDP program, or ")
-              + "restart without --xdp-confirm");
+              + (hasExpiredOnBond
+                  ? ""
+                  : OptionName.CONFIRMATION + " to reattach the XDP program, or ")
+              + "restart without "
+              + OptionName.XDP_CONFIRM);
     }
     if (!disableReason.isEmpty()) {
       return new DeviceProblem(
           DeviceProblem.Kind.ENDED,
           "AF_XDP receives no packets on " + interfaceName + ": " + disableReason,
-          "if they arrive on another interface, restart with --interface NAME");
+          "if they arrive on another interface, select it with " + OptionName.INTERFACE);
     }
     if (foundLink.isEmpty()) {
       return needsRebuild("interface " + interfaceName + " was removed");

@@ -9,6 +9,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
+import org.vexor.packet.OptionName;
 
 /// Creates notes for the operator about the XDP mode of an interface. In generic mode, a note says
 /// why native mode is not used and, if known, how to enable it, and another states the cost. In
@@ -25,10 +26,12 @@ final class ModeNotes {
     if (modes.current().attach() != XdpMode.GENERIC) {
       return Stream.concat(
               Stream.of(
-                      new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"))
+                      new Note(
+                          "this mode may be unsafe: " + policy.evidence(),
+                          OptionName.XDP_MODE_AUTO.toString()))
                   .filter(_ -> !policy.nativeMode()),
               DriverPolicy.cost(driver)
-                  .map(cost -> new Note(cost, "--backend io_uring avoids that"))
+                  .map(cost -> new Note(cost, OptionName.BACKEND_IO_URING + " avoids that"))
                   .stream())
           .toList();
     }
@@ -39,7 +42,7 @@ final class ModeNotes {
                     .formatted(link.name())
                 : "generic XDP turns GRO off, so all TCP traffic on %s takes more CPU"
                     .formatted(link.name()),
-            "--backend io_uring avoids that");
+            OptionName.BACKEND_IO_URING + " avoids that");
     return Stream.concat(whyGeneric(modes, link, driver, isUpperDevice).stream(), Stream.of(cost))
         .toList();
   }
@@ -62,7 +65,8 @@ final class ModeNotes {
       return List.of(
           new Note(
               "generic mode, because " + DriverPolicy.of(driver).evidence(),
-              "to try native mode, with console access to the host: --xdp-mode native"));
+              "to try native mode, with console access to the host: "
+                  + OptionName.XDP_MODE_NATIVE));
     }
     if (!isUpperDevice && ModePolicy.isNativeUnsupported(link)) {
       return List.of(

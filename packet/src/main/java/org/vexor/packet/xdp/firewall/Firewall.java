@@ -16,6 +16,7 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.linux.netlink.Nftables;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.OptionName;
 import org.vexor.packet.PortException;
 
 /// A snapshot of the host's firewall, which decides whether automatic selection may use AF_XDP. XDP
@@ -24,7 +25,7 @@ import org.vexor.packet.PortException;
 /// @param rules the tables of nftables, including those of iptables-nft, and of iptables-legacy
 /// @param failure why the rules could not be read, or an empty string
 public record Firewall(Ruleset rules, String failure) {
-  private static final String BYPASS = ", or bypass the firewall with --backend af_xdp";
+  private static final String BYPASS = ", or bypass the firewall with ";
   private static final List<String> TOOL_DIRECTORIES = List.of("/usr/sbin", "/sbin", "/usr/bin");
   private static final int MAX_OUTPUT_BYTES = 1 << 22;
   private static final int TIMEOUT_SECONDS = 5;
@@ -105,7 +106,9 @@ public record Firewall(Ruleset rules, String failure) {
       return Optional.of(
           new PortException(
               "cannot read the firewall rules: " + failure,
-              "install nftables, and grant CAP_NET_ADMIN as an ambient capability" + BYPASS));
+              "install nftables, and grant CAP_NET_ADMIN as an ambient capability"
+                  + BYPASS
+                  + OptionName.BACKEND_AF_XDP));
     }
     Link input = network.link(link.master()).orElse(link);
     int port = local.port() == 0 ? EPHEMERAL_PORT : local.port();
@@ -128,6 +131,6 @@ public record Firewall(Ruleset rules, String failure) {
             .formatted(port);
     return new PortException(
         "the firewall can drop datagrams to " + target + ": " + rule,
-        (port == 0 ? "bind a port that it accepts" : accept) + BYPASS);
+        (port == 0 ? "bind a port that it accepts" : accept) + BYPASS + OptionName.BACKEND_AF_XDP);
   }
 }

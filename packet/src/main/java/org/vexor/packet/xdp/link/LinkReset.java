@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.linux.KernelException;
+import org.vexor.packet.OptionName;
 
 /// Waits for a link that its driver resets when XDP is attached or detached. A network manager may
 /// remove the addresses and routes meanwhile, and a bond takes the member out of service. Not
@@ -38,8 +39,8 @@ public final class LinkReset {
         if (!LinkWait.SYSTEM.await(LinkWait.ATTACH_TIMEOUT_NS, () -> missing().isEmpty())) {
           LOG.log(
               Level.WARNING,
-              "attaching XDP has reset %s, and it has not regained its %s; if this recurs, use --backend io_uring"
-                  .formatted(name, String.join(", ", missing())));
+              "attaching XDP has reset %s, and it has not regained its %s; if this recurs, use %s"
+                  .formatted(name, String.join(", ", missing()), OptionName.BACKEND_IO_URING));
         }
       }
     }
