@@ -56,7 +56,7 @@ public final class Gossip {
             startedUs,
             List.of(entrypoint));
     return GossipService.start(
-        PacketEngines.local(EngineOptions.DEFAULT),
+        PacketEngines.local(EngineOptions.ETHERNET),
         PortOptions.bind(wildcardAddress),
         Keypair.generate(),
         options,

@@ -22,6 +22,7 @@ public final class MappedMemory {
   public static final long HUGE_PAGE_BYTES = 1L << 21;
 
   private static final int MADV_HUGEPAGE = 14;
+  private static final int MADV_NOHUGEPAGE = 15;
 
   /// The smallest page size.
   private static final int PAGE_BYTES = 4096;
@@ -65,6 +66,16 @@ public final class MappedMemory {
   /// @throws KernelException if `mmap` fails
   public static MemorySegment mapOnDemand(Arena arena, long bytes) {
     return map(arena, bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0, bytes + " bytes of memory");
+  }
+
+  /// Like [#mapOnDemand], for packet buffers. Those above a page are mostly unused, so they get no
+  /// transparent huge pages, which would make all of them resident.
+  public static MemorySegment mapFrames(Arena arena, int frames, int frameBytes) {
+    MemorySegment segment = mapOnDemand(arena, (long) frames * frameBytes);
+    if (frameBytes > PAGE_BYTES) {
+      long _ = Syscall.MADVISE.call(segment.address(), segment.byteSize(), MADV_NOHUGEPAGE);
+    }
+    return segment;
   }
 
   /// Maps zeroed, fully populated memory in 2 MiB huge pages.

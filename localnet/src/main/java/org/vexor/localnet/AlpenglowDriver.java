@@ -73,7 +73,7 @@ final class AlpenglowDriver implements ConsensusDriver {
                         context
                             .network()
                             .engine(
-                                binding::get, FaultyNetwork.Traffic.OTHER, EngineOptions.DEFAULT)),
+                                binding::get, FaultyNetwork.Traffic.OTHER, EngineOptions.ETHERNET)),
                 Endpoint.loopback(0).toSocketAddress(),
                 listeners,
                 binding::set)

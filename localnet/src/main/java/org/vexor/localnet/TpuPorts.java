@@ -27,7 +27,7 @@ final class TpuPorts implements AutoCloseable {
   ///
   /// @param leaderPools receives the transactions
   TpuPorts(Cluster cluster, EngineFactory engines, LeaderPools leaderPools) {
-    loops = PortLoops.start("localnet-tpu", 1, () -> engines.open(EngineOptions.DEFAULT));
+    loops = PortLoops.start("localnet-tpu", 1, () -> engines.open(EngineOptions.ETHERNET));
     for (Cluster.Member member : cluster.members()) {
       servers.add(
           TpuServer.start(

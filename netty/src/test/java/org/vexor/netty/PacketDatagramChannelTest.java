@@ -206,11 +206,11 @@ final class PacketDatagramChannelTest {
     PacketDatagramChannel channel = sender();
     InetSocketAddress to = TestLoops.addressOf(channel);
     var tooLarge =
-        channel.writeAndFlush(new DatagramPacket(Unpooled.buffer(2000).writeZero(1473), to));
+        channel.writeAndFlush(new DatagramPacket(Unpooled.buffer().writeZero(65_528), to));
     var sizeError = assertInstanceOf(IOException.class, tooLarge.awaitUninterruptibly().cause());
     assertTrue(
-        String.valueOf(sizeError.getMessage()).contains("1473")
-            && String.valueOf(sizeError.getMessage()).contains("1472"));
+        String.valueOf(sizeError.getMessage()).contains("65528")
+            && String.valueOf(sizeError.getMessage()).contains("65527"));
     var wrongFamily =
         channel.writeAndFlush(TestLoops.packet(1, Endpoint.parse("[::1]:9").toSocketAddress()));
     assertInstanceOf(SocketException.class, wrongFamily.awaitUninterruptibly().cause());

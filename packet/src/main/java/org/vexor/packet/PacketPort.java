@@ -135,7 +135,8 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// Joins a multicast group.
+  /// Joins a multicast group. A port that is bound to a group address has already joined that
+  /// group, so this is for ports on the wildcard address.
   ///
   /// @param group the group address; its port is ignored
   /// @param interfaceIndex the interface to join on
@@ -150,7 +151,9 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// The port's traffic and drop counters. Thread-safe.
+  /// The port's traffic and drop counters. The kernel's drops may appear two seconds late. On
+  /// AF_XDP, only [PacketEngine#counters] has the drops that several ports could have had, such as
+  /// those of their allowlists. Thread-safe.
   TrafficCounters counters();
 
   /// Whether the port is open. Thread-safe.

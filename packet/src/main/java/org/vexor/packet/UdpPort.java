@@ -16,6 +16,8 @@ import org.vexor.packet.select.Selection;
 /// }
 /// ```
 ///
+/// It sends and receives datagrams of any size, in the address family of its address.
+///
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
 /// [#stop], [#close] and [#report].
 @API(status = API.Status.STABLE)
@@ -52,9 +54,16 @@ public final class UdpPort implements AutoCloseable {
   ///
   /// @throws PortException if the port cannot be bound
   public static UdpPort open(Endpoint bindAddress, DatagramHandler handler) {
-    PacketEngine engine = PacketEngines.open(Selection.automatic(bindAddress));
+    return open(Selection.automatic(bindAddress), handler);
+  }
+
+  /// Binds [Selection#bind], with the selection's backend, queues and buffer sizes.
+  ///
+  /// @throws PortException if the port cannot be bound, or the requested backend is unavailable
+  public static UdpPort open(Selection selection, DatagramHandler handler) {
+    PacketEngine engine = PacketEngines.open(selection);
     try {
-      return new UdpPort(engine, engine.open(PortOptions.bind(bindAddress), handler));
+      return new UdpPort(engine, engine.open(PortOptions.bind(selection.bind()), handler));
     } catch (RuntimeException e) {
       engine.close();
       throw e;
@@ -134,7 +143,7 @@ public final class UdpPort implements AutoCloseable {
     return port;
   }
 
-  /// The engine, for opening more ports on the same thread.
+  /// The engine, for opening more ports on the same thread, which share its AF_XDP queues.
   public PacketEngine engine() {
     return engine;
   }

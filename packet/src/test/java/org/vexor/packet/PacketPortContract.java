@@ -18,9 +18,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.testkit.Await;
 
@@ -130,6 +133,53 @@ public abstract class PacketPortContract {
     drive(() -> received.size() == lengths.length);
     for (int i = 0; i < lengths.length; i++) {
       assertArrayEquals(bytes(lengths[i], lengths[i]), received.get(i));
+    }
+  }
+
+  @Test
+  void deliversTheLargestDatagramsBetweenSmallOnes() {
+    PacketPort receiver = openReceiver();
+    PacketPort sender = openSender();
+    assertTrue(sender.maxPayloadBytes() >= EngineOptions.MAX_UDP_PAYLOAD_BYTES);
+    int[] lengths = {65_507, 8192, 65_507, 100, 1473, 30_000, 1};
+    for (int length : lengths) {
+      assertTrue(send(sender, bytes(length, length), receiver.localEndpoint()));
+    }
+    drive(() -> received.size() == lengths.length);
+    // On AF_XDP, fragments arrive through the kernel, so a small datagram can overtake them.
+    assertEquals(
+        List.of(65_507, 8192, 65_507, 30_000),
+        received.stream().map(payload -> payload.length).filter(length -> length > 8000).toList());
+    received.forEach(payload -> assertArrayEquals(bytes(payload.length, payload.length), payload));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void eachPortAccountsForABurstThatOverflows(int portCount) {
+    var options = PortOptions.bind(farAddress()).withReceiveBufferBytes(16_384);
+    List<PacketPort> receivers =
+        Stream.generate(() -> far.open(options, (_, _) -> {})).limit(portCount).toList();
+    PacketPort sender = openSender();
+    for (PacketPort receiver : receivers) {
+      assertTrue(send(sender, bytes(1, 1), receiver.localEndpoint()));
+      drive(() -> receiver.counters().received() == 1);
+    }
+    for (int i = 0; i < 600; i++) {
+      for (PacketPort receiver : receivers) {
+        assertTrue(send(sender, bytes(1000 + i % 2, i), receiver.localEndpoint()));
+        Await.drive(
+            () -> "the queue is sent",
+            () -> sender.queued() == 0,
+            () -> {
+              int _ = near.doWork();
+            });
+      }
+    }
+    for (PacketPort receiver : receivers) {
+      TrafficCounters counters = receiver.counters();
+      drive(() -> counters.received() + counters.totalDropped() == 601);
+      // The simulated network has no socket buffer.
+      assertEquals(backend() != Backend.MEMORY, counters.totalDropped() > 0);
     }
   }
 

@@ -6,13 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.packet.frame.OversizedDatagrams;
+import org.vexor.packet.select.BackendPreference;
+import org.vexor.packet.select.Selection;
 import org.vexor.testkit.Await;
 
 /// A port on an application's threads.
@@ -42,6 +49,32 @@ final class UdpPortTest {
     udp.close();
     assertTrue(Thread.interrupted());
     new DatagramSocket(udp.port().localEndpoint().toSocketAddress()).close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"AUTO", "UDP"})
+  void aLoweredLimitLogsTheFirstOversizedDatagram(BackendPreference backend) throws IOException {
+    List<String> messages = new ArrayList<>();
+    Logger log = Logger.getLogger(OversizedDatagrams.class.getName());
+    log.setLevel(Level.WARNING);
+    log.setFilter(entry -> !messages.add(entry.getMessage()));
+    Selection selection =
+        Selection.automatic(Endpoint.loopback(0))
+            .withPreference(backend)
+            .withEngine(EngineOptions.ETHERNET);
+    try (var udp = UdpPort.open(selection, (_, _) -> {});
+        var socket = new DatagramSocket()) {
+      socket.connect(udp.port().localEndpoint().toSocketAddress());
+      socket.send(new DatagramPacket(new byte[1473], 1473));
+      socket.send(new DatagramPacket(new byte[9000], 9000));
+      Await.until(
+          () ->
+              udp.poll(0) == 0 && udp.port().counters().dropped(DropReason.RECEIVE_TRUNCATED) == 2);
+      assertEquals(1, messages.size());
+      assertTrue(messages.getFirst().contains("above 1472 bytes"), messages.getFirst());
+    } finally {
+      log.setFilter(null);
+    }
   }
 
   @RepeatedTest(10)

@@ -51,7 +51,7 @@ final class ForwardService implements Service {
             .allMatch(each -> each.isPresent() && each.get().address().isLoopbackAddress());
     PacketEngine engine =
         isLocal
-            ? node.environment().engine("forward", EngineOptions.DEFAULT)
+            ? node.environment().engine("forward", EngineOptions.ETHERNET)
             : senders.engine(node, receiver, "forward");
     senders.schedule(
         node,

@@ -30,7 +30,7 @@ final class MembershipService extends ReportingService {
                 reached -> advertised(node, plan, tvu.receiver(), reached),
                 node.config.ports.advertiseSharedTvu()),
             new Membership.Host(
-                host.engine("gossip", EngineOptions.DEFAULT),
+                host.engine("gossip", EngineOptions.ETHERNET),
                 host::currentTimeMillis,
                 host.random(),
                 host::background),

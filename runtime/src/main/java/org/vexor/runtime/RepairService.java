@@ -38,7 +38,7 @@ final class RepairService extends ReportingService {
       NodeContext node, RepairQueues repairQueues, TvuReceiver receiver, Membership gossip)
       throws ConfigException {
     NodeEnvironment host = node.environment();
-    PacketEngine engine = host.engine("repair", EngineOptions.DEFAULT);
+    PacketEngine engine = host.engine("repair", EngineOptions.ETHERNET);
     try {
       client =
           node.openDynamicPort(

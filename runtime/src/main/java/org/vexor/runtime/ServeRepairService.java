@@ -24,7 +24,7 @@ final class ServeRepairService extends ReportingService {
   ServeRepairService(NodeContext node, StoreContent ledger, TvuReceiver receiver)
       throws ConfigException {
     this.ledger = ledger;
-    PacketEngine engine = node.environment().engine("serve-repair", EngineOptions.DEFAULT);
+    PacketEngine engine = node.environment().engine("serve-repair", EngineOptions.ETHERNET);
     RepairServer server;
     try {
       server = bind(node, engine, receiver.port().localEndpoint());

@@ -50,7 +50,7 @@ final class ShredSenders {
     return tvu.report().device().filter(device -> !device.driver().equals("bonding")).isPresent()
             && node.environment().isDirect(role)
         ? new BorrowedEngine(tvu)
-        : node.environment().engine(role, EngineOptions.DEFAULT);
+        : node.environment().engine(role, EngineOptions.ETHERNET);
   }
 
   /// Schedules a sender on the first receive thread, or on its own.

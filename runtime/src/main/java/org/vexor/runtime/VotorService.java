@@ -31,7 +31,7 @@ final class VotorService extends ReportingService {
     RankSource ranks = node.ranks();
     var voters = new VotorMonitor(finality);
     try {
-      PacketEngine engine = node.environment().engine("votor", EngineOptions.DEFAULT);
+      PacketEngine engine = node.environment().engine("votor", EngineOptions.ETHERNET);
       PortLoops loops = PortLoops.start("votor-quic", 1, () -> engine);
       cleanup.push(loops::close);
       VotorNode votor =

@@ -92,7 +92,7 @@ public final class SendPathWarmUp {
     ServerLimits limits =
         ServerLimits.DEFAULT.withRates(UNLIMITED_RATE, UNLIMITED_RATE).withStreams(STREAM_LIMIT);
     try (PortLoops loops =
-            PortLoops.start("tpu-warm-up", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+            PortLoops.start("tpu-warm-up", 1, () -> PacketEngines.local(EngineOptions.ETHERNET));
         TpuServer server =
             TpuServer.start(
                 loops,

@@ -57,7 +57,7 @@ public record Transport(
   /// The default receive buffer size of Vexor's ports.
   private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
 
-  private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
+  private static final EngineOptions FRAMES = EngineOptions.ETHERNET.withFrames(8_192, 4_096);
 
   public Transport {
     options = Map.copyOf(options);

@@ -20,7 +20,7 @@ public final class PeerEngine {
   /// @throws IllegalArgumentException if the backend or mode is unknown
   /// @throws org.vexor.packet.PortException if the backend is unavailable
   public static PacketEngine open(PeerOptions options) {
-    EngineOptions defaults = EngineOptions.DEFAULT;
+    EngineOptions defaults = EngineOptions.ETHERNET;
     EngineOptions memory =
         defaults.withFrames(
             Math.max(defaults.receiveFrames(), options.number("ring", 0)), defaults.sendFrames());

@@ -66,8 +66,8 @@ public final class TpuRates {
   private static final int CONNECT_BATCH = 10;
   private static final long PAUSE_NS = 50_000;
   private static final long SECOND_NS = 1_000_000_000;
-  private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
-  private static final EngineOptions FEW_FRAMES = EngineOptions.DEFAULT.withFrames(256, 64);
+  private static final EngineOptions FRAMES = EngineOptions.ETHERNET.withFrames(8_192, 4_096);
+  private static final EngineOptions FEW_FRAMES = EngineOptions.ETHERNET.withFrames(256, 64);
 
   private final Map<String, String> options;
   private final OperatingSystemMXBean system =
@@ -236,7 +236,7 @@ public final class TpuRates {
 
   private void delivery() throws InterruptedException {
     long _ = SendPathWarmUp.run(() -> false);
-    Supplier<PacketEngine> engine = () -> PacketEngines.local(EngineOptions.DEFAULT);
+    Supplier<PacketEngine> engine = () -> PacketEngines.local(EngineOptions.ETHERNET);
     PortLoops loops =
         text("--idle", "").equals("spin")
             ? PortLoops.startBusyPolling("tpu", 1, engine)
@@ -294,7 +294,7 @@ public final class TpuRates {
               new InetSocketAddress(InetAddress.getLoopbackAddress(), number("--port", 0) + i)));
     }
     // The default frame count, as for an occasional sender.
-    PortLoops loops = PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+    PortLoops loops = PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.ETHERNET));
     QuicSender sender = sender(paths(loops), SendListener.NONE);
     long kilobytes = MeasuredProcess.self().residentKb();
     // Connect in small batches: a thousand concurrent handshakes would time out.

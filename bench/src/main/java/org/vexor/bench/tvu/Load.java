@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
@@ -45,7 +46,7 @@ final class Load implements AutoCloseable {
 
   Load(ShredPool pool) {
     this.pool = pool;
-    engine = PacketEngines.open(Selection.automatic(SENDER));
+    engine = PacketEngines.open(Selection.automatic(SENDER).withEngine(EngineOptions.ETHERNET));
     for (int flow = 0; flow < FLOWS; flow++) {
       valid.add(engine.open(PortOptions.bind(SENDER), (_, _) -> {}));
     }

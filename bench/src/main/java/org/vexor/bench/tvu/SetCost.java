@@ -53,7 +53,7 @@ public final class SetCost {
     private DatagramHandler handler = (_, _) -> {};
 
     private DirectEngine() {
-      super(new MemoryNetwork(1, System::nanoTime).engine(EngineOptions.DEFAULT.withFrames(2, 1)));
+      super(new MemoryNetwork(1, System::nanoTime).engine(EngineOptions.ETHERNET.withFrames(2, 1)));
     }
 
     @Override

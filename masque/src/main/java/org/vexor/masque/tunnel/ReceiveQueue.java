@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.vexor.linux.MappedMemory;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.TrafficCounters;
@@ -59,7 +60,7 @@ final class ReceiveQueue {
     frameBytes = options.maxPayloadBytes();
     framePool =
         new ReceiveFramePool(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
-    frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes);
+    frames = MappedMemory.mapFrames(Arena.ofAuto(), options.receiveFrames(), frameBytes);
     datagram = new FrameDatagram(frames, framePool);
   }
 

@@ -124,7 +124,7 @@ public final class GossipOnlySender implements LeaderSource, AutoCloseable {
     maxTargets = dependencies.rules().fanOut().leaders();
     filter = dependencies.rules().leaderFilter();
     receivesBlocks = link.receivesBlocks() && dependencies.knowsLeaders();
-    loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+    loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.ETHERNET));
     paths = dependencies.egress().leaders(loops, dependencies.local(), 1, dependencies.identity());
     driver =
         new SendDriver(

@@ -13,6 +13,7 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.frame.ArrivalClock;
 import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.frame.OversizedDatagrams;
 import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.socket.SocketPort;
 
@@ -86,10 +87,11 @@ final class Receiver {
     int frameCount = options.receiveFrames();
     int nonRetainableFrames = Math.max(1, frameCount / 8);
     framePool = new ReceiveFramePool(frameCount, nonRetainableFrames);
-    frameBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
+    // An odd number of cache lines keeps the frames from all starting in the same CPU cache set.
+    frameBytes = (Math.ceilDiv(options.maxPayloadBytes(), CACHE_LINE_BYTES) | 1) * CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most are never touched and use no physical memory.
-    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) frameCount * frameBytes);
+    frames = MappedMemory.mapFrames(Arena.ofAuto(), frameCount, frameBytes);
     slotFrames = new int[Math.min(BATCH_SIZE, frameCount)];
     Arrays.fill(slotFrames, ReceiveFramePool.NONE);
     batch = new ReceiveBatch(Arena.ofAuto(), slotFrames.length, frames, options.maxPayloadBytes());
@@ -182,7 +184,7 @@ final class Receiver {
       int length = cursor.length();
       work++;
       if (receiveBatch.truncated(message) || length > maxPayloadBytes) {
-        receivingPort.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+        OversizedDatagrams.drop(receivingPort);
         continue;
       }
       // The source address is passed as its upper and lower 64 bits. If the port does not allow

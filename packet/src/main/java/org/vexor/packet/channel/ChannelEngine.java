@@ -30,6 +30,9 @@ public final class ChannelEngine implements PacketEngine {
   /// The value of [BackendReport#mode] for this engine.
   public static final String MODE = "DatagramChannel";
 
+  /// The limit on the memory of frames above 4 KiB, since all of it is resident.
+  private static final int LARGE_FRAMES_BYTES = 16 << 20;
+
   private final EngineOptions options;
   private final List<BackendReport.Attempt> failedAttempts;
   private final Selector selector;
@@ -58,12 +61,15 @@ public final class ChannelEngine implements PacketEngine {
     this.options = options;
     this.failedAttempts = List.copyOf(failedAttempts);
     this.openedAt = clock.instant();
-    int nonRetainableFrames = Math.max(1, options.receiveFrames() / 8);
-    this.framePool = new ReceiveFramePool(options.receiveFrames(), nonRetainableFrames);
     int frameBytes = frameBytes(options);
+    int frameCount =
+        frameBytes > 4096
+            ? Math.min(options.receiveFrames(), LARGE_FRAMES_BYTES / frameBytes)
+            : options.receiveFrames();
+    this.framePool = new ReceiveFramePool(frameCount, Math.max(1, frameCount / 8));
     // An automatic arena lets retained frames outlive the engine.
-    this.frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes, Long.BYTES);
-    this.frameBuffers = new ByteBuffer[options.receiveFrames()];
+    this.frames = Arena.ofAuto().allocate((long) frameCount * frameBytes, Long.BYTES);
+    this.frameBuffers = new ByteBuffer[frameCount];
     for (int frame = 0; frame < frameBuffers.length; frame++) {
       frameBuffers[frame] = frames.asSlice((long) frame * frameBytes, frameBytes).asByteBuffer();
     }
@@ -81,7 +87,7 @@ public final class ChannelEngine implements PacketEngine {
 
   /// Returns the size of a frame: one byte more than the maximum payload, to detect truncation,
   /// rounded up to a multiple of 8.
-  static int frameBytes(EngineOptions options) {
+  private static int frameBytes(EngineOptions options) {
     return (options.maxPayloadBytes() + 1 + 7) & ~7;
   }
 
@@ -95,7 +101,7 @@ public final class ChannelEngine implements PacketEngine {
             this,
             PortChannels.open(portOptions, selector),
             portOptions,
-            options,
+            options.forFamilyOf(portOptions.bind()),
             handler,
             new TrafficCounters(counters));
     ports.add(port);

@@ -1,8 +1,6 @@
 package org.vexor.packet.channel;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
@@ -21,6 +19,7 @@ import org.vexor.packet.PortSetting;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.LocalAddressCache;
+import org.vexor.packet.frame.OversizedDatagrams;
 import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
@@ -34,6 +33,8 @@ import org.vexor.packet.frame.SendRing;
 final class ChannelPort extends RingPort {
   /// The maximum number of datagrams from one channel per call of [#receive], for fairness.
   private static final int RECEIVE_LIMIT = 256;
+
+  private static final long DROP_POLL_INTERVAL_NS = 1_000_000_000L;
 
   private final ChannelEngine engine;
   private final PortChannels channels;
@@ -50,6 +51,12 @@ final class ChannelPort extends RingPort {
 
   /// The reused view through which the handler reads the current datagram.
   private final FrameDatagram datagram;
+
+  /// Whether a datagram has arrived since the last [#countKernelDrops], so a buffer may have
+  /// filled.
+  private boolean mayHaveDrops;
+
+  private long lastDropPollNs = System.nanoTime();
 
   ChannelPort(
       ChannelEngine engine,
@@ -69,7 +76,8 @@ final class ChannelPort extends RingPort {
       DatagramHandler handler,
       TrafficCounters counters,
       LocalAddressCache replyAddresses) {
-    super(createRing(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
+    super(
+        SendRing.allocate(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
     this.replyAddresses = replyAddresses;
     this.engine = engine;
     this.portOptions = portOptions;
@@ -84,20 +92,6 @@ final class ChannelPort extends RingPort {
   /// replies from that address, so its cache stores nothing.
   private static LocalAddressCache createReplyAddresses(PortChannels channels) {
     return channels.local().isAnyLocal() ? LocalAddressCache.create() : LocalAddressCache.NONE;
-  }
-
-  private static SendRing createRing(EngineOptions options, TrafficCounters counters) {
-    int slotBytes = ChannelEngine.frameBytes(options);
-    MemorySegment memory =
-        Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes, Long.BYTES);
-    int headroomBytes = 0;
-    return new SendRing(
-        memory,
-        options.sendFrames(),
-        slotBytes,
-        headroomBytes,
-        options.maxPayloadBytes(),
-        counters);
   }
 
   @Override
@@ -129,7 +123,17 @@ final class ChannelPort extends RingPort {
     if (receivedOnPrimary && drained && isOpen()) {
       channels.rescanIfDue();
     }
+    mayHaveDrops |= totalReceived > 0;
+    if (mayHaveDrops && System.nanoTime() - lastDropPollNs > DROP_POLL_INTERVAL_NS) {
+      countKernelDrops();
+    }
     return totalReceived;
+  }
+
+  private void countKernelDrops() {
+    mayHaveDrops = false;
+    lastDropPollNs = System.nanoTime();
+    counters().dropped(DropReason.RECEIVE_BUFFER_FULL, channels.kernelDrops.takeNew());
   }
 
   @Override
@@ -158,7 +162,7 @@ final class ChannelPort extends RingPort {
       }
       int length = buffer.position();
       if (length > maxPayloadBytes()) {
-        counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+        OversizedDatagrams.drop(this);
         return true;
       }
       Endpoint sender = Endpoint.of(source);
@@ -270,6 +274,7 @@ final class ChannelPort extends RingPort {
   @Override
   protected void release() {
     try {
+      countKernelDrops();
       channels.close();
     } finally {
       engine.onPortClosed(this);

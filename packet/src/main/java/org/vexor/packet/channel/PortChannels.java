@@ -44,6 +44,7 @@ final class PortChannels {
 
   private final PortOptions options;
   private final Selector selector;
+  final KernelDrops kernelDrops;
   private final BoundChannel primary;
   private final List<BoundChannel> boundChannels = new ArrayList<>();
 
@@ -55,6 +56,7 @@ final class PortChannels {
   private PortChannels(PortOptions options, Selector selector) throws IOException {
     this.options = options;
     this.selector = selector;
+    kernelDrops = new KernelDrops(options.bind());
     primary = open(options.bind(), options.reuseAddress());
     boundChannels.add(primary);
   }
@@ -94,7 +96,7 @@ final class PortChannels {
       if (dontFragment) {
         channel.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, true);
       }
-      channel.bind(bind.toSocketAddress());
+      kernelDrops.bind(channel, bind);
       if (bind.isMulticast()) {
         join(channel, bind.address());
       }

@@ -61,6 +61,9 @@ public abstract class RingPort implements PacketPort {
 
   @Override
   public final long reserve(int lengthBytes) {
+    if (open && ring.lacksMemory(lengthBytes)) {
+      int _ = flush();
+    }
     return open ? ring.reserve(lengthBytes) : CLOSED;
   }
 

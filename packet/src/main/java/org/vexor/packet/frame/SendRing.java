@@ -7,19 +7,22 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.TrafficCounters;
 
-/// A port's send queue: a FIFO ring of fixed-size slots in one segment. Not thread-safe.
-///
-/// ```
-///   slot: | headroom | payload                         |
-///                    ▲ offset(slot)
-/// ```
+/// A port's send queue: a FIFO ring of datagrams in one segment. Each has a *slot* for its length
+/// and addresses, and a contiguous range of the segment. Not thread-safe.
 public final class SendRing {
   private static final int CACHE_LINE_BYTES = 64;
 
+  /// The memory per slot is limited to this, so large datagrams fill the ring before all slots are
+  /// used.
+  private static final int MAX_SLOT_BYTES = 2048;
+
   private final MemorySegment segment;
+
+  /// The least memory that a datagram occupies.
   private final int slotBytes;
-  private final int headroomBytes;
+
   private final int maxPayloadBytes;
+  private final long[] offsets;
   private final int[] lengths;
   // Each IP address is stored as its upper (high) and lower (low) 64 bits. The target is the
   // destination of the datagram.
@@ -35,38 +38,20 @@ public final class SendRing {
 
   private int count;
 
-  /// Whether a reservation is waiting for [#commit] or [#cancel].
-  private boolean reserved;
+  /// The end of the newest datagram's memory.
+  private long tail;
 
-  /// Creates an empty ring in the given memory.
-  ///
-  /// @param segment the memory of the slots, at least `slots * slotBytes` bytes long
-  /// @param headroomBytes the space for headers before each payload
-  public SendRing(
-      MemorySegment segment,
-      int slots,
-      int slotBytes,
-      int headroomBytes,
-      int maxPayloadBytes,
-      TrafficCounters counters) {
-    if (segment.byteSize() < (long) slots * slotBytes
-        || headroomBytes + maxPayloadBytes > slotBytes) {
-      throw new IllegalArgumentException(
-          slots
-              + " slots of "
-              + slotBytes
-              + " bytes do not fit in "
-              + segment.byteSize()
-              + " bytes, or "
-              + headroomBytes
-              + " + "
-              + maxPayloadBytes
-              + " bytes do not fit in a slot");
-    }
-    this.segment = segment;
-    this.slotBytes = slotBytes;
-    this.headroomBytes = headroomBytes;
+  private long reservedOffset;
+
+  /// The capacity of the reservation that is waiting for [#commit] or [#cancel], or 0.
+  private int reservedBytes;
+
+  private SendRing(int slots, int maxPayloadBytes, TrafficCounters counters) {
     this.maxPayloadBytes = maxPayloadBytes;
+    this.slotBytes = Math.min(align(maxPayloadBytes), MAX_SLOT_BYTES);
+    long bytes = Math.max((long) slots * slotBytes, align(maxPayloadBytes));
+    this.segment = Arena.ofAuto().allocate(bytes, CACHE_LINE_BYTES);
+    this.offsets = new long[slots];
     this.lengths = new int[slots];
     this.targetHighs = new long[slots];
     this.targetLows = new long[slots];
@@ -76,13 +61,38 @@ public final class SendRing {
     this.counters = counters;
   }
 
-  /// Allocates a ring without headroom, with one slot for each of the [EngineOptions#sendFrames].
+  /// Allocates a ring with one slot for each of the [EngineOptions#sendFrames].
   public static SendRing allocate(EngineOptions options, TrafficCounters counters) {
-    int slotBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
-    MemorySegment memory =
-        Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes, CACHE_LINE_BYTES);
-    return new SendRing(
-        memory, options.sendFrames(), slotBytes, 0, options.maxPayloadBytes(), counters);
+    return new SendRing(options.sendFrames(), options.maxPayloadBytes(), counters);
+  }
+
+  private static int align(int bytes) {
+    return (bytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
+  }
+
+  private int occupiedBytes(int lengthBytes) {
+    return Math.max(slotBytes, align(lengthBytes));
+  }
+
+  /// Returns the offset of free memory for a datagram, or [PacketPort#FULL].
+  private long findMemory(int lengthBytes) {
+    if (count == 0) {
+      return 0;
+    }
+    int bytes = occupiedBytes(lengthBytes);
+    long oldest = offsets[head];
+    if (tail <= oldest) {
+      return tail + bytes <= oldest ? tail : PacketPort.FULL;
+    }
+    if (tail + bytes <= segment.byteSize()) {
+      return tail;
+    }
+    return bytes <= oldest ? 0 : PacketPort.FULL;
+  }
+
+  /// Returns whether a slot is free, but large datagrams leave too little memory for this one.
+  boolean lacksMemory(int lengthBytes) {
+    return maxPayloadBytes > slotBytes && count < lengths.length && findMemory(lengthBytes) < 0;
   }
 
   public MemorySegment segment() {
@@ -98,15 +108,16 @@ public final class SendRing {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
       return PacketPort.TOO_LARGE;
     }
-    if (reserved) {
+    if (reservedBytes > 0) {
       throw new IllegalStateException("the last reservation was neither committed nor cancelled");
     }
-    if (count == lengths.length) {
+    reservedOffset = count == lengths.length ? PacketPort.FULL : findMemory(lengthBytes);
+    if (reservedOffset < 0) {
       counters.refused();
       return PacketPort.FULL;
     }
-    reserved = true;
-    return offset(slot(count));
+    reservedBytes = Math.min(occupiedBytes(lengthBytes), maxPayloadBytes);
+    return reservedOffset;
   }
 
   /// Queues the datagram in the reserved slot, with an unspecified source address. `high` and `low`
@@ -119,15 +130,17 @@ public final class SendRing {
   /// Queues the datagram in the reserved slot, with the source address whose upper and lower 64
   /// bits are `fromHigh` and `fromLow`.
   public void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
-    if (!reserved) {
+    if (reservedBytes == 0) {
       throw new IllegalStateException("commit without a reservation");
     }
-    if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
+    if (lengthBytes < 0 || lengthBytes > reservedBytes) {
       throw new IllegalArgumentException(
-          "length " + lengthBytes + " is not between 0 and " + maxPayloadBytes);
+          "length " + lengthBytes + " is not between 0 and " + reservedBytes);
     }
-    reserved = false;
+    reservedBytes = 0;
+    tail = reservedOffset + occupiedBytes(lengthBytes);
     int slot = slot(count++);
+    offsets[slot] = reservedOffset;
     lengths[slot] = lengthBytes;
     targetHighs[slot] = high;
     targetLows[slot] = low;
@@ -138,7 +151,7 @@ public final class SendRing {
 
   /// Cancels the current reservation, if any.
   public void cancel() {
-    reserved = false;
+    reservedBytes = 0;
   }
 
   /// Returns the number of queued datagrams.
@@ -154,7 +167,7 @@ public final class SendRing {
 
   /// Returns the offset of a slot's payload in [#segment].
   public long offset(int slot) {
-    return (long) slot * slotBytes + headroomBytes;
+    return offsets[slot];
   }
 
   public int length(int slot) {

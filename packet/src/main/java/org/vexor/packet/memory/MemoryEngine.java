@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.vexor.linux.MappedMemory;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.DatagramHandler;
@@ -47,7 +48,7 @@ final class MemoryEngine implements PacketEngine {
     int nonRetainableFrames = Math.max(1, options.receiveFrames() / 8);
     this.framePool = new ReceiveFramePool(options.receiveFrames(), nonRetainableFrames);
     this.frames =
-        Arena.ofAuto().allocate((long) options.receiveFrames() * options.maxPayloadBytes());
+        MappedMemory.mapFrames(Arena.ofAuto(), options.receiveFrames(), options.maxPayloadBytes());
   }
 
   @Override

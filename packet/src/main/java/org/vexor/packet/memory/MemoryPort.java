@@ -1,6 +1,5 @@
 package org.vexor.packet.memory;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -12,6 +11,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.frame.OversizedDatagrams;
 import org.vexor.packet.frame.ReceiveFramePool;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
@@ -49,20 +49,12 @@ final class MemoryPort extends RingPort {
       PortOptions portOptions,
       DatagramHandler handler,
       TrafficCounters counters) {
-    super(createRing(options, counters), counters, options.maxPayloadBytes());
+    super(SendRing.allocate(options, counters), counters, options.maxPayloadBytes());
     this.engine = engine;
     this.portOptions = portOptions;
     this.handler = handler;
     this.datagram = new FrameDatagram(engine.frames(), engine.framePool());
     this.local = engine.network().bind(this, portOptions.bind());
-  }
-
-  private static SendRing createRing(EngineOptions options, TrafficCounters counters) {
-    int slotBytes = options.maxPayloadBytes();
-    MemorySegment memory = Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes);
-    int headroomBytes = 0;
-    return new SendRing(
-        memory, options.sendFrames(), slotBytes, headroomBytes, slotBytes, counters);
   }
 
   /// Returns whether this port is unconnected, or connected to `source`. Thread-safe.
@@ -119,7 +111,7 @@ final class MemoryPort extends RingPort {
   private void deliver(InFlight inFlight, long nowNs) {
     int length = (int) inFlight.payload().byteSize();
     if (length > maxPayloadBytes()) {
-      counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+      OversizedDatagrams.drop(this);
       return;
     }
     if (!portOptions.admits(inFlight.source().high(), inFlight.source().low())) {

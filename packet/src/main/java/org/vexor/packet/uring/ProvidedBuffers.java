@@ -51,7 +51,7 @@ final class ProvidedBuffers {
     frameBytes = (bufferBytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most are never touched and use no physical memory.
-    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) frameCount * frameBytes);
+    frames = MappedMemory.mapFrames(Arena.ofAuto(), frameCount, frameBytes);
     baseAddress = frames.address();
     isProvided = new boolean[frameCount];
     ringEntries = Integer.highestOneBit(Math.min(frameCount, maxProvided));

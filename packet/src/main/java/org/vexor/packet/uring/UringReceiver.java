@@ -20,6 +20,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.frame.ArrivalClock;
 import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.frame.OversizedDatagrams;
 import org.vexor.packet.socket.BoundSocket;
 import org.vexor.packet.socket.SocketPort;
 
@@ -302,7 +303,7 @@ final class UringReceiver {
       }
       port.countLost(MultishotReceive.dropped(frames, offset));
       if (MultishotReceive.truncated(frames, offset)) {
-        port.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+        OversizedDatagrams.drop(port);
         return;
       }
       if (!port.admits(

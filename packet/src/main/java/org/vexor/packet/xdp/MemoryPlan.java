@@ -35,6 +35,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
+    // Without a limit, few datagrams are large, and kernel sockets carry those.
+    boolean isUnlimited = options.maxPayloadBytes() >= EngineOptions.MAX_UDP_PAYLOAD_BYTES;
     // Zero-copy needs large frames: Intel drivers round the space after the headroom down to whole
     // KiB, so a small frame would hold only 1024 bytes instead of 1792.
     boolean zeroCopy = xdpOptions.mode() == DeviceMode.ZERO_COPY;
@@ -43,7 +45,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         // The transmit frames cover a full TX ring and two full send queues, so that a port can
         // fill its send queue while the TX ring is full of other ports' frames.
         xdpOptions.transmitEntries() + 2 * options.sendFrames(),
-        requiredFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy
+        (requiredFrameBytes <= SMALL_FRAME_BYTES || isUnlimited) && !zeroCopy
             ? SMALL_FRAME_BYTES
             : LARGE_FRAME_BYTES);
   }

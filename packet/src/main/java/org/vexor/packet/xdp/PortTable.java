@@ -18,6 +18,7 @@ final class PortTable {
   private int[] nextWithSameNumber = {};
 
   private volatile XdpPort[] ports = EMPTY;
+  private final QueueDrops queueDrops;
 
   // These fields cache the last successful lookup, because consecutive packets nearly always have
   // the same destination. They hold the port that was found, the upper and lower 64 bits of the
@@ -26,6 +27,10 @@ final class PortTable {
   private long lastAddressHigh;
   private long lastAddressLow;
   private int lastPortNumber;
+
+  PortTable(QueueDrops queueDrops) {
+    this.queueDrops = queueDrops;
+  }
 
   /// Returns the port that receives datagrams to an address and port number, or null if there is
   /// none. If several ports match, the newest is returned. `high` and `low` are the upper and lower
@@ -76,5 +81,6 @@ final class PortTable {
       headByNumber[portNumber] = (short) (i + 1);
     }
     ports = newPorts;
+    queueDrops.setPorts(newPorts);
   }
 }

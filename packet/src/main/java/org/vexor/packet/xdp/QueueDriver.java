@@ -28,10 +28,10 @@ final class QueueDriver {
   private final XdpQueue queue;
   private final EngineDevice owner;
   private final XdpDevice device;
-  private final TrafficCounters counters;
+  private final QueueDrops drops;
 
   private final SocketDrops socketDrops = new SocketDrops();
-  private final ObjLongConsumer<DropReason> dropCounter = this::addDrops;
+  private final ObjLongConsumer<DropReason> dropCounter;
 
   /// The attachment of the session in use, or 0 if there is none.
   private int activeAttachment;
@@ -59,12 +59,14 @@ final class QueueDriver {
       XdpQueue queue,
       EngineDevice owner,
       TrafficCounters counters,
+      QueueDrops drops,
       Supplier<Receiver> newReceiver) {
     this.newReceiver = newReceiver;
     this.queue = queue;
     this.owner = owner;
     device = owner.device;
-    this.counters = counters;
+    this.drops = drops;
+    dropCounter = drops::add;
     filterDropCounters = counters;
   }
 
@@ -135,11 +137,19 @@ final class QueueDriver {
     }
     int _ = queue.memory().receive().reclaim();
     int received = receiver.receive(session.rings());
-    session.grantCredit();
+    session.grantCredit(drops.hasSeveralPorts());
     if (received == 0) {
       int _ = session.wakeReceive();
     }
     return received;
+  }
+
+  /// Applies a change of [QueueDrops#hasSeveralPorts] before the next [#receive].
+  void renewCredit() {
+    queue
+        .session()
+        .filter(session -> session.state() == QueueSession.State.BOUND)
+        .ifPresent(session -> session.grantCredit(drops.hasSeveralPorts()));
   }
 
   /// Returns whether the RX ring has a packet, after waking the NIC driver if needed.
@@ -205,19 +215,13 @@ final class QueueDriver {
     socketDrops.count(statistics, device.requestedMode() == DeviceMode.ZERO_COPY, dropCounter);
 
     FilterDrops filterDrops = queue.drops();
-    addDrops(
+    drops.add(
         DropReason.RECEIVE_NOT_ALLOWED, filterDrops.notAllowed() - countedFilterDrops.notAllowed());
-    addDrops(
+    drops.add(
         DropReason.RECEIVE_BUFFER_FULL, filterDrops.noCredit() - countedFilterDrops.noCredit());
     filterDropCounters.filtered(
         filterDrops.tooShort() - countedFilterDrops.tooShort(),
         filterDrops.wrongVersion() - countedFilterDrops.wrongVersion());
     countedFilterDrops = filterDrops;
-  }
-
-  private void addDrops(DropReason reason, long datagrams) {
-    if (datagrams > 0) {
-      counters.dropped(reason, datagrams);
-    }
   }
 }

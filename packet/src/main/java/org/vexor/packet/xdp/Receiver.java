@@ -7,6 +7,7 @@ import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.ArrivalClock;
 import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.frame.OversizedDatagrams;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
@@ -136,7 +137,7 @@ final class Receiver implements QueueRings.Arrival {
       // on the ring.
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
     } else if (datagram.length() > maxPayloadBytes) {
-      port.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+      OversizedDatagrams.drop(port);
     } else if (!port.admits(datagram.sourceHigh(), datagram.sourceLow())) {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
     } else {
@@ -153,7 +154,7 @@ final class Receiver implements QueueRings.Arrival {
     if (filter != null && !filter.accepts(port, datagram)) {
       port.countReceived(datagram.length());
     } else if (mayHaveChecksum && !hasValidChecksum()) {
-      engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
+      port.counters().dropped(DropReason.RECEIVE_MALFORMED, 1);
     } else {
       port.countReceived(datagram.length());
       port.rememberReplyAddress(datagram);

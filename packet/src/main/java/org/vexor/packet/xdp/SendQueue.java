@@ -19,6 +19,9 @@ final class SendQueue {
   private final TrafficCounters counters;
   private final int maxPayloadBytes;
 
+  /// The largest payload that needs no large frame.
+  private final int framePayloadBytes;
+
   /// Each slot holds the frame number, the payload length, the destination port, the destination
   /// address and the source address, in that order. Each IP address takes two longs: its upper and
   /// its lower 64 bits.
@@ -39,6 +42,8 @@ final class SendQueue {
     this.memory = memory;
     this.counters = counters;
     this.maxPayloadBytes = maxPayloadBytes;
+    framePayloadBytes =
+        Math.min(maxPayloadBytes, memory.frameBytes() - HeaderWriter.HEADROOM_BYTES);
     slots = new long[LONGS_PER_SLOT * capacity];
   }
 
@@ -55,7 +60,8 @@ final class SendQueue {
       throw new IllegalStateException("the last reservation was neither committed nor cancelled");
     }
     if (LONGS_PER_SLOT * count < slots.length) {
-      reservedFrame = memory.takeTransmit();
+      reservedFrame =
+          needsLargeFrame(lengthBytes) ? memory.takeLargeFrame() : memory.takeTransmit();
     }
     if (reservedFrame == PacketMemory.NONE) {
       counters.refused();
@@ -71,9 +77,10 @@ final class SendQueue {
     if (reservedFrame == PacketMemory.NONE) {
       throw new IllegalStateException("commit without a reservation");
     }
-    if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
+    int capacity = memory.isLargeFrame(reservedFrame) ? maxPayloadBytes : framePayloadBytes;
+    if (lengthBytes < 0 || lengthBytes > capacity) {
       throw new IllegalArgumentException(
-          "length " + lengthBytes + " is not between 0 and " + maxPayloadBytes);
+          "length " + lengthBytes + " is not between 0 and " + capacity);
     }
     int slot = slot(count++);
     slots[slot] = reservedFrame;
@@ -92,6 +99,10 @@ final class SendQueue {
       memory.giveTransmit(reservedFrame);
       reservedFrame = PacketMemory.NONE;
     }
+  }
+
+  boolean needsLargeFrame(int lengthBytes) {
+    return lengthBytes > framePayloadBytes;
   }
 
   int maxPayloadBytes() {

@@ -25,7 +25,7 @@ final class SocketTrafficMonitor {
     ADDRESS("they are sent to addresses that %s does not have, such as %s"),
     INTERFACE("they arrive on an interface other than %s"),
     LOCAL("they come from this host"),
-    FRAGMENTS("they exceed the MTU of %s and arrive fragmented"),
+    TOO_LARGE("they exceed the MTU of %s or the size of an AF_XDP frame"),
     /// There is no known reason.
     NONE("the cause is unknown");
 
@@ -52,8 +52,13 @@ final class SocketTrafficMonitor {
   /// ended.
   private static final int DECAY_INTERVAL_SECONDS = 30;
 
+  /// The kernel's headroom in an AF_XDP frame, and the longest headers.
+  private static final int FRAME_OVERHEAD_BYTES = 256 + 18 + 60 + 8;
+
   private final TrafficCounters totalCounters;
   private final TrafficCounters socketCounters;
+  private final QueueDrops queueDrops;
+  private final int maxRedirectedBytes;
   private final long[] countsByReason = new long[Reason.values().length];
 
   /// For each reason, the number of datagrams that no longer count as recent. The recent count is
@@ -94,10 +99,17 @@ final class SocketTrafficMonitor {
   ///
   /// @param totalCounters the counters of the AF_XDP engine, which include its socket traffic
   /// @param socketCounters the counters of its socket engine
+  /// @param frameBytes the size of an AF_XDP frame
   SocketTrafficMonitor(
-      TrafficCounters totalCounters, TrafficCounters socketCounters, DeviceState device) {
+      TrafficCounters totalCounters,
+      TrafficCounters socketCounters,
+      QueueDrops queueDrops,
+      DeviceState device,
+      int frameBytes) {
+    maxRedirectedBytes = frameBytes - FRAME_OVERHEAD_BYTES;
     this.totalCounters = totalCounters;
     this.socketCounters = socketCounters;
+    this.queueDrops = queueDrops;
     this.device = device;
   }
 
@@ -136,7 +148,7 @@ final class SocketTrafficMonitor {
     // headerBytes(false) is the size of the IPv6 and UDP headers. It is used for IPv4 too, so an
     // IPv4 datagram within 20 bytes of the MTU also counts as fragmented.
     boolean fitsMtu = datagram.length() <= device.link().mtu() - HeaderWriter.headerBytes(false);
-    return fitsMtu ? Reason.NONE : Reason.FRAGMENTS;
+    return fitsMtu && datagram.length() <= maxRedirectedBytes ? Reason.NONE : Reason.TOO_LARGE;
   }
 
   /// Updates the note and checks for a fault. Called once per second.
@@ -167,16 +179,15 @@ final class SocketTrafficMonitor {
   private void settleOverflow(LongFunction<OverflowBalance.Settlement> overflow) {
     long unexplained = countsByReason[Reason.NONE.ordinal()] - previousUnexplainedCount;
     long otherArrivals =
-        countsByReason[Reason.FRAGMENTS.ordinal()]
+        countsByReason[Reason.TOO_LARGE.ordinal()]
             + socketCounters.dropped(DropReason.RECEIVE_BUFFER_FULL)
             + socketCounters.dropped(DropReason.RECEIVE_TRUNCATED);
     OverflowBalance.Settlement settled =
         overflow.apply(unexplained + otherArrivals - previousOtherArrivals);
     previousOtherArrivals = otherArrivals;
     countsByReason[Reason.NONE.ordinal()] -= Math.min(unexplained, settled.arrived());
-    if (settled.lost() > 0) {
-      totalCounters.dropped(DropReason.RECEIVE_BUFFER_FULL, settled.lost());
-    }
+
+    queueDrops.add(DropReason.RECEIVE_BUFFER_FULL, settled.lost());
     if (settled.lost() + settled.arrived() > 0) {
       isOverflowBlocked = settled.lost() > 0;
     }

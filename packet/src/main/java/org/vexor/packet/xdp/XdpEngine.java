@@ -78,9 +78,10 @@ public final class XdpEngine implements PacketEngine {
   private final Transmitter transmitter;
 
   private final SocketTrafficMonitor trafficMonitor;
-  private final PortTable ports = new PortTable();
 
   private final TrafficCounters counters = new TrafficCounters();
+  private final QueueDrops queueDrops = new QueueDrops(counters);
+  private final PortTable ports = new PortTable(queueDrops);
   private DeviceState deviceState;
   private long lastDeviceTick;
   private long lastSocketPollNs = System.nanoTime() - MIN_SOCKET_POLL_NS;
@@ -105,17 +106,20 @@ public final class XdpEngine implements PacketEngine {
       each.device.startConfirmationTimeout();
       for (XdpQueue queue : each.queues) {
         int index = all.size();
-        all.add(new QueueDriver(queue, each, counters, () -> newReceiver(index)));
+        all.add(new QueueDriver(queue, each, counters, queueDrops, () -> newReceiver(index)));
       }
     }
     drivers = all.toArray(QueueDriver[]::new);
     memory = drivers[0].queue().memory();
+    memory.fitTransmit(HeaderWriter.HEADROOM_BYTES + engineOptions.maxPayloadBytes());
     deviceState = bond.map(Bond::state).orElse(devices.getFirst().state);
     lastDeviceTick = device.ticks();
     destinations = new Destinations(deviceState.network(), deviceState.link());
     transmitter =
         new Transmitter(memory, drivers[0].queue(), destinations, deviceState, bond.isEmpty());
-    trafficMonitor = new SocketTrafficMonitor(counters, socketEngine.counters(), deviceState);
+    trafficMonitor =
+        new SocketTrafficMonitor(
+            counters, socketEngine.counters(), queueDrops, deviceState, memory.frameBytes());
     poller = new QueuePoller(socketEngine);
     poller.setDrivers(findActiveDrivers());
   }
@@ -192,14 +196,12 @@ public final class XdpEngine implements PacketEngine {
     var portCounters = new TrafficCounters(counters);
     var adapter = new SocketHandlerAdapter(handler, trafficMonitor);
     PacketPort socket = socketEngine.open(portOptions, adapter, portCounters);
-    int maxPayloadBytes =
-        Math.min(
-            Math.min(engineOptions.maxPayloadBytes(), socket.maxPayloadBytes()),
-            memory.frameBytes() - HeaderWriter.HEADROOM_BYTES);
+    int maxPayloadBytes = Math.min(engineOptions.maxPayloadBytes(), socket.maxPayloadBytes());
     var queue = new SendQueue(memory, engineOptions.sendFrames(), maxPayloadBytes, portCounters);
     var port = new XdpPort(this, socket, portOptions, handler, portCounters, queue);
     adapter.setPort(port);
     ports.add(port);
+    Arrays.stream(drivers).forEach(QueueDriver::renewCredit);
     if (handler.equals(SendOnly.HANDLER)) {
       return port;
     }
@@ -289,7 +291,7 @@ public final class XdpEngine implements PacketEngine {
     poller.setDrivers(findActiveDrivers());
   }
 
-  private int send() {
+  int send() {
     int work = 0;
     for (XdpPort port : ports.all()) {
       work += transmitter.offer(port);

@@ -190,6 +190,10 @@ final class XdpPort implements PacketPort {
     if (!open) {
       return CLOSED;
     }
+    if (queue.needsLargeFrame(lengthBytes)) {
+      // The engine has one large frame, which is free once a kernel socket has its datagram.
+      int _ = engine.send();
+    }
     engine.transmitter().replenish();
     return queue.reserve(lengthBytes);
   }

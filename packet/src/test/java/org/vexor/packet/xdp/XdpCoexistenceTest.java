@@ -102,7 +102,7 @@ final class XdpCoexistenceTest {
       // The XDP program does not validate lengths and checksums; the parser does. Byte 38 is part
       // of the UDP length, and byte 24 is part of the IPv4 header checksum.
       byte[] badLength = frame.clone();
-      badLength[38] = 0x7f;
+      badLength[38] = 1;
       rawSender.send(badLength);
       byte[] badChecksum = frame.clone();
       badChecksum[24]++;

@@ -50,7 +50,7 @@ final class LeaderRoutes {
 
     private Tunnel(ProxyPath proxy, InetAddress family, Keypair identity) {
       this.proxy = proxy;
-      loops = PortLoops.start("masque-leaders", 1, () -> proxy.engine(EngineOptions.DEFAULT));
+      loops = PortLoops.start("masque-leaders", 1, () -> proxy.engine(EngineOptions.ETHERNET));
       client =
           QuicClient.bind(
               loops.transport(),

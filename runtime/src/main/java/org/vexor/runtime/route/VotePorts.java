@@ -31,8 +31,8 @@ public final class VotePorts implements VoteDatagrams, AutoCloseable {
     direct =
         tunnelOnly
             ? Optional.empty()
-            : Optional.of(new Sender(PacketEngines.local(EngineOptions.DEFAULT), bind));
-    tunnel = egress.proxy().map(proxy -> new Sender(proxy.engine(EngineOptions.DEFAULT), bind));
+            : Optional.of(new Sender(PacketEngines.local(EngineOptions.ETHERNET), bind));
+    tunnel = egress.proxy().map(proxy -> new Sender(proxy.engine(EngineOptions.ETHERNET), bind));
   }
 
   @Override

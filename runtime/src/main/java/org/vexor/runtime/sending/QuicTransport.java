@@ -51,7 +51,7 @@ final class QuicTransport implements SendingService.Transport {
   public SendTransactionService.SenderFactory open(NodeContext node) throws ConfigException {
     Keypair identity = identityFile.isPresent() ? read(identityFile.get()) : node.identity();
     Egress egress = routes.get();
-    Supplier<PacketEngine> engine = () -> PacketEngines.local(EngineOptions.DEFAULT);
+    Supplier<PacketEngine> engine = () -> PacketEngines.local(EngineOptions.ETHERNET);
     PortLoops started =
         node.idleMode() == IdleMode.SPIN
             ? PortLoops.startBusyPolling("tpu-client", 1, engine)

@@ -111,7 +111,7 @@ public final class Sources implements Service {
   private UdpFeed startUdpFeed(NodeContext node, SourceAddress.Udp address, ShredSource source) {
     PacketEngine engine =
         PacketEngines.local(
-            EngineOptions.DEFAULT.withFrames(EngineOptions.DEFAULT.receiveFrames(), 1));
+            EngineOptions.ETHERNET.withFrames(EngineOptions.ETHERNET.receiveFrames(), 1));
     try {
       var feed =
           new UdpFeed(

@@ -92,7 +92,7 @@ public final class TransactionSubmitter implements AutoCloseable {
             feed.filter(ClusterFeed::receivesBlocks).isPresent(),
             Optional.of(new ClusterSources.Rpc(rpc, epochs, this::runPeriodicTask, log)),
             Optional.empty());
-    loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+    loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.ETHERNET));
     try {
       paths = openPaths.apply(loops);
     } catch (RuntimeException e) {

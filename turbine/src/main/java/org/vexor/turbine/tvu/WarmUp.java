@@ -35,7 +35,7 @@ public final class WarmUp {
 
   /// The packet engines have few buffers, because every round opens two, and zeroing larger ones
   /// would take longer than processing the shreds.
-  private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(384, 128);
+  private static final EngineOptions ENGINE_OPTIONS = EngineOptions.ETHERNET.withFrames(384, 128);
 
   /// Every fifth shred is dropped, to exercise recovery.
   private static final int DROP_EVERY = 5;

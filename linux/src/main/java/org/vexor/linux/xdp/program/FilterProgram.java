@@ -78,8 +78,9 @@ final class FilterProgram {
   static byte[] assemble(FilterMaps maps, int maxFrameBytes, boolean passPartialChecksums) {
     Assembler a = new Assembler();
     ethernet(a, maxFrameBytes);
-    ipv6(a, passPartialChecksums);
-    ipv4(a, passPartialChecksums);
+    int maxUdpBytes = maxFrameBytes - ETHERNET - TAG - 4 * MAX_IHL;
+    ipv6(a, maxUdpBytes, passPartialChecksums);
+    ipv4(a, maxUdpBytes, passPartialChecksums);
     matchPort(a, maps.ports());
     matchInline(a, maps.inlineKeys());
     matchHash(a, maps.open());
@@ -105,7 +106,7 @@ final class FilterProgram {
   }
 
   /// Parses IPv6. Packets with extension headers are passed to the kernel.
-  private static void ipv6(Assembler a, boolean passPartialChecksums) {
+  private static void ipv6(Assembler a, int maxUdpBytes, boolean passPartialChecksums) {
     a.label("ipv6");
     checkBounds(a, ETHERNET + 40 + 8)
         .load8(R5, R2, ETHERNET + 6)
@@ -117,6 +118,7 @@ final class FilterProgram {
         .load64(R0, R2, ADDRESSES_V6 + 8)
         .store64(R10, FilterVerdict.SOURCE + 8, R0)
         .load16(R5, R2, ETHERNET + 40 + 2);
+    FilterVerdict.checkLength(a, ETHERNET + 40, maxUdpBytes);
     FilterVerdict.saveShredVersion(a, ETHERNET + 40, "noted 6");
     if (passPartialChecksums) {
       sum(a, ADDRESSES_V6, 8);
@@ -134,7 +136,7 @@ final class FilterProgram {
     }
   }
 
-  private static void ipv4(Assembler a, boolean passPartialChecksums) {
+  private static void ipv4(Assembler a, int maxUdpBytes, boolean passPartialChecksums) {
     a.label("ipv4");
     checkBounds(a, ETHERNET + 20)
         .load8(R5, R2, ETHERNET + 9)
@@ -169,6 +171,7 @@ final class FilterProgram {
     }
     a.label("udp");
     checkBounds(a, ETHERNET + 8).load16(R5, R2, ETHERNET + 2);
+    FilterVerdict.checkLength(a, ETHERNET, maxUdpBytes);
     FilterVerdict.saveShredVersion(a, ETHERNET, "noted 4");
     if (passPartialChecksums) {
       FilterVerdict.saveChecksumState(a, ETHERNET, "whole 4");

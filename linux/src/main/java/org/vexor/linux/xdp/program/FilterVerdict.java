@@ -81,9 +81,15 @@ final class FilterVerdict {
         .store64(R10, IS_PARTIAL_CHECKSUM, R9);
   }
 
-  /// Saves the shred version while the packet pointer is at hand. Overwrites r4 and r9.
-  static void saveShredVersion(Assembler a, int udp, String label) {
+  /// Passes a datagram that may not fit in a frame, and otherwise leaves its UDP length in r4. The
+  /// packet's own bounds cover only the first buffer of a jumbo frame. Overwrites r9.
+  static void checkLength(Assembler a, int udp, int maxUdpBytes) {
     a.load8(R4, R2, udp + 4).shiftLeft(R4, 8).load8(R9, R2, udp + 5).plus(R4, R9);
+    a.move(R9, maxUdpBytes).jumpIfGreater(R4, R9, "pass");
+  }
+
+  /// Saves the shred version, directly after [#checkLength]. Overwrites r4 and r9.
+  static void saveShredVersion(Assembler a, int udp, String label) {
     a.move(R9, SHORT).jumpIfLess(R4, MIN_SHRED_LENGTH, label).move(R9, UNREADABLE);
     a.move(R4, R2).plus(R4, udp + VERSION_OFFSET + 2).jumpIfGreater(R4, R3, label);
     a.load16(R9, R2, udp + VERSION_OFFSET).label(label).store64(R10, SHRED_VERSION, R9);

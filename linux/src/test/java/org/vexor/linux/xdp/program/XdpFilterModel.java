@@ -59,13 +59,20 @@ final class XdpFilterModel {
         && frame[at + 9] == 17
         && !fragment
         && length >= udp + 8
+        && fits(frame, udp)
         && open(Arrays.copyOfRange(frame, at + 16, at + 20), u16(frame, udp + 2));
   }
 
   private boolean redirectsV6(byte[] frame, int at, int length) {
     return length >= at + 48
         && frame[at + 6] == 17
+        && fits(frame, at + 40)
         && open(Arrays.copyOfRange(frame, at + 24, at + 40), u16(frame, at + 42));
+  }
+
+  /// Returns whether the UDP length fits in a frame behind the longest headers.
+  private boolean fits(byte[] frame, int udp) {
+    return 18 + 60 + u16(frame, udp + 4) <= maxFrameBytes;
   }
 
   private boolean open(byte[] address, int port) {

@@ -106,7 +106,7 @@ final class GossipServeCommand implements Callable<Integer> {
         new EntrypointPorts<>(
             () ->
                 GossipService.open(
-                    PacketEngines.local(EngineOptions.DEFAULT),
+                    PacketEngines.local(EngineOptions.ETHERNET),
                     PortOptions.bind(localAddress),
                     nodeOptions.keypair(),
                     options,

@@ -186,7 +186,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
             entrypointAddresses);
     try (GossipService service =
         GossipService.start(
-            PacketEngines.local(EngineOptions.DEFAULT),
+            PacketEngines.local(EngineOptions.ETHERNET),
             PortOptions.bind(localAddress),
             Keypair.generate(),
             options,

@@ -43,7 +43,7 @@ final class PerfReceiveCommand implements Callable<Integer> {
   static final List<BackendPreference> BACKENDS =
       List.of(BackendPreference.UDP, BackendPreference.IO_URING, BackendPreference.AF_XDP);
 
-  private static final EngineOptions ENGINE = EngineOptions.DEFAULT.withFrames(16_384, 64);
+  private static final EngineOptions ENGINE = EngineOptions.ETHERNET.withFrames(16_384, 64);
   private static final Duration ACCEPT_TIMEOUT = Duration.ofMinutes(10);
 
   @Spec private CommandSpec spec;

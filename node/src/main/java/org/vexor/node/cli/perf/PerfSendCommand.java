@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class PerfSendCommand implements Callable<Integer> {
   private static final EngineOptions ENGINE =
-      EngineOptions.DEFAULT.withFrames(4096, 2 * PacketGenerator.BATCH);
+      EngineOptions.ETHERNET.withFrames(4096, 2 * PacketGenerator.BATCH);
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(1);
   private static final int MAX_RATE = 1_000_000_000;
   private static final int PROBE_RATE = 200;

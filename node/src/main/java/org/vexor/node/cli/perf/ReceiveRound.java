@@ -64,7 +64,7 @@ final class ReceiveRound {
     boolean spins = backend == Backend.AF_XDP && options.busyPollMicros > 0;
     // Without SO_REUSEPORT this bind fails if the port is in use, so no other program loses
     // packets.
-    try (PacketEngine probe = PacketEngines.local(EngineOptions.DEFAULT.withFrames(64, 1))) {
+    try (PacketEngine probe = PacketEngines.local(EngineOptions.ETHERNET.withFrames(64, 1))) {
       PacketPort _ = probe.open(port, (_, _) -> {});
     }
     threads.start(

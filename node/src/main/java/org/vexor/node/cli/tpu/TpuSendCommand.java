@@ -162,7 +162,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
   }
 
   Selection selectBackend(Endpoint localAddress) throws UserException {
-    return backendOptions.selection(localAddress, EngineOptions.DEFAULT);
+    return backendOptions.selection(localAddress, EngineOptions.ETHERNET);
   }
 
   /// Records the error when connecting to a target fails, and removes it when the target connects.

@@ -153,7 +153,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }
-    Selection selection = backendOptions.selection(listenAddress, EngineOptions.DEFAULT);
+    Selection selection = backendOptions.selection(listenAddress, EngineOptions.ETHERNET);
     if (cores > 1 && selection.preference() == BackendPreference.AF_XDP) {
       throw new UserException(
           "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");

@@ -127,7 +127,7 @@ public final class AlpenglowVoteSender {
               + " differs from the one derived from the authorized voter; check --authorized-voter");
     }
     PortLoops loops =
-        PortLoops.start("votor-quic", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+        PortLoops.start("votor-quic", 1, () -> PacketEngines.local(EngineOptions.ETHERNET));
     try (VotorDialler dialler =
         VotorDialler.bind(
             loops, bindAddress(filterOtherValidators(addresses.get())), identity, _ -> {})) {

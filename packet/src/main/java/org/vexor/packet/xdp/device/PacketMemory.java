@@ -27,6 +27,12 @@ public final class PacketMemory {
   private final int[] freeTransmitFrames;
   private int freeTransmitCount;
 
+  /// The first of the consecutive transmit frames that hold one large datagram, or [#NONE].
+  private int largeFrame = NONE;
+
+  private int largeFrameCount;
+  private boolean isLargeFrameFree;
+
   /// Maps the memory, and touches every page on the calling thread.
   ///
   /// @param reserve the number of receive frames that datagram handlers cannot retain, so that
@@ -67,9 +73,35 @@ public final class PacketMemory {
     return freeTransmitCount == 0 ? NONE : freeTransmitFrames[--freeTransmitCount];
   }
 
-  /// Returns a transmit frame to the pool.
+  /// If `bytes` exceed a frame, merges transmit frames into one *large frame* of that size, for the
+  /// datagrams that a kernel socket must send. Call it before any transmit frame is taken.
+  public void fitTransmit(int bytes) {
+    if (bytes > frameBytes()) {
+      largeFrameCount = Math.ceilDiv(bytes, frameBytes());
+      largeFrame = receiveFrames;
+      freeTransmitCount -= largeFrameCount;
+      isLargeFrameFree = true;
+    }
+  }
+
+  /// Returns the large frame, or [#NONE] if it is in use.
+  public int takeLargeFrame() {
+    int frame = isLargeFrameFree ? largeFrame : NONE;
+    isLargeFrameFree = false;
+    return frame;
+  }
+
+  public boolean isLargeFrame(int frame) {
+    return frame == largeFrame;
+  }
+
+  /// Returns a transmit frame, or the large frame, to the pool.
   public void giveTransmit(int frame) {
-    freeTransmitFrames[freeTransmitCount++] = frame;
+    if (frame == largeFrame) {
+      isLargeFrameFree = true;
+    } else {
+      freeTransmitFrames[freeTransmitCount++] = frame;
+    }
   }
 
   /// Returns the number of free transmit frames.
@@ -86,7 +118,8 @@ public final class PacketMemory {
         - receivePool.available()
         - receivePool.retained()
         + freeTransmitFrames.length
-        - freeTransmitCount;
+        - freeTransmitCount
+        - (isLargeFrameFree ? largeFrameCount : 0);
   }
 
   /// Returns the offset of a frame in [#segment].

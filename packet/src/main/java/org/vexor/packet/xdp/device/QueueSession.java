@@ -50,11 +50,14 @@ public final class QueueSession {
   /// does so only if the TX ring's need-wakeup flag is set.
   private boolean kickAlways = true;
 
-  /// The limit on redirected packets, which is present in zero-copy mode or with an overflow.
+  /// The limit on redirected packets, which is present once the socket is bound.
   private volatile Optional<RedirectCredit> credit = Optional.empty();
 
   /// The number of frames that must stay with the driver; see [#reserveForHost].
   private int hostFrames;
+
+  /// Whether the credit applies, as it does in zero-copy mode or with an overflow.
+  private boolean isLimited;
 
   private int overflowPackets;
   private long overflowedBefore;
@@ -146,22 +149,27 @@ public final class QueueSession {
     overflowPackets = maxOverflow;
     overflowedBefore = redirectCredit.overflowed();
     credit = Optional.of(redirectCredit);
-    grantCredit();
+    isLimited = maxOverflow > 0 || socket.zeroCopy();
+    grantCredit(false);
   }
 
   /// Updates the number of packets that the XDP program may redirect to this socket, if that is
   /// limited. The limit ensures that the RX ring does not overflow and the driver keeps its
   /// reserved frames, even if the engine never runs again. Only the thread that owns the session
   /// may call this.
-  public void grantCredit() {
-    if (credit.isPresent()) {
+  ///
+  /// @param passesAllOverflow whether the kernel sockets get every packet for which there is no
+  ///   room
+  public void grantCredit(boolean passesAllOverflow) {
+    isLimited |= passesAllOverflow;
+    if (isLimited && credit.isPresent()) {
       // Read this count before the RX ring's backlog, so that a packet that arrives between the two
       // reads makes the limit lower rather than higher.
       long redirected = credit.get().redirected();
       credit.get().grantUpTo(redirected + rings.spareCapacity(hostFrames));
       // Renewed only when the engine has caught up, so that a lasting flood is dropped cheaply.
-      if (rings.available(1) == 0) {
-        credit.get().allowOverflow(overflowPackets);
+      if (passesAllOverflow || rings.available(1) == 0) {
+        credit.get().allowOverflow(passesAllOverflow ? Integer.MAX_VALUE : overflowPackets);
       }
     }
   }
