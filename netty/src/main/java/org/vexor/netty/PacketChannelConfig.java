@@ -125,8 +125,8 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   /// Applies a setting to the port if the channel is bound, and stores it for [#apply].
   private synchronized void set(PortSetting setting, int value) {
     packetChannel
-        .port()
-        .ifPresent(
+        .ports()
+        .forEach(
             port -> {
               try {
                 if (!port.set(setting, value)) {

@@ -9,6 +9,8 @@ import org.vexor.packet.PacketPort;
 /// queue. It is meant for code that produces datagrams in native memory. Confined to the event
 /// loop.
 ///
+/// It sends only in the address family of [PacketDatagramChannel#port].
+///
 /// Call [#begin], then [#reserve] and either [#commit] or [#cancel] for each datagram, then [#end].
 /// The datagrams are sent in the current loop iteration, after messages that were flushed earlier.
 @API(status = API.Status.STABLE)

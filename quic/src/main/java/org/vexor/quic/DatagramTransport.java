@@ -42,7 +42,7 @@ public record DatagramTransport(
   ///
   /// @param loops event loops that run a [org.vexor.netty.PacketIoHandler]
   public static DatagramTransport ports(String name, EventLoopGroup loops) {
-    return of(name, loops, PacketDatagramChannel::new);
+    return of(name, loops, PacketDatagramChannel::singleStack);
   }
 
   public <T> DatagramTransport withOption(ChannelOption<T> option, T value) {

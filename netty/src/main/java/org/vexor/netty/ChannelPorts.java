@@ -1,0 +1,70 @@
+package org.vexor.netty;
+
+import java.lang.System.Logger;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.base.host.Ipv6Support;
+import org.vexor.packet.DatagramHandler;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
+
+/// The ports of a channel: that of its bound address and, if it is dual-stack, that of the other
+/// address family. Only the event loop may change them.
+final class ChannelPorts {
+  private static final Logger LOG = System.getLogger(ChannelPorts.class.getName());
+
+  private volatile List<PacketPort> all = List.of();
+  private volatile Optional<PacketPort> first = Optional.empty();
+
+  /// Whether a wildcard address gets a port in each family.
+  boolean isDualStack = true;
+
+  List<PacketPort> all() {
+    return all;
+  }
+
+  Optional<PacketPort> first() {
+    return first;
+  }
+
+  /// Returns the port of `peer`'s family, or else the only port.
+  PacketPort to(Endpoint peer) {
+    PacketPort last = all.getLast();
+    return last.localEndpoint().isIpv4() == peer.isIpv4() ? last : all.getFirst();
+  }
+
+  /// Opens the ports, and returns the bound address.
+  Endpoint open(PacketEngine engine, PortOptions options, DatagramHandler handler) {
+    PacketPort port = engine.open(options, handler);
+    first = Optional.of(port);
+    all = List.of(port);
+    Endpoint bound = port.localEndpoint();
+    if (isDualStack && bound.isAnyLocal() && Ipv6Support.isAvailable()) {
+      Endpoint other = Endpoint.parse((bound.isIpv4() ? "[::]:" : "0.0.0.0:") + bound.port());
+      try {
+        all = List.of(port, engine.open(options.withBind(other), handler));
+      } catch (PortException e) {
+        LOG.log(
+            Logger.Level.WARNING,
+            "the channel on " + bound + " has only one address family: " + e.getMessage());
+      }
+    }
+    return bound;
+  }
+
+  void flush() {
+    // A handler may close the channel meanwhile, and an iterator would allocate.
+    for (int i = 0; i < all.size(); i++) {
+      int _ = all.get(i).flush();
+    }
+  }
+
+  void close() {
+    all.forEach(PacketPort::close);
+    all = List.of();
+    first = Optional.empty();
+  }
+}
