@@ -6,7 +6,6 @@ import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
 /// Runs Netty's DNS resolver on a Vexor backend.
@@ -19,8 +18,7 @@ public final class NettyDns {
     Endpoint local = Endpoint.parse(arguments[0]);
     var server = Endpoint.parse(arguments[1]).toSocketAddress();
     var group =
-        new MultiThreadIoEventLoopGroup(
-            1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(local))));
+        new MultiThreadIoEventLoopGroup(1, PacketIoHandler.newFactory(Selection.automatic(local)));
     try (var resolver =
         new DnsNameResolverBuilder(group.next())
             .datagramChannelType(PacketDatagramChannel.class)

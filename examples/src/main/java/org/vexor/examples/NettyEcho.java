@@ -9,7 +9,6 @@ import io.netty.channel.socket.DatagramPacket;
 import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
 /// A Netty UDP echo server on AF_XDP or io_uring.
@@ -29,8 +28,7 @@ public final class NettyEcho {
     }
     Endpoint local = Endpoint.parse(arguments[0]);
     var group =
-        new MultiThreadIoEventLoopGroup(
-            1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(local))));
+        new MultiThreadIoEventLoopGroup(1, PacketIoHandler.newFactory(Selection.automatic(local)));
     var bootstrap =
         new Bootstrap()
             .group(group)

@@ -64,6 +64,24 @@ final class ExamplesTest {
   }
 
   @Test
+  void threadedEchoRepliesOnBothPortsAndCounts() throws IOException {
+    int first;
+    int second;
+    try (var a = new DatagramSocket(0);
+        var b = new DatagramSocket(0)) {
+      first = a.getLocalPort();
+      second = b.getLocalPort();
+    }
+    try (var echo =
+        ChildProcess.start(ThreadedEcho.class, 2, "127.0.0.1:" + first, "127.0.0.1:" + second)) {
+      assertTrue(echo.line("threads over").startsWith("2 threads"));
+      assertEchoes(first);
+      assertEchoes(second);
+      assertTrue(echo.line(second + " received 1").endsWith("{}"));
+    }
+  }
+
+  @Test
   void nettyEchoReplies() throws IOException {
     try (var echo = ChildProcess.start(NettyEcho.class, ANY)) {
       assertEchoes(echo.port("echo on"));

@@ -5,7 +5,14 @@ import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.EventExecutorGroup;
+import io.netty.util.concurrent.MultithreadEventExecutorGroup;
 import io.netty.util.concurrent.ThreadAwareExecutor;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -67,10 +74,24 @@ public final class PacketIoHandler implements IoHandler {
   }
 
   /// Returns a factory for event loops that sleep when idle, each with an engine on the backend
-  /// that `selection` chooses. Engines cannot share a NIC queue, so for several AF_XDP loops use
-  /// the overload with a supplier, and give each engine different queues.
+  /// that `selection` chooses. The loops of a group divide the AF_XDP queues, as in
+  /// [PacketEngines#openGroup]; if there are fewer queues, the remaining loops use kernel sockets.
+  /// To receive through all queues, bind one channel per loop with SO_REUSEPORT.
   public static IoHandlerFactory newFactory(Selection selection) {
-    return newFactory(() -> PacketEngines.open(selection));
+    Map<EventExecutorGroup, Iterator<PacketEngine>> groups = new WeakHashMap<>();
+    return executor -> {
+      Iterator<PacketEngine> engines = Collections.emptyIterator();
+      if (executor instanceof EventExecutor loop
+          && loop.parent() instanceof MultithreadEventExecutorGroup group) {
+        synchronized (groups) {
+          engines =
+              groups.computeIfAbsent(
+                  group, _ -> PacketEngines.openGroup(selection, group.executorCount()).iterator());
+        }
+      }
+      PacketEngine engine = engines.hasNext() ? engines.next() : PacketEngines.open(selection);
+      return new PacketIoHandler(engine, executor, IdleMode.BLOCK);
+    };
   }
 
   @Override

@@ -1,9 +1,9 @@
 /// A Netty transport on any [org.vexor.packet.PacketEngine]. The entry points are [PacketIoHandler]
-/// and [PacketDatagramChannel]. A UDP or QUIC application changes only its event loop group and
-/// channel class:
+/// and [PacketDatagramChannel]. A UDP or QUIC application changes its event loop group and channel
+/// class:
 ///
 /// ```java
-/// var group = new MultiThreadIoEventLoopGroup(cores, PacketIoHandler.newFactory(() -> engine()));
+/// var group = new MultiThreadIoEventLoopGroup(cores, PacketIoHandler.newFactory(selection));
 /// new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(handler).bind(9000);
 /// ```
 ///

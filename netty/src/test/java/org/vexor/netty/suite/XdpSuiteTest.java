@@ -3,12 +3,16 @@ package org.vexor.netty.suite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -16,9 +20,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.netty.PacketDatagramChannel;
+import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.Backend;
+import org.vexor.packet.BackendReport.Device;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.testkit.net.NetworkNamespace;
@@ -114,6 +121,27 @@ final class XdpSuiteTest extends DatagramSuite {
                 .syncUninterruptibly()
                 .channel();
     assertEquals(Backend.AF_XDP, channel.report().orElseThrow().backend());
+  }
+
+  @Test
+  void theLoopsOfAGroupDivideTheQueues() {
+    var link = VirtualHosts.Options.standard().withQueues(2);
+    try (var twoQueues = VirtualHosts.create("netty-queues", link);
+        var _ = NetworkNamespace.enter(twoQueues.left().path())) {
+      var selection = Selection.automatic(Endpoint.parse(twoQueues.left().ipv4() + ":0"));
+      var group = new MultiThreadIoEventLoopGroup(3, PacketIoHandler.newFactory(selection));
+      try {
+        List<List<Integer>> queues = new ArrayList<>();
+        for (var _ : group) {
+          var channel = new PacketDatagramChannel();
+          group.register(channel).syncUninterruptibly();
+          queues.add(channel.report().orElseThrow().device().map(Device::queues).orElse(List.of()));
+        }
+        assertEquals(List.of(List.of(0), List.of(1), List.of()), queues);
+      } finally {
+        group.shutdownGracefully(0, 10, TimeUnit.SECONDS).syncUninterruptibly();
+      }
+    }
   }
 
   @Override

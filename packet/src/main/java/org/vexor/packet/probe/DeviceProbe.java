@@ -1,5 +1,6 @@
 package org.vexor.packet.probe;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -53,6 +54,18 @@ public final class DeviceProbe {
     return automaticMode(device) instanceof Probe.Supported
         ? new Probe.Supported("native")
         : new Probe.Supported("generic");
+  }
+
+  /// Like [#queues(DeviceFacts, List)], for a process whose engines already use `ownQueues`.
+  public Probe queues(DeviceFacts device, List<Integer> requestedQueues, List<Integer> ownQueues) {
+    return Collections.disjoint(requestedQueues, ownQueues)
+        ? queues(device, requestedQueues)
+        : new Probe.Unsupported(
+            Cause.QUEUE_TAKEN,
+            "another engine in this process uses the queues of " + device.link().name(),
+            OptionName.isCommand()
+                ? ""
+                : "open the port on that engine (UdpPort.engine), or divide the queues among threads with PacketEngines.openGroup");
   }
 
   /// Checks that no AF_XDP socket is bound to the given queues. The check always passes on kernels

@@ -30,6 +30,7 @@ import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.NativeModeFix;
 import org.vexor.packet.xdp.device.NicLayout;
+import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.link.BondMembers;
 
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on an [XdpTarget], layered on the
@@ -111,12 +112,13 @@ final class XdpCandidate implements Candidate {
     long lockedBytes =
         MemoryPlan.of(options, engineOptions(selection, options.queues(), device))
             .lockedBytes(target.devices().size());
+    List<Integer> ownQueues = XdpDevice.queuesInUse(device.link().name());
     return Stream.of(
             environment.xdp().socket(),
             environment.xdp().program(),
             environment.xdp().memory(lockedBytes),
-            deviceProbe.attach(device),
-            deviceProbe.queues(device, options.queues()),
+            ownQueues.isEmpty() ? deviceProbe.attach(device) : new Probe.Supported(""),
+            deviceProbe.queues(device, options.queues(), ownQueues),
             modeSupport)
         .flatMap(probe -> probe.obstacle().stream())
         .findFirst()

@@ -58,6 +58,9 @@ final class RedirectRules {
   /// rules of queue 0 apply to all queues.
   private boolean perQueue = true;
 
+  /// The number of queues that all engines use.
+  private int queueCount;
+
   private final Supplier<DeviceState> deviceState;
   private Optional<XdpFilter> filter = Optional.empty();
 
@@ -90,6 +93,12 @@ final class RedirectRules {
   /// Redirects nothing while these firewall rules can drop datagrams to one of the ports.
   synchronized void obey(Firewall rules) {
     firewall = Optional.of(rules);
+    sync();
+  }
+
+  /// Sets the number of queues that all engines use, including engines without a port.
+  synchronized void setQueueCount(int count) {
+    queueCount = count;
     sync();
   }
 
@@ -210,12 +219,13 @@ final class RedirectRules {
 
   /// Returns whether different queues redirect different ports, which happens only if several
   /// engines share the interface.
-  private boolean queuesDiffer() {
+  synchronized boolean queuesDiffer() {
     Map<Integer, Set<Endpoint>> byQueue = new HashMap<>();
     refCounts
         .keySet()
         .forEach(rule -> byQueue.computeIfAbsent(rule.queue, _ -> new HashSet<>()).add(rule.local));
-    return byQueue.values().stream().distinct().count() > 1;
+    return byQueue.values().stream().distinct().count() > 1
+        || (!byQueue.isEmpty() && byQueue.size() < queueCount);
   }
 
   /// Returns the rules that the filter should have for the current local addresses.
