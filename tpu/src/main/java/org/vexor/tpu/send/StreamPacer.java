@@ -32,6 +32,10 @@ final class StreamPacer {
   private static final int RATE_PERCENT = 90;
 
   private long maxCredit;
+
+  /// The same without the initial credit, which Agave 3.0 halves for an unstaked sender.
+  private long maxLaterCredit;
+
   private long streams;
   private long acknowledged;
   private long streamLimit;
@@ -60,9 +64,11 @@ final class StreamPacer {
     isSampling &= nowNs - sentNs <= MAX_GAP_NS;
     if (streams + credit > streamLimit) {
       boolean wasExhausted = streams == streamLimit;
+      maxLaterCredit = streamLimit == 0 ? 0 : Math.max(maxLaterCredit, credit);
       streamLimit = streams + credit;
+      long window = wasExhausted ? maxCredit : maxLaterCredit;
       // Only earlier acknowledgements count, since a leader reports what it has read with a delay.
-      onGrant(acknowledged - (streamLimit - maxCredit), wasExhausted, nowNs);
+      onGrant(acknowledged - (streamLimit - window), wasExhausted, nowNs);
     }
     acknowledged = streams - inFlight;
   }
@@ -76,7 +82,7 @@ final class StreamPacer {
       return;
     }
     long readNs = (nowNs - sampleNs) / (streamLimit - sampleLimit);
-    // A constant number of unread streams could also mean that the leader has lowered its credit.
+    // Otherwise the leader may have been idle between two frames.
     boolean fallsBehind = wasExhausted || unread >= sampleUnread + MIN_UNREAD;
     if (nowNs - sampleNs >= SAMPLE_NS && fallsBehind && unread * readNs >= MIN_WAIT_NS) {
       isSampling = false;

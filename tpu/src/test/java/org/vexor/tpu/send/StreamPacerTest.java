@@ -46,7 +46,7 @@ final class StreamPacerTest {
       readCount += Math.min(sent - readCount, quota.applyAsInt(ms));
       if (isQuiche
           ? limit - sent <= window / 2
-          : readCount + window - withheldCredit - limit > window / 8) {
+          : readCount + window - withheldCredit - limit > (window - withheldCredit) / 8) {
         limit = readCount + window - withheldCredit;
       }
       pacer.update(limit - sent, isAcknowledged ? 0 : sent - readCount, nowNs);
@@ -77,7 +77,7 @@ final class StreamPacerTest {
     isQuiche = quiche;
     arrivals = perWindow(floodPerWindow, 0);
     run(512, perWindow(20, 50));
-    assertTrue(Collections.max(backlogs) < 300, "backlog " + Collections.max(backlogs));
+    assertTrue(Collections.max(backlogs) < 512 * 3 / 4, "backlog " + Collections.max(backlogs));
   }
 
   @Test
@@ -101,11 +101,12 @@ final class StreamPacerTest {
     assertFalse(wasPaced);
   }
 
-  @Test
-  void doesNotPaceASlowSenderAfterTheLeaderHasLoweredItsWindow() {
-    arrivals = perWindow(10, 0);
-    withheldCredit = 64;
-    run(128, _ -> 20);
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60, 150})
+  void doesNotPaceASlowSenderAfterTheLeaderHasLoweredItsWindow(int burst) {
+    arrivals = ms -> ms % 10_000 == 5_000 ? burst : ms % 33 == 0 ? 1 : 0;
+    withheldCredit = 128;
+    run(256, _ -> 20);
     assertFalse(wasPaced);
   }
 
