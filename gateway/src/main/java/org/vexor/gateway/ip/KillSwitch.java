@@ -28,6 +28,7 @@ public final class KillSwitch implements AutoCloseable {
   private final KillSwitchRules rules;
   private volatile boolean isEngaged;
   private volatile Optional<String> refusal = Optional.empty();
+  private volatile boolean isProxyInVpn;
 
   // Confined to the thread of the `HostState` while that runs.
   private final List<NftTable> tables = new ArrayList<>();
@@ -92,6 +93,14 @@ public final class KillSwitch implements AutoCloseable {
     }
   }
 
+  /// What to do if the proxy does not respond, while the route to it takes another VPN. A VPN that
+  /// has connected through this tunnel carries its own connection. Thread-safe.
+  public Optional<String> outageAction() {
+    return Optional.of(
+            "another VPN carries the connection to the proxy; stop it, or start it before this tunnel")
+        .filter(_ -> isProxyInVpn);
+  }
+
   private boolean requireNoProblem() {
     rules.problem(resolver.lastAddresses()).filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
     return false;
@@ -106,6 +115,7 @@ public final class KillSwitch implements AutoCloseable {
     if (!isEngaged || !tryLock()) {
       return false;
     }
+    isProxyInVpn = resolver.lastAddresses().stream().anyMatch(KillSwitchRules::takesVpn);
     List<String> current = rules.current(resolver);
     if (tables.isEmpty()) {
       isInherited = Nft.listRules("table " + TABLE).succeeded();

@@ -112,6 +112,12 @@ public record KillSwitchRules(
     return routes.vpns().contains(outputInterface(address));
   }
 
+  /// Whether the route to `proxy` takes a VPN, which may also count as an uplink.
+  static boolean takesVpn(InetAddress proxy) {
+    int index = outputInterface(proxy);
+    return index > 0 && TunnelRouting.hostRoutes().destinations().containsKey(index);
+  }
+
   private static int outputInterface(InetAddress address) {
     Network host = host(address);
     var destination = new IpPrefix(host.high(), host.low(), host.prefixBits());
@@ -134,33 +140,12 @@ public record KillSwitchRules(
     // Rejects, so that programs fall back to IPv4 at once, which postrouting cannot do. A packet
     // that was routed again still has its first output interface here.
     rules.add("add chain %s refuse { type filter hook output priority filter; }");
-    loopingConnections(resolver)
-        .forEach(match -> rules.add("add rule %s refuse " + match + " reject with tcp reset"));
     rules.add("add rule %s refuse meta mark != 0 accept");
     rules.add("add rule %s refuse ct status dnat accept");
     rules.add("add rule %s refuse jump allowed");
     rules.add("add rule %s refuse meta l4proto tcp reject with tcp reset");
     rules.add("add rule %s refuse reject");
     return rules;
-  }
-
-  /// Matches the tunneled TCP connections to the server of a VPN that carries the connection to the
-  /// proxy, since each would carry the other. After a reset, that VPN takes its own host route.
-  private Stream<String> loopingConnections(BypassResolver resolver) {
-    TunnelRouting.HostRoutes routes = TunnelRouting.hostRoutes();
-    // Such a VPN counts as an uplink, but its routes are still listed under its interface.
-    if (resolver.lastAddresses().stream()
-        .map(KillSwitchRules::outputInterface)
-        .noneMatch(index -> index > 0 && routes.destinations().containsKey(index))) {
-      return Stream.empty();
-    }
-    String tunneled =
-        isTransparent ? "ct mark " + RedirectRules.MARK : LeakGuard.toTunnel(routes.uplinks());
-    Stream<IpPrefix> hosts =
-        routes.destinations().getOrDefault(0, List.of()).stream()
-            .filter(each -> each.bits() == 128);
-    return toDestinations(networks(hosts))
-        .map(to -> tunneled + " " + to + " ct direction original tcp flags & (syn | rst) == 0");
   }
 
   private List<String> allowed(BypassResolver resolver) {
@@ -224,10 +209,6 @@ public record KillSwitchRules(
   }
 
   private static List<String> accept(List<Network> networks) {
-    return toDestinations(networks).map(match -> match + " accept").toList();
-  }
-
-  private static Stream<String> toDestinations(List<Network> networks) {
     return networks.stream()
         .collect(
             Collectors.groupingBy(
@@ -235,7 +216,8 @@ public record KillSwitchRules(
                 Collectors.mapping(Network::toString, Collectors.joining(", "))))
         .entrySet()
         .stream()
-        .map(each -> each.getKey() + " daddr { " + each.getValue() + " }");
+        .map(each -> each.getKey() + " daddr { " + each.getValue() + " } accept")
+        .toList();
   }
 
   /// Tags a rule with the proxy's name, which may be too long for a comment.

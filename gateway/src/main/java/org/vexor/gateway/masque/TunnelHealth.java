@@ -3,6 +3,7 @@ package org.vexor.gateway.masque;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.ProbeRequest;
@@ -26,6 +27,7 @@ public final class TunnelHealth {
   private long lastSuccesses;
   private long idleFromNs;
   private volatile Optional<Problem> trafficFailure = Optional.empty();
+  private volatile Supplier<Optional<String>> outageAction = Optional::empty;
 
   /// @param authOption the option that sets the client's credentials, such as `--auth`
   /// @param clockNs monotonic nanoseconds
@@ -129,8 +131,15 @@ public final class TunnelHealth {
         : doctorAction();
   }
 
+  /// Sets an action that replaces the general one for a proxy that does not respond.
+  public void setOutageAction(Supplier<Optional<String>> action) {
+    outageAction = action;
+  }
+
   String doctorAction() {
-    return "run vexor doctor --proxy " + client.options().template().authority();
+    return outageAction
+        .get()
+        .orElse("run vexor doctor --proxy " + client.options().template().authority());
   }
 
   DropHealth drops() {

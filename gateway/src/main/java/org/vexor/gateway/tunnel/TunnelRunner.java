@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.Metrics;
 import org.vexor.base.host.FileDescriptors;
+import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.masque.ClientRow;
 import org.vexor.gateway.masque.TunnelHealth;
 import org.vexor.masque.ProxyClient;
@@ -62,6 +63,11 @@ public final class TunnelRunner implements AutoCloseable {
                 .toList());
     certificate.ifPresent(components::add);
     components.add(limits);
+  }
+
+  /// Adds what a kill switch knows about the route to the proxy to the problems.
+  public void explainOutagesWith(KillSwitch killSwitch) {
+    health.setOutageAction(killSwitch::outageAction);
   }
 
   public Components components() {

@@ -3,7 +3,6 @@ package org.vexor.gateway.ip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.DNS;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
@@ -18,7 +17,6 @@ import static org.vexor.gateway.ip.NetworkLab.sourceSeenOverUdp;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -227,27 +225,20 @@ final class KillSwitchTest {
     await("IPv4", () -> lab.sourceSeenOverTcp(lab.laptop, remote, 80).equals(LAPTOP));
   }
 
-  /// OpenVPN over TCP connects through the tunnel, and then adds these routes.
+  /// The routes are those of an OpenVPN that has connected through the tunnel, and is stuck.
   @ParameterizedTest
   @ValueSource(strings = {"ip", "transparent"})
-  void theConnectionOfAVpnThatStartsLaterIsResetInsteadOfLooping(String mode) throws Exception {
+  void anOutageNamesTheVpnThatHasTakenTheRouteToTheProxy(String mode) throws Exception {
     var _ = lab.startProxy(PROXY, 99);
-    var _ = lab.startTunnel(mode);
+    VexorProcess tunnel = lab.startTunnel(mode);
     awaitTunneled();
-    Socket vpn = lab.connect(lab.laptop, SERVER, PORT);
-    assertEquals(PROXY, sourceAddressSeen(vpn));
     sh(
         lab.laptop,
         """
         ip tuntap add tun0 mode tun; ip addr add 10.8.0.2/24 dev tun0; ip link set tun0 up
-        ip route add %s via 192.0.2.1
         for to in 0.0.0.0/1 128.0.0.0/1; do ip route add $to dev tun0; done
-        """
-            .formatted(SERVER));
-    await(
-        "the rule", () -> sh(lab.laptop, "nft list ruleset").contains("ct direction original tcp"));
-    assertThrows(SocketException.class, () -> sourceAddressSeen(vpn));
-    assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
+        """);
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("start it before this tunnel"));
   }
 
   /// The rules are those of wg-quick and of Tailscale.

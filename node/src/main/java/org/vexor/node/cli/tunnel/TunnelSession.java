@@ -144,6 +144,7 @@ final class TunnelSession {
                 proxyClient,
                 new TunnelEvents(accessOptions.access().toString(), this::print),
                 modeFactory)) {
+      killSwitch.ifPresent(tunnel::explainOutagesWith);
       reload.start(proxyClient.client());
       serve(proxyClient, tunnel, stop, killSwitch);
     } catch (ConfigException | PortException | IllegalStateException e) {
