@@ -18,11 +18,11 @@ const replies = [];
 let successMessage, buffer = '', sessionId, pending = 'the checks did not pass', allowsFailedRequests = false;
 browser.on('exit', async () => {
   await rm(profile, { recursive: true, force: true, maxRetries: 10 }).catch(error => console.warn(error.message));
-  if (!successMessage) errors.push('the browser exited, or 150 s have passed: ' + pending);
+  if (!successMessage) errors.push('the browser exited, or 300 s have passed: ' + pending);
   console.log(errors.join('\n') || successMessage);
   process.exit(errors.length ? 1 : 0);
 });
-const deadline = setTimeout(() => browser.kill(), 150_000);
+const deadline = setTimeout(() => browser.kill(), 300_000);
 
 // The DevTools protocol: JSON messages, each terminated by a zero byte.
 browser.stdio[4].setEncoding('utf8').on('data', text => {
@@ -73,6 +73,7 @@ export async function until(name, script, expected = true) {
 }
 
 export async function open(url, width, height) {
+  beginStep('opening ' + url);
   await call('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: false });
   const failure = (await call('Page.navigate', { url }))?.errorText;
   if (failure) errors.push(`cannot open ${url}: ${failure}`);

@@ -9,7 +9,7 @@ export function live() {
   render();
 }
 
-// `sinceMs` is the time of the last update, or null if there is no data.
+// `sinceMs` is the time of the last update, if the page has had one.
 export function stale(reason, sinceMs = outage ? outage.sinceMs : updatedMs) {
   outage = { reason, sinceMs };
   render();

@@ -56,8 +56,8 @@ function onEvent({ type, data }) {
   isFirstEvent = false;
   const isLive = !node || node.live;
   if (isLive) live();
-  else if (node.unknown) stale('The aggregator knows no node named ' + node.name, null);
-  else stale(node.name + ' does not report to the aggregator', node.sinceMs);
+  else if (node.unknown) stale('The aggregator knows no node named ' + node.name);
+  else stale(`Node ${node.name} does not report to the aggregator`, node.sinceMs);
   // A frozen process or a broken network path leaves the connection open, and raises no error.
   reconnectAfter(node?.unknown ? RETRY_MS : SILENCE_MS, isLive && 'The server does not respond');
 }
