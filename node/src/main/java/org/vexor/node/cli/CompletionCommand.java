@@ -28,8 +28,7 @@ import picocli.CommandLine.Spec;
       "Print a completion script for bash, zsh or fish.",
       "Example: vexor completion bash",
       "Load it with 'source <(vexor completion bash)', or in fish with 'vexor completion fish | source'."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class CompletionCommand implements Callable<Integer> {
   /// The first line of the zsh script. It makes zsh autoload the file from its `fpath` and run it
   /// on the first completion.

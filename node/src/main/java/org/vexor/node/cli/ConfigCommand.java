@@ -38,9 +38,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Create, validate and inspect the configuration file vexor.toml.",
       "Example: vexor config init --role node"
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class ConfigCommand implements Runnable {
   private static final String FILE_HELP =
       "Configuration file (default: VEXOR_CONFIG, or else /etc/vexor/vexor.toml)";

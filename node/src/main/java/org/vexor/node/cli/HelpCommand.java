@@ -13,8 +13,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /// `vexor help [COMMAND…]`: prints the full help of a command.
 @Command(
     name = "help",
-    description = {"Show all options and details of a command.", "Example: vexor help tpu serve"},
-    mixinStandardHelpOptions = true)
+    description = {"Show all options and details of a command.", "Example: vexor help tpu serve"})
 final class HelpCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

@@ -17,8 +17,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Print the versions of Vexor, the JVM and the kernel.",
       "Example: vexor version --json"
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class VersionCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

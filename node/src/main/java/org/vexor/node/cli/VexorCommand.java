@@ -24,6 +24,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
@@ -41,9 +42,7 @@ import picocli.CommandLine.Spec;
       "1:A check or transaction failed, or a service failed and should be restarted",
       "2:Usage or configuration error",
       "130:Interrupted by SIGINT (Ctrl-C)"
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 public final class VexorCommand implements Callable<Integer> {
   /// Set by picocli before [#call].
   @Spec private CommandSpec spec;
@@ -113,6 +112,14 @@ public final class VexorCommand implements Callable<Integer> {
       return helpExitCode;
     }
     CommandLine command = parseResult.asCommandLineList().getLast();
+    // Picocli's own error for a parent command would not list the subcommands.
+    if (!command.getSubcommands().isEmpty()
+        && !(command.getCommand() instanceof Callable
+            || command.getCommand() instanceof Runnable)) {
+      String names = String.join(", ", command.getSubcommands().keySet());
+      throw new ParameterException(
+          command, "missing subcommand: " + names.replaceFirst(", (\\S+)$", " or $1"));
+    }
     for (String warning :
         Settings.current(command.getCommandSpec())
             .map(Settings::renameWarnings)
@@ -166,17 +173,17 @@ public final class VexorCommand implements Callable<Integer> {
   private static CommandLine configure(CommandLine rootCommandLine, List<Class<?>> commands) {
     OptionName.useFlags();
     commands.forEach(rootCommandLine::addSubcommand);
-    CommandTree.all(rootCommandLine.getCommandSpec()).stream()
-        .filter(VexorCommand::needsConfigOption)
-        .forEach(VexorCommand::addConfigOption);
-    CommandTree.all(rootCommandLine.getCommandSpec()).stream()
-        .filter(
-            command ->
-                COMMANDS_WITH_LOG_OPTIONS.contains(command.name())
-                    && command.subcommands().isEmpty())
-        .forEach(LogOptions::addTo);
-    CommandTree.all(rootCommandLine.getCommandSpec())
-        .forEach(command -> command.versionProvider(new BuildVersion()));
+    for (CommandSpec command : CommandTree.all(rootCommandLine.getCommandSpec())) {
+      // A command that is a method must declare these options itself, or picocli passes it the
+      // wrong arguments.
+      command.mixinStandardHelpOptions(true).versionProvider(new BuildVersion());
+      if (needsConfigOption(command)) {
+        addConfigOption(command);
+      }
+      if (COMMANDS_WITH_LOG_OPTIONS.contains(command.name()) && command.subcommands().isEmpty()) {
+        LogOptions.addTo(command);
+      }
+    }
     CommandLine doctor = rootCommandLine.getSubcommands().get("doctor");
     if (doctor != null) {
       RunOnlyOptions.addTo(doctor.getCommandSpec());

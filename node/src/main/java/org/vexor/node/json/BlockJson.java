@@ -113,11 +113,7 @@ public final class BlockJson {
   }
 
   private static void putText(ObjectNode json, String name, Optional<?> value) {
-    if (value.isPresent()) {
-      json.put(name, value.get().toString());
-    } else {
-      json.putNull(name);
-    }
+    json.put(name, value.map(Object::toString).orElse(null));
   }
 
   private static String hex(Hash hash) {

@@ -56,8 +56,7 @@ import picocli.CommandLine.Spec;
       "Serve one dashboard and one Prometheus target for many nodes.",
       "Example: vexor aggregate --listen 0.0.0.0:9100 --cert cert.pem --key key.pem --token report.token --read-token read.token --state nodes.txt",
       "Each node connects to this server with 'vexor run --report-to URL', which also works from behind NAT. Runs until Ctrl-C or SIGTERM."
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class AggregateCommand implements Callable<Integer>, Validated {
   private static final int MIN_TOKEN_LENGTH = 16;
 

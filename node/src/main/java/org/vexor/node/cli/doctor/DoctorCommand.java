@@ -60,8 +60,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {
       "1:A check finds a problem, --for or the preferred HTTP version has a warning, or AF_XDP is intended but unavailable (unless options name a cluster or proxy)"
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class DoctorCommand implements Callable<Integer> {
   private static final List<String> CLUSTER_OPTIONS = List.of("--cluster", "--entrypoint", "--rpc");
   private static final List<String> PROXY_OPTIONS =

@@ -39,8 +39,7 @@ import picocli.CommandLine.Spec;
       "Run a gossip entrypoint, with an IP echo server on the TCP port of the same number.",
       "Example: vexor gossip serve --listen 127.0.0.1:8001 --shred-version 1",
       "Runs until Ctrl-C or SIGTERM, or for --seconds, then prints its counters."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class GossipServeCommand implements Callable<Integer> {
   private static final long POLL_INTERVAL_NS = 100_000_000;
 
@@ -76,8 +75,6 @@ final class GossipServeCommand implements Callable<Integer> {
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
   @Spec private CommandSpec spec;
-
-  GossipServeCommand() {}
 
   @Override
   public Integer call() throws UserException {

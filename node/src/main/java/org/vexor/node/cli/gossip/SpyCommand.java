@@ -42,8 +42,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor spy --cluster testnet --seconds 30",
       "The entrypoints must all report the same shred version."
     },
-    exitCodeList = {"1:No node was discovered"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"1:No node was discovered"})
 public final class SpyCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   /// The timeout of the IP echo request, a TCP query to which an entrypoint responds with the
   /// cluster's shred version and this host's public address.

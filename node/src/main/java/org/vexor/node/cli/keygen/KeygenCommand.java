@@ -29,8 +29,7 @@ import picocli.CommandLine.Spec;
       "Create a Solana keypair file, or show its public key.",
       "Example: vexor keygen identity.json",
       "Example: vexor keygen --show identity.json"
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class KeygenCommand implements Callable<Integer>, OptionEffects.Conditional {
 
   @Spec private CommandSpec spec;

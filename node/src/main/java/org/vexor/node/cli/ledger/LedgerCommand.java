@@ -7,9 +7,6 @@ import org.vexor.base.StoredFiles;
 import org.vexor.node.cli.errors.UserException;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `vexor ledger`: the parent of the commands that operate on a ledger, the directory in which
 /// `vexor run --ledger` stores shreds and the finality of blocks.
@@ -26,23 +23,13 @@ import picocli.CommandLine.Spec;
       LedgerVerifyCommand.class,
       LedgerExportCommand.class,
       LedgerImportCommand.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
-public final class LedgerCommand implements Runnable {
+    })
+public final class LedgerCommand {
   /// The maximum distance between the first and the last slot of a batch that [#count] reads.
   private static final long BATCH_SLOTS = 16_384;
 
   /// The number of stored slots and shreds in a range.
   record Count(long slots, long shreds) {}
-
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing subcommand: info, slot, verify, export or import");
-  }
 
   /// Opens a ledger read-only.
   ///

@@ -31,8 +31,7 @@ import picocli.CommandLine.Spec;
       "Export a ledger's shreds to a capture file, in slot order.",
       "Example: vexor ledger export ledger blocks.pcap --slots 100-200"
     },
-    exitCodeList = {"2:The exported slots are damaged; the file holds what could be read"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"2:The exported slots are damaged; the file holds what could be read"})
 final class LedgerExportCommand implements Callable<Integer> {
   /// The source and destination port of every packet in a pcap file. The ledger stores no
   /// addresses, so the export uses the default TVU port, on which a node receives shreds.

@@ -39,8 +39,7 @@ import picocli.CommandLine.Spec;
       "Stop the node that uses the ledger first.",
       "Shreds that are already stored are skipped. A node streams only blocks that it can verify.",
       "Nothing is imported if a shred has another shred version or an inconsistent Merkle proof."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class LedgerImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

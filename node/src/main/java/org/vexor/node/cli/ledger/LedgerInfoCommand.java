@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Show a ledger's slot range, last finalized slot, gaps and disk usage.",
       "Example: vexor ledger info ledger --json"
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class LedgerInfoCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

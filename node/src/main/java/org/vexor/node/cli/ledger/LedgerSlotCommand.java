@@ -27,8 +27,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Reassemble and verify stored blocks.",
       "Example: vexor ledger slot ledger 100-110 --json"
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class LedgerSlotCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

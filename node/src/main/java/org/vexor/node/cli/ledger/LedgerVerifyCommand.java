@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor ledger verify ledger",
       "Example: vexor ledger verify --repair ledger"
     },
-    exitCodeList = {"2:The ledger is damaged"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"2:The ledger is damaged"})
 final class LedgerVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

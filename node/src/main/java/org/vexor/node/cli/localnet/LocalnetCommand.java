@@ -43,8 +43,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {
       "1:No block was produced or no transaction landed; a block is incomplete, different or not finalized on a reachable node; or the shred counters do not reconcile"
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class LocalnetCommand implements Callable<Integer> {
   private static final long NS_PER_SECOND = 1_000_000_000L;
 

@@ -36,8 +36,7 @@ import picocli.CommandLine.Spec;
       "Measure the packet rate, loss and CPU use of each backend.",
       "Example: vexor perf receive --listen 10.0.0.2:9000 --threads 4",
       "Waits up to 10 minutes for one 'vexor perf send', measures UDP, io_uring and AF_XDP in turn, or only --backend, and exits. Attaching XDP can reset the NIC."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class PerfReceiveCommand implements Callable<Integer> {
   /// AF_XDP is last, because detaching it can reset the link.
   static final List<BackendPreference> BACKENDS =

@@ -35,8 +35,7 @@ import picocli.CommandLine.Spec;
       "Send test traffic to 'vexor perf receive'.",
       "Example: vexor perf send 10.0.0.2:9000 --threads 4",
       "Without --rate, this can saturate the link. Attaching XDP can reset the NIC. The receiver prints the results."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class PerfSendCommand implements Callable<Integer> {
   private static final EngineOptions ENGINE =
       EngineOptions.ETHERNET.withFrames(4096, 2 * PacketGenerator.BATCH);

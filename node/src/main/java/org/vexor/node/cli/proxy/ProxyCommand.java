@@ -64,8 +64,7 @@ import picocli.CommandLine.Spec;
       "Run a MASQUE proxy for UDP, TCP and IP over HTTP/3, 2 and 1.1.",
       "Example: vexor proxy --listen 0.0.0.0:443 --self-signed pki --auth clients",
       "Private and other special-purpose destinations are denied unless --allow lists them. Prints its counters on exit."
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class ProxyCommand
     implements Callable<Integer>, Validated, OptionEffects.Conditional, AddressWait.Selective {
 

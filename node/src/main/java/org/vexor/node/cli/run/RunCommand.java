@@ -46,8 +46,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor run --cluster mainnet --rpc https://rpc.example --proxy proxy.example:443",
       "Example: vexor run --config vexor.toml",
       "Runs until Ctrl-C or SIGTERM, then prints its packet counters."
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class RunCommand
     implements Callable<Integer>, Validated, OptionEffects.Conditional, AddressWait.Selective {
   /// The time that is added to the default shutdown timeout, so that the ledger and the streams can

@@ -14,6 +14,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.Attempt;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.LeaderStatistics;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.Stage;
@@ -46,6 +47,14 @@ public final class LandingReport {
     this.history = history;
     this.signatures = List.copyOf(signatures);
     this.commitment = commitment;
+  }
+
+  /// Returns a listener that prints each delivery step.
+  static HistoryListener stepPrinter(PrintWriter out) {
+    return (_, step, detail) -> {
+      out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
+      out.flush();
+    };
   }
 
   /// Records a transaction that is not sent, because it had already landed.

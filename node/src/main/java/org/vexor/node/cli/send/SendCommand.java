@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,8 +48,7 @@ import picocli.CommandLine.Spec;
       "With only --entrypoint, the leaders come from --leader or --leader-schedule. If neither is set, transactions go to at most 16 nodes: voting nodes or, if gossip carries no votes (Alpenglow), nodes with a TPU port.",
       "Without an RPC node, execution results are unknown, so the exit status is 1. Transactions are resent until they appear in turbine blocks. This requires --leader, --leader-schedule or a cluster with a single voting node; otherwise each is sent once to each node."
     },
-    exitCodeList = {"1:A transaction failed, or its outcome is unknown"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"1:A transaction failed, or its outcome is unknown"})
 public final class SendCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
@@ -106,10 +104,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
     HistoryListener stepListener =
         json || parsedTransactions.size() > 1
             ? HistoryListener.NONE
-            : (transactionSignature, step, detail) -> {
-              out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
-              out.flush();
-            };
+            : LandingReport.stepPrinter(out);
     if (!landingOptions.hasRpc()) {
       return sendWithoutRpc(parsedTransactions, stepListener, out, messages);
     }

@@ -6,7 +6,6 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -53,8 +52,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor transfer --cluster devnet --identity payer.json --to PUBKEY --lamports 1000000",
       "Each transfer lists a random extra account (a reference key, as in Solana Pay), so that equal transfers with the same blockhash are not deduplicated."
     },
-    exitCodeList = {"1:A transfer failed or was not confirmed"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"1:A transfer failed or was not confirmed"})
 public final class TransferCommand implements Callable<Integer>, Validated {
   private static final long NS_PER_SECOND = 1_000_000_000L;
   private static final long POLL_INTERVAL_NS = 5_000_000;
@@ -152,12 +150,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     PrintWriter out = spec.commandLine().getOut();
     // Print the delivery steps only if there is exactly one transfer and --json is not set.
     HistoryListener stepListener =
-        transferCount == 1 && !json
-            ? (signature, step, detail) -> {
-              out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
-              out.flush();
-            }
-            : HistoryListener.NONE;
+        transferCount == 1 && !json ? LandingReport.stepPrinter(out) : HistoryListener.NONE;
     try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
         RpcClient client = landingOptions.createRpcClient();
         MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {

@@ -30,8 +30,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor shreds decode shreds.pcap --json",
       "Verifies Merkle roots, FEC recovery, proof of history and transaction signatures; with --leader, shred signatures too.",
       "The format is detected from the content: pcap, pcapng, ar, shreds with a length prefix of 2, 4 or 8 bytes, JSON byte arrays, or a single shred; optionally compressed with gzip or xz."
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class DecodeCommand implements Callable<Integer> {
   /// The maximum number of proof-of-history hashes that are verified for one entry: 16 ticks of
   /// 62,500 hashes. The limit keeps verification time proportional to the file size.

@@ -27,8 +27,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Send a shred capture over UDP at a constant rate.",
       "Example: vexor shreds replay shreds.pcap --to 127.0.0.1:9004 --loss 0.1"
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditional {
   /// The default rate in datagrams per second. It is low enough for a receiver whose socket buffer
   /// has the default size.

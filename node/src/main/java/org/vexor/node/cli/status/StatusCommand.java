@@ -37,8 +37,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "1:With --check, a component is degraded, or off although it is needed",
       "2:The process does not respond"
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class StatusCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the full status as one JSON object")
   private boolean json;

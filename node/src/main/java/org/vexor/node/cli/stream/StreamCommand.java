@@ -60,8 +60,7 @@ import picocli.CommandLine.Spec;
       "Print the transactions of a node's gRPC stream as they arrive.",
       "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY --json",
       "Works with 'vexor run --grpc' and any other server that implements the Yellowstone gRPC method SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class StreamCommand implements Callable<Integer>, Validated {
   private static final int HTTPS_PORT = 443;
 

@@ -48,8 +48,7 @@ import picocli.CommandLine.Spec;
       "Load-test TPU ports with signed transfers over QUIC.",
       "Example: vexor tpu send --to 127.0.0.1:8009 --count 1000 --rate 200"
     },
-    exitCodeList = {"1:A transaction was not acknowledged"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"1:A transaction was not acknowledged"})
 final class TpuSendCommand implements Callable<Integer>, OptionEffects.Conditional {
   @Spec private CommandSpec spec;
 
@@ -114,8 +113,6 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
   /// The latest connection error of each target that has not connected since that error, keyed by
   /// the target's address.
   private final Map<String, String> connectErrors = new ConcurrentSkipListMap<>();
-
-  TpuSendCommand() {}
 
   @Override
   public void checkEffects(OptionEffects effects) {

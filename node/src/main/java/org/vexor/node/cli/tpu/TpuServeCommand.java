@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.errors.UserException;
-import org.vexor.node.cli.files.StakesFile;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.options.Confirmation;
 import org.vexor.node.cli.options.IdentityOption;
@@ -23,6 +22,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
+import org.vexor.solana.cluster.StakesReader;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
@@ -41,8 +41,7 @@ import picocli.CommandLine.Spec;
       "Run a TPU QUIC server with Agave's stake-weighted QoS.",
       "Example: vexor tpu serve --listen 127.0.0.1:8009",
       "Counts and discards transactions, and prints a line for each second with traffic, or with --json for every second. Runs until Ctrl-C or SIGTERM, or for --seconds."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 20_000_000;
 
@@ -100,8 +99,6 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
 
   @Mixin private final IdentityOption identityOption = new IdentityOption();
   @Mixin private final BackendOptions backendOptions = new BackendOptions();
-
-  TpuServeCommand() {}
 
   @Override
   public void checkEffects(OptionEffects effects) {
@@ -173,7 +170,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
 
   private Stakes readStakes() throws UserException {
     try {
-      return stakesFile == null ? Stakes.NONE : StakesFile.read(stakesFile);
+      return stakesFile == null ? Stakes.NONE : Stakes.fixed(StakesReader.read(stakesFile));
     } catch (IOException | IllegalArgumentException e) {
       throw new UserException("--stakes " + stakesFile + ": " + e.getMessage(), e);
     }

@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
       "Create a VPN interface through a proxy (CONNECT-IP).",
       "Example: vexor tunnel ip --proxy proxy.example:443 --auth credentials",
       "LAN traffic and inbound connections such as SSH bypass the tunnel. Needs CAP_NET_ADMIN; the interface and its routes are removed on exit."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class TunnelIpCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--tun",
@@ -82,8 +81,6 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
   private String templatePath = "";
 
   @Mixin private TunnelSession session = new TunnelSession();
-
-  TunnelIpCommand() {}
 
   /// Runs the tunnel. The proxy client's own sockets carry a firewall mark, so that their traffic
   /// is not routed into the tunnel.

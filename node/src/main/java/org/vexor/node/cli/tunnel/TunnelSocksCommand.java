@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
       "Run a local SOCKS5 and HTTP proxy that tunnels TCP and UDP.",
       "Example: vexor tunnel socks --proxy proxy.example:443 --auth credentials",
       "The MASQUE proxy resolves host names."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class TunnelSocksCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--listen",
@@ -54,8 +53,6 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
   private int maxTunnels;
 
   @Mixin private TunnelSession session = new TunnelSession();
-
-  TunnelSocksCommand() {}
 
   @Override
   public Integer call() throws UserException {

@@ -22,8 +22,7 @@ import picocli.CommandLine.Option;
       "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
       "Example: vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
       "The LAN, and inbound and already open connections bypass the tunnel. Needs root and nft; the rules are removed on exit."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--route",
@@ -53,8 +52,6 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   private boolean noContainers;
 
   @Mixin private TunnelSession session = new TunnelSession();
-
-  TunnelTransparentCommand() {}
 
   /// Runs the tunnel. The proxy client's own sockets carry a firewall mark, so that their traffic
   /// is not redirected into the tunnel.

@@ -20,8 +20,7 @@ import picocli.CommandLine.Option;
       "Forward local UDP ports through a proxy (CONNECT-UDP).",
       "Example: vexor tunnel udp --proxy proxy.example:443 --auth credentials --target 192.0.2.7:53 --listen 127.0.0.1:5353",
       "Repeat --target and --listen for more ports. Each local sender gets its own tunnel, which reconnects automatically."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class TunnelUdpCommand implements Callable<Integer> {
   /// One `--listen` address, and the `--target` to which its datagrams are forwarded.
   static final class PortForward {
@@ -52,8 +51,6 @@ final class TunnelUdpCommand implements Callable<Integer> {
   private int maxTunnelsPerPort;
 
   @Mixin private TunnelSession session = new TunnelSession();
-
-  TunnelUdpCommand() {}
 
   @Override
   public Integer call() throws UserException {

@@ -59,8 +59,7 @@ import picocli.CommandLine.Spec;
       "On Tower, leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
       "On Alpenglow, the vote history in --guard rejects a vote that conflicts with an earlier one. On Tower, it rejects a second vote for a slot, and a vote for a lower slot or with a lower root."
     },
-    exitCodeList = {"1:The vote was refused as unsafe, could not be delivered, or did not land"},
-    mixinStandardHelpOptions = true)
+    exitCodeList = {"1:The vote was refused as unsafe, could not be delivered, or did not land"})
 final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 200_000_000;
   private static final long VOTE_PORT_TIMEOUT_NS = 2_000_000_000L;

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
+import org.vexor.solana.cluster.StakesReader;
+import org.vexor.tpu.server.Stakes;
 
 final class StakesFileTest {
   /// Editors on Windows add a byte order mark.
@@ -23,14 +25,14 @@ final class StakesFileTest {
     String text = "\uFEFF4Zp1PzFDshdvmFXSJVfYnJ1hxG4fYf8NF6f1juJQHt9h 5000\r\n";
     for (Charset charset : new Charset[] {StandardCharsets.UTF_8, StandardCharsets.UTF_16LE}) {
       Path file = Files.write(directory.resolve("stakes"), text.getBytes(charset));
-      assertEquals(5_000, StakesFile.read(file).total());
+      assertEquals(5_000, Stakes.fixed(StakesReader.read(file)).total());
     }
   }
 
   @Test
   void rejectsABlankFile(@TempDir Path directory) throws Exception {
     Path file = Files.createFile(directory.resolve("stakes"));
-    assertThrows(IllegalArgumentException.class, () -> StakesFile.read(file));
+    assertThrows(IllegalArgumentException.class, () -> StakesReader.read(file));
   }
 
   @Test
