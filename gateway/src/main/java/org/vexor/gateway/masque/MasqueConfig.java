@@ -230,10 +230,6 @@ public record MasqueConfig(
   ///
   /// @throws ConfigException if it is not `HOST:PORT`
   public Optional<UdpTarget> echoTarget() throws ConfigException {
-    try {
-      return echo.map(UdpTarget::of);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException("masque echo: " + e.getMessage(), e);
-    }
+    return ConfigException.parse("masque echo", () -> echo.map(UdpTarget::of));
   }
 }

@@ -45,11 +45,7 @@ public final class ProxySetup {
                 () ->
                     new ConfigException(
                         "no listen address: set --listen ADDR:PORT, or listen in [proxy]"));
-    try {
-      return Endpoint.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException("--listen " + text + ": " + e.getMessage(), e);
-    }
+    return ConfigException.parse("--listen " + text, () -> Endpoint.parse(text));
   }
 
   /// The options that are fixed at start-up.
@@ -79,12 +75,9 @@ public final class ProxySetup {
       tls = tls.withIdentity(certificate);
     }
     ProxyOptions options = options(config, AccessList.allowAll(), tls);
-    try {
-      if (!config.ip().pool().isEmpty()) {
-        var _ = new IpPool(config.ip().pool(), config.ip().addressesPerClient());
-      }
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException("--ip-pool: " + e.getMessage(), e);
+    if (!config.ip().pool().isEmpty()) {
+      ConfigException.parse(
+          "--ip-pool", () -> new IpPool(config.ip().pool(), config.ip().addressesPerClient()));
     }
     return options;
   }

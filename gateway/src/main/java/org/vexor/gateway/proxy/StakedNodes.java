@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.base.DiskThreads;
 import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.Urls;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.base.text.UserFile;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesReader;
@@ -75,7 +75,7 @@ public final class StakedNodes {
         return StakesReader.read(PathResolver.PROCESS.resolve(source));
       } catch (IOException e) {
         throw new ConfigException(
-            "cannot read " + Urls.redactUnlessPath(source) + ": " + FileFailure.reason(e), e);
+            "cannot read " + Urls.redactUnlessPath(source) + ": " + UserFile.reason(e), e);
       }
     }
     try (var client = new RpcClient(List.of(RpcUrl.parse(source)), TIMEOUT)) {

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
-import org.vexor.node.cli.options.BuildVersion;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.manual.FishCompletion;
 import org.vexor.node.manual.ManPage;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.version.BuildInfo;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,7 +57,7 @@ final class CompletionCommand implements Callable<Integer> {
   private @Nullable Path manPageDirectory;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     CommandSpec root = spec.root();
     PrintWriter out = spec.commandLine().getOut();
     out.print(
@@ -83,15 +83,15 @@ final class CompletionCommand implements Callable<Integer> {
     return ZSH_BEGIN + bashScript.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 
-  private static void writeManPages(CommandSpec root, Path directory) throws UserException {
+  private static void writeManPages(CommandSpec root, Path directory) throws ConfigException {
     try {
       for (CommandSpec command : CommandTree.all(root)) {
         Files.writeString(
             directory.resolve(ManPage.fileName(command)),
-            ManPage.of(command, BuildVersion.version()));
+            ManPage.of(command, BuildInfo.CURRENT.version()));
       }
     } catch (IOException e) {
-      throw new UserException("--man-pages " + directory + ": " + FileFailure.reason(e), e);
+      throw new ConfigException("--man-pages " + directory + ": " + UserFile.reason(e), e);
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.log.ProcessLog;
@@ -22,7 +22,6 @@ import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.RoleTemplate;
 import org.vexor.node.settings.Setting;
 import org.vexor.node.settings.Settings;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,7 +70,7 @@ final class ConfigCommand implements Runnable {
               defaultValue = "vexor.toml",
               description = "File to create (default ${DEFAULT-VALUE}); - for standard output")
           String file)
-      throws UserException {
+      throws ConfigException {
     Set<RoleTemplate> selectedRoles = EnumSet.noneOf(RoleTemplate.class);
     for (String role : roles == null ? List.<String>of() : roles) {
       selectedRoles.add(
@@ -89,7 +88,7 @@ final class ConfigCommand implements Runnable {
     try {
       Files.writeString(PathConverter.convert("FILE", file), text, StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
-      throw new UserException(file + " cannot be written: " + FileFailure.reason(e), e);
+      throw new ConfigException(file + " cannot be written: " + UserFile.reason(e), e);
     }
     out.println("wrote " + file + "; edit it, then run 'vexor config check " + file + "'");
     return 0;
@@ -105,12 +104,12 @@ final class ConfigCommand implements Runnable {
   int check(
       @Parameters(paramLabel = "FILE", arity = "0..1", description = FILE_HELP)
           @Nullable Path given)
-      throws UserException, ConfigException, InterruptedException {
+      throws ConfigException, InterruptedException {
     Path file =
         (given == null ? root().defaultFile() : Optional.of(given))
             .orElseThrow(
                 () ->
-                    new UserException(
+                    new ConfigException(
                         "no configuration file: name one, as in 'vexor config check vexor.toml'"));
     for (String warning : ConfigCheck.run(spec.root(), file).warnings()) {
       ProcessLog.of(spec.commandLine().getErr()).warn(warning);
@@ -141,7 +140,7 @@ final class ConfigCommand implements Runnable {
               arity = "1..*",
               description = "The command, such as 'run' or 'tpu serve'")
           List<String> commandWords)
-      throws UserException, ConfigException {
+      throws ConfigException {
     // The TOML table of a command is named after it, such as `tpu.serve` for `vexor tpu serve`.
     String tableName = String.join(".", commandWords);
     List<OptionTable> tables = OptionTable.all(spec.root());
@@ -151,7 +150,7 @@ final class ConfigCommand implements Runnable {
             .findFirst()
             .orElseThrow(
                 () ->
-                    new UserException(
+                    new ConfigException(
                         "'%s' has no settings; choose one of: %s"
                             .formatted(
                                 String.join(" ", commandWords),

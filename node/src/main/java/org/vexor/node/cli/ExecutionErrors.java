@@ -8,7 +8,6 @@ import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.text.Printable;
 import org.vexor.linux.LibcMessages;
 import org.vexor.node.cli.errors.ErrorLine;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.LogOptions;
 import org.vexor.node.cli.startup.AddressWait;
 import org.vexor.node.settings.Settings;
@@ -40,7 +39,7 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
               + (error.getCause() == null ? "" : "; details " + saveStackTrace(error)));
       return failure.isRestartable() ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.USAGE;
     }
-    if (error instanceof UserException || error instanceof ConfigException) {
+    if (error instanceof ConfigException) {
       ErrorLine.print(
           err,
           Printable.line(Settings.explain(command.getCommandSpec(), FileFailure.explain(error))));

@@ -1,7 +1,6 @@
 package org.vexor.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.options.BuildVersion;
@@ -25,13 +24,13 @@ final class VersionCommand implements Callable<Integer> {
   private boolean json;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(
           JsonNodeFactory.instance
               .objectNode()
-              .put("vexor", BuildVersion.version())
+              .put("vexor", BuildInfo.CURRENT.version())
               .put("commit", BuildInfo.CURRENT.commit())
               .put("java", Runtime.version().toString())
               .put(

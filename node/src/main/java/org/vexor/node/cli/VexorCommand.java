@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.vexor.base.text.Environment;
 import org.vexor.node.cli.doctor.RunOnlyOptions;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.cli.options.BuildVersion;
 import org.vexor.node.cli.options.LogOptions;
@@ -99,7 +98,7 @@ public final class VexorCommand implements Callable<Integer> {
         run.switchUser();
       }
       LogOptions.redirectOutput(parseResult.commandSpec().commandLine(), command);
-    } catch (UserException | InterruptedException e) {
+    } catch (ConfigException | InterruptedException e) {
       throw new CommandLine.ExecutionException(command.commandLine(), "cannot start", e);
     }
     return execute(parseResult);
@@ -128,7 +127,7 @@ public final class VexorCommand implements Callable<Integer> {
     }
     try {
       RequiredProxy.enforce(command.getCommandSpec());
-    } catch (UserException | ConfigException e) {
+    } catch (ConfigException e) {
       throw new CommandLine.ExecutionException(command, "cannot start", e);
     }
     return new CommandLine.RunLast().execute(parseResult);

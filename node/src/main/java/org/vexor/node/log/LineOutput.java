@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.vexor.base.Metrics;
+import org.vexor.base.text.UserFile;
 import org.vexor.runtime.health.Problem;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.Row;
@@ -335,7 +335,7 @@ public final class LineOutput implements AutoCloseable {
         channel.close();
       }
     } catch (IOException e) {
-      warn("cannot close: " + FileFailure.reason(e));
+      warn("cannot close: " + UserFile.reason(e));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -352,7 +352,7 @@ public final class LineOutput implements AutoCloseable {
         }
         writeError = "";
       } catch (IOException e) {
-        String reason = "cannot write: " + FileFailure.reason(e);
+        String reason = "cannot write: " + UserFile.reason(e);
         if (!reason.equals(writeError)) {
           writeError = reason;
           warn(reason + "; retrying");
@@ -374,7 +374,7 @@ public final class LineOutput implements AutoCloseable {
       }
       oldChannel.close();
     } catch (IOException e) {
-      reopenError = "cannot reopen: " + FileFailure.reason(e) + "; still writing to the old file";
+      reopenError = "cannot reopen: " + UserFile.reason(e) + "; still writing to the old file";
       warn(reopenError);
     }
   }

@@ -54,11 +54,7 @@ public final class ConfigReader {
     }
     var parsed = new ArrayList<Object>();
     for (String text : key.isRepeatable() ? values.texts : List.of(values.texts.getLast())) {
-      try {
-        parsed.add(parse(key, text, values));
-      } catch (IllegalArgumentException e) {
-        throw new ConfigException(values.source + ": " + e.getMessage(), e);
-      }
+      ConfigException.parse(values.source, () -> parsed.add(parse(key, text, values)));
     }
     return Optional.of(parsed);
   }

@@ -214,11 +214,7 @@ public final class TomlTable {
 
   /// A string, converted by a parser that throws `IllegalArgumentException`.
   public <T> Optional<T> parse(String key, Function<String, T> parser) throws ConfigException {
-    try {
-      return text(key).map(parser);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(location(key) + ": " + e.getMessage(), e);
-    }
+    return ConfigException.parse(location(key), () -> text(key).map(parser));
   }
 
   /// Resolves a path in the file. A relative one is looked up in the working directory, then next

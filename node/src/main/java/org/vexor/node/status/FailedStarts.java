@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.Environment;
+import org.vexor.base.text.UserFile;
 import org.vexor.packet.PortException;
 import org.vexor.packet.xdp.link.ProcessGuard;
 import org.vexor.packet.xdp.link.ResetGuard;
-import org.vexor.runtime.io.FileFailure;
 
 /// Keeps a service that is restarted in a loop from resetting its NIC at every start. A file counts
 /// the resets by consecutive starts, and an orderly exit empties it. A second file marks a faulty
@@ -84,7 +84,7 @@ public final class FailedStarts implements ResetGuard {
         Files.deleteIfExists(marker);
       }
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "cannot update " + marker + ": " + FileFailure.reason(e));
+      LOG.log(Level.WARNING, "cannot update " + marker + ": " + UserFile.reason(e));
     }
   }
 
@@ -135,7 +135,7 @@ public final class FailedStarts implements ResetGuard {
       try {
         Files.write(file, new byte[0]);
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "cannot clear " + file + ": " + FileFailure.reason(e));
+        LOG.log(Level.WARNING, "cannot clear " + file + ": " + UserFile.reason(e));
       }
     }
   }

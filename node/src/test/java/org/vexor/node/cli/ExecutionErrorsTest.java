@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
 
 final class ExecutionErrorsTest {
@@ -26,7 +26,8 @@ final class ExecutionErrorsTest {
   void onlyAServiceThatLostItsAddressIsRestarted(String name, int errno, int exitCode) {
     CommandLine root = VexorCommand.commandLine();
     root.setErr(new PrintWriter(new StringWriter()));
-    var error = new UserException("cannot bind", new KernelException("bind", errno, "a port", ""));
+    var error =
+        new ConfigException("cannot bind", new KernelException("bind", errno, "a port", ""));
     CommandLine command = Objects.requireNonNull(root.getSubcommands().get(name));
     assertEquals(
         exitCode, new ExecutionErrors().handleExecutionException(error, command, root.parseArgs()));
@@ -38,7 +39,7 @@ final class ExecutionErrorsTest {
     for (Exception error :
         List.of(
             new IllegalStateException("no loop", cause),
-            new UserException(
+            new ConfigException(
                 "no loop", new KernelException("socket", Errno.EMFILE, "a port", "")))) {
       var err = new StringWriter();
       CommandLine root = VexorCommand.commandLine().setErr(new PrintWriter(err));

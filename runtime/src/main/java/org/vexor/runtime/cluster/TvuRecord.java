@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 import org.vexor.base.DurableFile;
 import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.NodeLog;
 
 /// Records when [SharedAddressCheck] last found no other TVU on this node's IP address, so that a
@@ -93,7 +92,7 @@ final class TvuRecord implements AutoCloseable {
     } catch (IOException e) {
       log.warn(
           "cannot read %s: %s; this start waits for peer discovery"
-              .formatted(path, FileFailure.reason(e)));
+              .formatted(path, UserFile.reason(e)));
       return Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.of(""); // The caller reports the file as corrupt.
@@ -168,7 +167,7 @@ final class TvuRecord implements AutoCloseable {
       hasFailed = true;
       log.warn(
           "cannot %s %s: %s; a restart waits for peer discovery unless the directory of --contacts is writable"
-              .formatted(operation, path, FileFailure.reason(failure)));
+              .formatted(operation, path, UserFile.reason(failure)));
     }
   }
 

@@ -19,7 +19,7 @@ public final class TextFile {
     try {
       return decode(file.toString(), UserFile.SETTINGS.bytes(file)).lines().toList();
     } catch (IOException e) {
-      throw new ConfigException("cannot read " + file + ": " + FileFailure.reason(e), e);
+      throw new ConfigException("cannot read " + file + ": " + UserFile.reason(e), e);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(file + ": " + e.getMessage(), e);
     }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.vexor.base.DurableFile;
 import org.vexor.base.Metrics;
 import org.vexor.base.text.TextLine;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -123,7 +123,7 @@ public final class NodeRegistry implements ComponentSource {
       savedNames = names;
       saveError = "";
     } catch (IOException e) {
-      saveError = "cannot write " + path + ": " + FileFailure.reason(e);
+      saveError = "cannot write " + path + ": " + UserFile.reason(e);
     }
   }
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.base.text.UserFile;
 
 /// Builds the JSON of the dashboard topic `disk`, which describes the file system of the ledger.
 public final class DiskJson {
@@ -20,7 +20,7 @@ public final class DiskJson {
       FileStore store = Files.getFileStore(directory);
       return json.put("totalBytes", store.getTotalSpace()).put("freeBytes", store.getUsableSpace());
     } catch (IOException e) {
-      return json.put("error", FileFailure.reason(e));
+      return json.put("error", UserFile.reason(e));
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.base.text.UserFile;
 import org.vexor.serve.json.GapJson;
 import org.vexor.serve.stream.history.GapLog;
 import org.vexor.turbine.store.ChainEntry;
@@ -48,7 +48,7 @@ final class GapsJson implements Supplier<JsonNode> {
     try {
       source.read().forEach(gap -> stored.add(gap, 0));
     } catch (IOException e) {
-      readError = "cannot read the gaps of earlier runs from the ledger: " + FileFailure.reason(e);
+      readError = "cannot read the gaps of earlier runs from the ledger: " + UserFile.reason(e);
     }
   }
 

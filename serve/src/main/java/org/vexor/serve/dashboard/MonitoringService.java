@@ -47,7 +47,7 @@ public final class MonitoringService implements Service {
   public interface Publisher extends ComponentSource {
     /// Creates the dashboard feed, which shows the status of `components`. The publisher is
     /// responsible for closing the feed.
-    PageFeed createFeed(Components components) throws ConfigException;
+    PageFeed createFeed(Components components);
 
     /// The traffic counters of the node's packet engines by role, except the TVU's. Thread-safe.
     Map<String, TrafficCounters> countersByRole();
@@ -116,8 +116,7 @@ public final class MonitoringService implements Service {
             });
   }
 
-  private MonitoringSources monitoringSources(NodeContext node, Components components)
-      throws ConfigException {
+  private MonitoringSources monitoringSources(NodeContext node, Components components) {
     TvuReceiver receiver = node.receiver();
     List<MetricsSource> metrics = new ArrayList<>(List.of(new NodeMetrics(node)));
     var position = new ChainPosition(node);

@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MetricsOption;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.options.ReportOptions;
@@ -107,14 +106,14 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   @Spec private CommandSpec spec;
 
   @Override
-  public List<?> validate() throws UserException, ConfigException {
+  public List<?> validate() throws ConfigException {
     // Creating the registry validates the `--state` file. Its log and its clock are dummies.
     var registry = new NodeRegistry(Optional.ofNullable(stateFile), (_, _) -> {}, () -> 0);
     return List.of(registry, authenticator(), loadTlsIdentity());
   }
 
   @Override
-  public Integer call() throws UserException, ConfigException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
@@ -166,7 +165,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         awaitStop(termination);
       }
     } catch (IOException e) {
-      throw new UserException("--listen " + listenAddress + ": " + e.getMessage(), e);
+      throw new ConfigException("--listen " + listenAddress + ": " + e.getMessage(), e);
     } finally {
       stopSignal.markFinished();
     }
@@ -188,7 +187,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   }
 
   private void printUrls(InetSocketAddress bound, Optional<TlsIdentity> identity)
-      throws UserException {
+      throws ConfigException {
     String host =
         AdvertisedHost.of(
             bound.getAddress(), ReportOptions.hostName(), identity.map(TlsIdentity::names));
@@ -200,41 +199,41 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     out.flush();
   }
 
-  private boolean listensOnLoopback() throws UserException {
+  private boolean listensOnLoopback() throws ConfigException {
     return ListenAddress.socketAddress("--listen", listenAddress).getAddress().isLoopbackAddress();
   }
 
   /// Returns the authenticator for the configured tokens, or empty if no token is configured.
   ///
-  /// @throws UserException if a token file is invalid, if `--read-token` is set without `--token`,
-  ///   or if the listen address is not loopback and a token is missing or too short
-  private Optional<TokenAuthenticator> authenticator() throws UserException {
+  /// @throws ConfigException if a token file is invalid, if `--read-token` is set without
+  ///   `--token`, or if the listen address is not loopback and a token is missing or too short
+  private Optional<TokenAuthenticator> authenticator() throws ConfigException {
     Optional<String> reportSecret = ReportOptions.readToken("--token", reportTokenFile);
     String readSecret =
         ReportOptions.readToken("--read-token", readTokenFile).or(() -> reportSecret).orElse("");
     if (reportSecret.isEmpty() && readTokenFile != null) {
-      throw new UserException("--read-token requires --token FILE for the nodes");
+      throw new ConfigException("--read-token requires --token FILE for the nodes");
     }
     if (!listensOnLoopback()
         && Math.min(reportSecret.orElse("").length(), readSecret.length()) < MIN_TOKEN_LENGTH) {
-      throw new UserException(
+      throw new ConfigException(
           "--listen %s requires authentication: set --token FILE. Tokens need at least %d characters; create one with 'openssl rand -hex 32'"
               .formatted(listenAddress, MIN_TOKEN_LENGTH));
     }
     return reportSecret.map(secret -> new TokenAuthenticator(secret, readSecret));
   }
 
-  private Optional<TlsIdentity> loadTlsIdentity() throws UserException {
+  private Optional<TlsIdentity> loadTlsIdentity() throws ConfigException {
     if (certificateFile == null && keyFile == null) {
       return Optional.empty();
     }
     if (certificateFile == null || keyFile == null) {
-      throw new UserException("--cert and --key must be given together");
+      throw new ConfigException("--cert and --key must be given together");
     }
     try {
       return Optional.of(TlsIdentity.fromPem(certificateFile, keyFile));
     } catch (IllegalArgumentException | UncheckedIOException e) {
-      throw new UserException("--cert, --key: " + e.getMessage(), e);
+      throw new ConfigException("--cert, --key: " + e.getMessage(), e);
     }
   }
 
@@ -246,7 +245,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
           try {
             loadTlsIdentity().ifPresent(currentIdentity::set);
             log.info("certificate reloaded");
-          } catch (UserException e) {
+          } catch (ConfigException e) {
             log.warn("keeping the old certificate: " + e.getMessage());
           }
         });

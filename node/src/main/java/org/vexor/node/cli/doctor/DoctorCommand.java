@@ -1,7 +1,5 @@
 package org.vexor.node.cli.doctor;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,9 +12,7 @@ import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
 import org.vexor.gateway.masque.doctor.ProxyDoctor;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
-import org.vexor.node.cli.options.BuildVersion;
 import org.vexor.node.cli.options.NodePortOptions;
 import org.vexor.node.cli.options.ProxyAccessOptions;
 import org.vexor.node.cli.run.ClusterAccessOptions;
@@ -36,6 +32,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.version.BuildInfo;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -155,17 +152,17 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws UserException, ConfigException, InterruptedException {
+  public Integer call() throws ConfigException, InterruptedException {
     ParseResult options = spec.commandLine().getParseResult();
     boolean namesCluster = hasAny(options, CLUSTER_OPTIONS);
     if (format.fixScript && (otherValidator != null || hasAny(options, PROXY_OPTIONS))) {
-      throw new UserException("--fix-script cannot be combined with --for or a proxy check");
+      throw new ConfigException("--fix-script cannot be combined with --for or a proxy check");
     }
     if (namesCluster && otherValidator != null) {
-      throw new UserException("a cluster check cannot be combined with --for");
+      throw new ConfigException("a cluster check cannot be combined with --for");
     }
     if (clusterTimeoutSeconds < 1) {
-      throw new UserException(
+      throw new ConfigException(
           "--cluster-timeout " + clusterTimeoutSeconds + ": must be at least 1 s");
     }
     var output = new DoctorOutput(spec.commandLine().getOut(), format.json);
@@ -184,13 +181,13 @@ public final class DoctorCommand implements Callable<Integer> {
             .resolve(RunOnlyOptions.forward(options, proxyCheck != null));
     try {
       return examine(options, run, output);
-    } catch (UserException | ConfigException e) {
-      throw new UserException(Settings.explain(run.commandSpec(), FileFailure.explain(e)), e);
+    } catch (ConfigException e) {
+      throw new ConfigException(Settings.explain(run.commandSpec(), FileFailure.explain(e)), e);
     }
   }
 
   /// Whether `--proxy` is the option of `run`, and not that of a proxy check on its own.
-  private static boolean isProxyOfNode(ParseResult options) throws UserException {
+  private static boolean isProxyOfNode(ParseResult options) throws ConfigException {
     boolean hasOwnOptions =
         hasAny(
             options,
@@ -198,7 +195,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 "--ca", "--proxy-key", "--auth", "--cert", "--key", "--http-versions", "--echo"));
     boolean namesCluster = hasAny(options, CLUSTER_OPTIONS);
     if (hasOwnOptions && namesCluster) {
-      throw new UserException(
+      throw new ConfigException(
           "a cluster check takes the proxy options of 'vexor run', such as --masque-ca and --masque-auth");
     }
     return namesCluster
@@ -214,7 +211,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /// Checks what the parsed `run` would use, and returns the exit status.
   private int examine(ParseResult options, ParseResult run, DoctorOutput output)
-      throws UserException, ConfigException, InterruptedException {
+      throws ConfigException, InterruptedException {
     NodeNetwork node = ((RunCommand) run.commandSpec().userObject()).network();
     boolean hasCluster = hasAny(run, CLUSTER_OPTIONS);
     boolean isNode =
@@ -266,7 +263,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private static Optional<Keypair> identity(NodeNetwork node, boolean isNode) {
     try {
       return isNode ? node.identity() : Optional.empty();
-    } catch (UserException _) {
+    } catch (ConfigException _) {
       return Optional.empty(); // The configuration check reports it.
     }
   }
@@ -275,9 +272,9 @@ public final class DoctorCommand implements Callable<Integer> {
     return System.getProperty("os.name", "").equals("Linux");
   }
 
-  private static Doctor hostDoctor() throws UserException {
+  private static Doctor hostDoctor() throws ConfigException {
     if (!isLinux()) {
-      throw new UserException(
+      throw new ConfigException(
           "the host check requires Linux; on %s Vexor uses the JDK's UDP sockets"
               .formatted(System.getProperty("os.name", "unknown")));
     }
@@ -288,7 +285,8 @@ public final class DoctorCommand implements Callable<Integer> {
   ///
   /// @param needsXdp whether it passes only with AF_XDP, instead of with any backend
   private static void examineHost(
-      DoctorOutput output, String field, NodeNetwork node, boolean needsXdp) throws UserException {
+      DoctorOutput output, String field, NodeNetwork node, boolean needsXdp)
+      throws ConfigException {
     Diagnosis diagnosis = hostDoctor().examine(node.tvu(), node.receiveThreads());
     output.print(out -> DiagnosisText.print(out, diagnosis));
     output.add(
@@ -303,7 +301,7 @@ public final class DoctorCommand implements Callable<Integer> {
   /// Checks the host against the AF_XDP requirements of the validator client named by `--for`. A
   /// warning counts as a failure.
   private static void examineForOtherValidator(
-      DoctorOutput output, OtherValidator validatorOptions, Selection tvu) throws UserException {
+      DoctorOutput output, OtherValidator validatorOptions, Selection tvu) throws ConfigException {
     ValidatorClient validator =
         BackendOptions.parseChoice(
             "--for", validatorOptions.validator, ValidatorClient.values(), ValidatorClient::word);
@@ -323,12 +321,12 @@ public final class DoctorCommand implements Callable<Integer> {
   /// @param echoServer the UDP echo server to test through the proxy, as `HOST:PORT`
   private static void examineProxy(
       DoctorOutput output, String field, ClientOptions client, Optional<String> echoServer)
-      throws UserException, InterruptedException {
+      throws ConfigException, InterruptedException {
     ProxyDiagnosis diagnosis;
     try {
       diagnosis = ProxyDoctor.examine(client, echoServer.map(UdpTarget::of));
     } catch (PortException | IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     output.print(out -> ProxyDiagnosisText.print(out, diagnosis));
     output.add(
@@ -341,13 +339,8 @@ public final class DoctorCommand implements Callable<Integer> {
   /// Checks the configuration of the node, and its cluster if it has one.
   private void examineNode(
       DoctorOutput output, ParseResult run, NodeNetwork node, Optional<Keypair> identity)
-      throws UserException, InterruptedException {
-    String version;
-    try {
-      version = BuildVersion.version();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+      throws ConfigException, InterruptedException {
+    String version = BuildInfo.CURRENT.version();
     output.print(out -> out.println("vexor " + version + ": cluster check"));
     ClusterReport report =
         format.json

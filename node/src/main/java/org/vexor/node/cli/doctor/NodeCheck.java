@@ -7,7 +7,6 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.gateway.masque.ProxyUse;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MasqueClientStarter;
 import org.vexor.node.cli.options.Validation;
 import org.vexor.node.cli.run.NodeNetwork;
@@ -54,7 +53,7 @@ record NodeCheck(ParseResult run, NodeNetwork network, ClusterReport report) {
   ///
   /// @param identity for the MASQUE proxy only; gossip gets a temporary one
   void checkCluster(Duration timeout, Optional<Keypair> identity, PrintWriter messages)
-      throws UserException, InterruptedException {
+      throws ConfigException, InterruptedException {
     try (MasqueClientStarter proxy = network.startProxyClient(identity, messages)) {
       var doctor =
           new ClusterDoctor(
@@ -89,7 +88,7 @@ record NodeCheck(ParseResult run, NodeNetwork network, ClusterReport report) {
   private ReceiveSettings receiveSettings() {
     try {
       return network.receiveSettings();
-    } catch (UserException _) {
+    } catch (ConfigException _) {
       return ReceiveSettings.DEFAULT; // The configuration check reports it.
     }
   }

@@ -1,4 +1,4 @@
-/// A user's mistake ([UserException]), and how a command prints an error ([ErrorLine]).
+/// How a command prints an error ([ErrorLine]).
 @NullMarked
 package org.vexor.node.cli.errors;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessMode;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.base.text.UserFile;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -18,7 +18,7 @@ public final class InputFile implements ITypeConverter<Path> {
       FileSystems.getDefault().provider().checkAccess(file, AccessMode.READ);
       return file;
     } catch (IOException e) {
-      throw new TypeConversionException(text + ": " + FileFailure.reason(e));
+      throw new TypeConversionException(text + ": " + UserFile.reason(e));
     }
   }
 }

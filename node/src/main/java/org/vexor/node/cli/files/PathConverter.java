@@ -3,7 +3,7 @@ package org.vexor.node.cli.files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.vexor.base.text.PathResolver;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -19,11 +19,11 @@ public final class PathConverter implements ITypeConverter<Path> {
   }
 
   /// Converts the value of an option that also takes values other than paths, such as `-`.
-  public static Path convert(String option, String text) throws UserException {
+  public static Path convert(String option, String text) throws ConfigException {
     try {
       return new PathConverter().convert(text);
     } catch (TypeConversionException e) {
-      throw new UserException(option + " " + e.getMessage(), e);
+      throw new ConfigException(option + " " + e.getMessage(), e);
     }
   }
 }

@@ -13,7 +13,6 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.ClusterOption;
 import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.node.cli.options.OptionEffects;
@@ -25,6 +24,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -77,17 +77,17 @@ final class GossipServeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     if (shredVersion < 1 || shredVersion > 0xffff) {
-      throw new UserException("--shred-version " + shredVersion + " is not between 1 and 65535");
+      throw new ConfigException("--shred-version " + shredVersion + " is not between 1 and 65535");
     }
     if (durationSeconds < 0) {
-      throw new UserException("--seconds " + durationSeconds + ": must not be negative");
+      throw new ConfigException("--seconds " + durationSeconds + ": must not be negative");
     }
     Endpoint localAddress = GossipNodeOptions.endpoint("--listen", listenAddress);
     if (localAddress.isAnyLocal()) {
-      throw new UserException(
+      throw new ConfigException(
           "--listen "
               + listenAddress
               + ": cannot advertise a wildcard address; use one that peers can reach");
@@ -124,7 +124,7 @@ final class GossipServeCommand implements Callable<Integer> {
         serve(service.node().port().localEndpoint(), ipEcho, service);
       }
     } catch (PortException | IOException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     return 0;
   }

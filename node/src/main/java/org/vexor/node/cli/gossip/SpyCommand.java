@@ -15,7 +15,6 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.ClusterOption;
 import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.node.cli.options.OptionEffects;
@@ -25,6 +24,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.json.ContactRow;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Command;
@@ -147,7 +147,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     if (entrypoints.isEmpty() && !cluster.isSet()) {
       throw new ParameterException(
@@ -158,7 +158,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
       throw new ParameterException(spec.commandLine(), "--json and --csv are mutually exclusive");
     }
     if (durationSeconds < 1) {
-      throw new UserException(
+      throw new ConfigException(
           "--seconds " + durationSeconds + " is out of range: must be at least 1");
     }
     List<Endpoint> entrypointAddresses =
@@ -167,14 +167,14 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
     return switch (Bootstrap.discover(
         entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {
-      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.reason());
+      case Bootstrap.Outcome.Failed failed -> throw new ConfigException(failed.reason());
       case Bootstrap.Outcome.Learned clusterInfo -> spy(entrypointAddresses, clusterInfo);
     };
   }
 
   /// Joins gossip, prints the discovered nodes, and returns the exit status.
   private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned clusterInfo)
-      throws UserException {
+      throws ConfigException {
     Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bindAddress);
     Endpoint advertised = advertisedAddress(localAddress, clusterInfo.address());
     var options =
@@ -199,7 +199,7 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
       }
       return hasPeers ? 0 : EXIT_NO_NODES;
     } catch (PortException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.settings.Secrets;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
@@ -57,7 +57,7 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     if (show && force) {
       throw new ParameterException(spec.commandLine(), "--show cannot be combined with --force");
@@ -68,7 +68,7 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
         out.println(KeypairFile.read(file).publicKey());
       } else if (Secrets.redactKeys(file.toString())
           .matches("[^/]*" + Secrets.KEY_MARKER + "[^/]*")) {
-        throw new UserException(Secrets.KEY_MARKER + " is not a file name");
+        throw new ConfigException(Secrets.KEY_MARKER + " is not a file name");
       } else {
         Keypair keypair = importSource == null ? Keypair.generate() : importKey(importSource);
         KeypairFile.write(file, keypair, force);
@@ -77,28 +77,28 @@ public final class KeygenCommand implements Callable<Integer>, OptionEffects.Con
       }
       return 0;
     } catch (FileAlreadyExistsException e) {
-      throw new UserException(
+      throw new ConfigException(
           file + " already exists; --force overwrites it and destroys its key", e);
     } catch (NoSuchFileException e) {
-      throw new UserException(
+      throw new ConfigException(
           show ? file + ": no such file" : file + ": its directory does not exist", e);
     } catch (IOException e) {
-      throw new UserException(file + ": " + UserFile.reason(e), e);
+      throw new ConfigException(file + ": " + UserFile.reason(e), e);
     } catch (UnsupportedOperationException e) {
-      throw new UserException(file + ": " + e.getMessage(), e);
+      throw new ConfigException(file + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static Keypair importKey(String source) throws UserException {
+  private static Keypair importKey(String source) throws ConfigException {
     String prefix = "--from " + source + ": ";
     try {
       return source.equals("-")
           ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
           : KeypairFile.read(PathConverter.convert("--from", source));
     } catch (IOException e) {
-      throw new UserException(prefix + UserFile.reason(e), e);
+      throw new ConfigException(prefix + UserFile.reason(e), e);
     }
   }
 }

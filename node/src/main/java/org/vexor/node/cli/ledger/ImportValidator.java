@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.SignedRoots;
@@ -19,12 +19,12 @@ final class ImportValidator {
   private final SignedRoots roots = new SignedRoots();
   private final Set<Long> loadedSlots = new HashSet<>();
 
-  /// @throws UserException if imported shreds would keep a node from restoring its ledger
-  ImportValidator(StoreContent content) throws IOException, UserException {
+  /// @throws ConfigException if imported shreds would keep a node from restoring its ledger
+  ImportValidator(StoreContent content) throws IOException, ConfigException {
     this.content = content;
     versions = new TreeSet<>(content.shredVersions());
     if (versions.isEmpty() && ShredStore.sizeOf(content.directory()) > content.bytes()) {
-      throw new UserException(
+      throw new ConfigException(
           content.directory()
               + ": nothing was imported: the ledger is set aside in other-cluster; start the node"
               + " on its cluster to restore it, or import into another directory");

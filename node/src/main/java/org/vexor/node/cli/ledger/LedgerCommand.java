@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.vexor.base.StoredFiles;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 
@@ -33,17 +33,17 @@ public final class LedgerCommand {
 
   /// Opens a ledger read-only.
   ///
-  /// @throws UserException if the directory does not exist, contains no ledger or cannot be read
-  static StoreContent open(Path directory) throws UserException {
+  /// @throws ConfigException if the directory does not exist, contains no ledger or cannot be read
+  static StoreContent open(Path directory) throws ConfigException {
     try {
       if (!StoredFiles.isDirectory(directory)) {
-        throw new UserException(
+        throw new ConfigException(
             directory
                 + (StoredFiles.exists(directory) ? ": not a directory" : ": no such directory"));
       }
       StoreContent content = StoreContent.open(directory);
       if (content.files() == 0) {
-        throw new UserException(
+        throw new ConfigException(
             directory + ": contains no ledger; `vexor run --ledger` creates one");
       }
       return content;
@@ -72,7 +72,7 @@ public final class LedgerCommand {
   }
 
   /// Converts an I/O error into an exception whose message names the ledger directory.
-  static UserException ioFailure(Path directory, IOException cause) {
-    return new UserException(StoredFiles.describe(directory, cause), cause);
+  static ConfigException ioFailure(Path directory, IOException cause) {
+    return new ConfigException(StoredFiles.describe(directory, cause), cause);
   }
 }

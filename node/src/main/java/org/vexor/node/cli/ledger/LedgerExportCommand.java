@@ -13,8 +13,8 @@ import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.process.Progress;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.capture.CaptureWriter;
 import org.vexor.turbine.store.SignedRoots;
 import org.vexor.turbine.store.StoreContent;
@@ -61,13 +61,13 @@ final class LedgerExportCommand implements Callable<Integer> {
   private long omittedCount;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     if (Files.exists(file)) {
-      throw new UserException(file + ": already exists; choose another name");
+      throw new ConfigException(file + ": already exists; choose another name");
     }
     Path parent = file.getParent();
     if (parent != null && Files.notExists(parent)) {
-      throw new UserException(parent + ": no such directory; create it first");
+      throw new ConfigException(parent + ": no such directory; create it first");
     }
     StoreContent content = LedgerCommand.open(directory);
     long slotCount;
@@ -86,7 +86,7 @@ final class LedgerExportCommand implements Callable<Integer> {
         progress.add(1);
       }
     } catch (IOException e) {
-      throw new UserException(
+      throw new ConfigException(
           "cannot export %s to %s: %s"
               .formatted(
                   directory, file, StoredFiles.entryPrefix(directory, e) + UserFile.reason(e)),
@@ -102,7 +102,7 @@ final class LedgerExportCommand implements Callable<Integer> {
   }
 
   /// Verifies the exported slots, because reads skip corrupt records. Returns the exit code.
-  private int reportDamage(StoreContent content) throws UserException {
+  private int reportDamage(StoreContent content) throws ConfigException {
     List<String> faults;
     try (var progress = Progress.of("bytes verified", 0)) {
       faults = content.verify(slotRange.first(), slotRange.last(), progress::add).faults();

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Signature;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -73,7 +73,7 @@ final class LedgerImportCommand implements Callable<Integer> {
   private long invalidDatagramCount;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     PrintWriter out = spec.commandLine().getOut();
     // The size limit is so large that the import never purges old slots.
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
@@ -103,7 +103,8 @@ final class LedgerImportCommand implements Callable<Integer> {
   /// Validates all files, and then imports them.
   ///
   /// @param spooled receives the temporary copies of pipes, which cannot be read twice
-  private void importFiles(ShredStore store, List<Path> spooled) throws IOException, UserException {
+  private void importFiles(ShredStore store, List<Path> spooled)
+      throws IOException, ConfigException {
     var validator = new ImportValidator(store.content());
     List<Path> sources = new ArrayList<>();
     for (Path file : files) {
@@ -114,7 +115,7 @@ final class LedgerImportCommand implements Callable<Integer> {
         try (InputStream in = Files.newInputStream(file)) {
           Files.copy(in, source, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-          throw new UserException(
+          throw new ConfigException(
               "cannot copy %s to %s: %s".formatted(file, directory, UserFile.reason(e)), e);
         }
       }
@@ -137,13 +138,13 @@ final class LedgerImportCommand implements Callable<Integer> {
   }
 
   private interface DatagramHandler {
-    void handle(byte[] datagram) throws IOException, UserException;
+    void handle(byte[] datagram) throws IOException, ConfigException;
   }
 
   /// Passes a file's datagrams to `handler` until it fails, and then throws that failure.
   private void read(Path file, Path source, DatagramHandler handler, PrintWriter warnings)
-      throws UserException {
-    List<UserException> failures = new ArrayList<>();
+      throws ConfigException {
+    List<ConfigException> failures = new ArrayList<>();
     CaptureFiles.read(
         file,
         source,
@@ -154,7 +155,7 @@ final class LedgerImportCommand implements Callable<Integer> {
             }
           } catch (IOException e) {
             failures.add(LedgerCommand.ioFailure(directory, e));
-          } catch (UserException e) {
+          } catch (ConfigException e) {
             failures.add(e);
           }
         },
@@ -165,11 +166,11 @@ final class LedgerImportCommand implements Callable<Integer> {
   }
 
   private void validate(ImportValidator validator, Path file, byte[] datagram)
-      throws IOException, UserException {
+      throws IOException, ConfigException {
     if (shredView.parse(datagram, 0, datagram.length) == ShredRefusal.NONE) {
       Optional<String> refusal = validator.check(shredView);
       if (refusal.isPresent()) {
-        throw new UserException(file + ": nothing was imported: " + refusal.get());
+        throw new ConfigException(file + ": nothing was imported: " + refusal.get());
       }
     }
   }

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
@@ -34,7 +34,7 @@ final class LedgerInfoCommand implements Callable<Integer> {
   private boolean json;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     try {
       print(LedgerCommand.open(directory));
     } catch (IOException e) {

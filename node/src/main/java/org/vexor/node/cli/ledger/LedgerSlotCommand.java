@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.shreds.BlockText;
 import org.vexor.node.cli.shreds.CaptureDecoder;
 import org.vexor.node.cli.shreds.DecodeCommand;
 import org.vexor.node.cli.shreds.DecodedBlock;
 import org.vexor.node.log.Timestamps;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,13 +45,14 @@ final class LedgerSlotCommand implements Callable<Integer> {
   private boolean json;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     StoreContent content = LedgerCommand.open(directory);
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {
       var slots = content.shredCounts(slotRange.first(), slotRange.last()).keySet();
       if (slots.isEmpty()) {
-        throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
+        throw new ConfigException(
+            directory + ": no such slot; `vexor ledger info` shows the range");
       }
       for (long slot : slots) {
         content.currentShreds(slot).forEach(decoder::add);

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.process.Progress;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
 import picocli.CommandLine.Command;
@@ -38,7 +38,7 @@ final class LedgerVerifyCommand implements Callable<Integer> {
   private boolean repairRequested;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     StoreContent content = LedgerCommand.open(directory);
     StoreContent.Check result;
     try (var progress = Progress.of("bytes verified", content.bytes())) {
@@ -64,13 +64,13 @@ final class LedgerVerifyCommand implements Callable<Integer> {
 
   /// Records the damaged slots in the ledger directory for the node to repair, and returns the
   /// message to print.
-  private String requestRepair(StoreContent.Check result) throws UserException {
+  private String requestRepair(StoreContent.Check result) throws ConfigException {
     try {
       SuspectSlots.request(directory, result.damagedSlots());
     } catch (IOException e) {
-      throw new UserException(
+      throw new ConfigException(
           "cannot request a repair in %s: %s; run this command as the node's user"
-              .formatted(directory, FileFailure.reason(e)),
+              .formatted(directory, UserFile.reason(e)),
           e);
     }
     return "requested that the node repair the damaged blocks; verify again in a few minutes";

@@ -11,7 +11,6 @@ import org.vexor.localnet.EngineFactory;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.ClusterOption;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.node.cli.options.OptionEffects;
@@ -20,6 +19,7 @@ import org.vexor.node.cli.startup.EntrypointPorts;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.node.settings.ShownDefault;
 import org.vexor.packet.PortException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.solana.vector.Sha256Lanes;
 import org.vexor.turbine.tvu.ThreadingMode;
@@ -104,7 +104,7 @@ public final class LocalnetCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     LocalnetOptions options = options();
     AddressWait.of(spec).await();
@@ -112,7 +112,7 @@ public final class LocalnetCommand implements Callable<Integer> {
   }
 
   /// Validates the options, and returns the configuration of the cluster.
-  LocalnetOptions options() throws UserException {
+  LocalnetOptions options() throws ConfigException {
     requireRange("--nodes", nodeCount, 2, LocalnetOptions.MAX_NODES);
     requireRange("--tps", transfersPerSecond, 0, LocalnetOptions.MAX_TRANSACTIONS_PER_SECOND);
     boolean runsUntilStopped = !spec.commandLine().getParseResult().hasMatchedOption("--seconds");
@@ -122,7 +122,7 @@ public final class LocalnetCommand implements Callable<Integer> {
           "--seconds", durationSeconds, 1, LocalnetOptions.MAX_SLOTS * slotNs / NS_PER_SECOND);
     }
     if (!(lossFraction >= 0 && lossFraction <= 1)) {
-      throw new UserException(
+      throw new ConfigException(
           "--loss " + lossFraction + " is out of range: must be 0 to 1, such as 0.2");
     }
     long slotCount =
@@ -140,7 +140,7 @@ public final class LocalnetCommand implements Callable<Integer> {
         .withRules(rulesOptions.rules(nodeCount));
   }
 
-  private int run(LocalnetOptions options) throws UserException {
+  private int run(LocalnetOptions options) throws ConfigException {
     PrintWriter out = spec.commandLine().getOut();
     LocalnetOutput output = LocalnetOutput.of(out, json, isTerminal());
     output.prepare(options);
@@ -162,7 +162,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       rpcServer.address().ifPresent(output::rpc);
       warmUp();
       summary = localnet.run();
-    } catch (UserException e) {
+    } catch (ConfigException e) {
       discard(localnet);
       throw e;
     }
@@ -183,7 +183,7 @@ public final class LocalnetCommand implements Callable<Integer> {
 
   /// Starts the nodes, and the IP echo server from which joining nodes learn the shred version.
   private static EntrypointPorts.Opened<Localnet> open(
-      LocalnetOptions options, LocalnetStatus status) throws UserException {
+      LocalnetOptions options, LocalnetStatus status) throws ConfigException {
     try {
       return new EntrypointPorts<>(
               () ->
@@ -198,10 +198,10 @@ public final class LocalnetCommand implements Callable<Integer> {
               LocalnetCommand::discard)
           .open(EntrypointPorts.EPHEMERAL_ATTEMPTS);
     } catch (IOException e) {
-      throw new UserException(
+      throw new ConfigException(
           e.getMessage() + "; widen net.ipv4.ip_local_port_range, or close TCP connections", e);
     } catch (PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -224,9 +224,9 @@ public final class LocalnetCommand implements Callable<Integer> {
   }
 
   private static void requireRange(String option, long value, long min, long max)
-      throws UserException {
+      throws ConfigException {
     if (value < min || value > max) {
-      throw new UserException(
+      throw new ConfigException(
           option + " " + value + " is out of range: must be " + min + " to " + max);
     }
   }

@@ -2,7 +2,6 @@ package org.vexor.node.cli.localnet;
 
 import java.util.Map;
 import org.vexor.localnet.Localnet;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
@@ -21,8 +20,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class LocalnetMonitoring {
   private LocalnetMonitoring() {}
 
-  static MonitoringSources of(Localnet localnet, LocalnetStatus clusterStatus)
-      throws UserException {
+  static MonitoringSources of(Localnet localnet, LocalnetStatus clusterStatus) {
     var components = new Components();
     components.add(clusterStatus);
     TvuReceiver receiver = localnet.receiver();

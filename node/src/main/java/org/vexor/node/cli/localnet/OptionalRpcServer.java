@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.localnet.LocalnetRpc;
 import org.vexor.node.localnet.LocalnetSubscriptions;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.rpc.RpcServer;
@@ -28,25 +28,25 @@ final class OptionalRpcServer implements AutoCloseable {
   ///   higher port, for WebSocket, so the maximum is 65534.
   /// @param monitoring provides the dashboard, which is served on the same port
   static OptionalRpcServer open(int port, Localnet localnet, MonitoringSources monitoring)
-      throws UserException {
+      throws ConfigException {
     if (port == 0) {
       return new OptionalRpcServer(Optional.empty());
     }
     if (port < 1 || port > RpcServer.MAX_PORT) {
-      throw new UserException(
+      throw new ConfigException(
           "--rpc-port " + port + " is out of range: must be 1 to 65534, or 0 to disable JSON-RPC");
     }
     try {
       return bind(port, localnet, monitoring);
     } catch (IOException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
   /// Starts the server on the first pair of consecutive ports that it can bind, beginning at
   /// `firstPort`. JSON-RPC is disabled if [#MAX_PAIRS_TO_TRY] pairs fail.
   static OptionalRpcServer openOnFreePair(
-      int firstPort, Localnet localnet, MonitoringSources monitoring) throws UserException {
+      int firstPort, Localnet localnet, MonitoringSources monitoring) throws ConfigException {
     for (int port = firstPort; port < firstPort + 2 * MAX_PAIRS_TO_TRY; port += 2) {
       try {
         return bind(port, localnet, monitoring);
@@ -58,12 +58,12 @@ final class OptionalRpcServer implements AutoCloseable {
   }
 
   private static OptionalRpcServer bind(int port, Localnet localnet, MonitoringSources monitoring)
-      throws IOException, UserException {
+      throws IOException, ConfigException {
     HttpSite site;
     try {
       site = monitoring.site();
     } catch (IOException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     return new OptionalRpcServer(

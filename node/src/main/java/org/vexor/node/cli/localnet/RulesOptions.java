@@ -13,9 +13,9 @@ import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Fault;
 import org.vexor.localnet.LeaderFaults;
 import org.vexor.localnet.LocalnetRules;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.settings.ShownDefault;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The consensus, slot duration, repair and fault injection options of `vexor localnet`. Fault
@@ -89,19 +89,19 @@ final class RulesOptions {
 
   /// Returns the slot duration in nanoseconds: `--slot-ms`, or the default of the consensus
   /// protocol.
-  long slotNs() throws UserException {
+  long slotNs() throws ConfigException {
     int ms =
         slotMs == null
             ? consensus() == Consensus.TOWER ? TOWER_SLOT_MS : ALPENGLOW_SLOT_MS
             : slotMs;
     if (ms < MIN_SLOT_MS || ms > MAX_SLOT_MS) {
-      throw new UserException(
+      throw new ConfigException(
           "--slot-ms %d is out of range: must be %d to %d".formatted(ms, MIN_SLOT_MS, MAX_SLOT_MS));
     }
     return ms * NS_PER_MS;
   }
 
-  private Consensus consensus() throws UserException {
+  private Consensus consensus() throws ConfigException {
     return BackendOptions.parseChoice(
         "--consensus", consensus, Consensus.values(), kind -> kind.name().toLowerCase(Locale.ROOT));
   }
@@ -111,7 +111,7 @@ final class RulesOptions {
   /// sends them to every node.
   ///
   /// @param nodeCount the number of validators
-  LocalnetRules rules(int nodeCount) throws UserException {
+  LocalnetRules rules(int nodeCount) throws ConfigException {
     List<Fault> faults = new ArrayList<>();
     for (double atSeconds : killLeaderAtSeconds) {
       faults.add(new Fault.LeaderKilled((long) (atSeconds * NS_PER_SECOND)));
@@ -122,7 +122,7 @@ final class RulesOptions {
     for (String text : forkArguments) {
       Fault.CutOff partition = parsePartition("--fork", "2@5", text, nodeCount);
       if (text.contains("-")) {
-        throw new UserException(
+        throw new ConfigException(
             "--fork "
                 + text
                 + " has an end time, but a fork lasts one leader window; remove the end time, or use --cut-off");
@@ -130,7 +130,7 @@ final class RulesOptions {
       partition.nodes().forEach(node -> faults.add(new Fault.Forked(node, partition.fromNs())));
     }
     if (!faults.isEmpty() && consensus() == Consensus.TOWER) {
-      throw new UserException("--kill-leader, --cut-off and --fork need --consensus alpenglow");
+      throw new ConfigException("--kill-leader, --cut-off and --fork need --consensus alpenglow");
     }
     LocalnetRules rules =
         LocalnetRules.DEFAULT
@@ -140,7 +140,7 @@ final class RulesOptions {
             .withLeaderFaults(leaderFaults());
     if (consensus() == Consensus.TOWER) {
       if (repairEnabled) {
-        throw new UserException("--repair needs --consensus alpenglow");
+        throw new ConfigException("--repair needs --consensus alpenglow");
       }
       return rules;
     }
@@ -149,13 +149,14 @@ final class RulesOptions {
     return repairEnabled ? rules.withRepair() : rules.withTree();
   }
 
-  private LeaderFaults leaderFaults() throws UserException {
+  private LeaderFaults leaderFaults() throws ConfigException {
     if (abortEvery < 0 || updateParentEvery < 0) {
-      throw new UserException("--abort-every and --update-parent-every must be 0 or more");
+      throw new ConfigException("--abort-every and --update-parent-every must be 0 or more");
     }
     var faults = new LeaderFaults(abortEvery, updateParentEvery);
     if (!faults.equals(LeaderFaults.NONE) && consensus() == Consensus.TOWER) {
-      throw new UserException("--abort-every and --update-parent-every need --consensus alpenglow");
+      throw new ConfigException(
+          "--abort-every and --update-parent-every need --consensus alpenglow");
     }
     return faults;
   }
@@ -166,10 +167,10 @@ final class RulesOptions {
   /// @param option the option's name, for error messages
   /// @param example a valid value, for error messages
   private static Fault.CutOff parsePartition(
-      String option, String example, String text, int nodeCount) throws UserException {
+      String option, String example, String text, int nodeCount) throws ConfigException {
     Matcher matcher = PARTITION_PATTERN.matcher(text);
     if (!matcher.matches()) {
-      throw new UserException(option + " " + text + " is not of the form " + example);
+      throw new ConfigException(option + " " + text + " is not of the form " + example);
     }
     // A number with more than three digits could overflow, so it is mapped to an index that is out
     // of range.
@@ -178,7 +179,7 @@ final class RulesOptions {
             .map(number -> number.length() > 3 ? nodeCount : Integer.parseInt(number) - 1)
             .collect(Collectors.toSet());
     if (nodeIndexes.stream().anyMatch(index -> index < 0 || index >= nodeCount)) {
-      throw new UserException(
+      throw new ConfigException(
           option + " " + text + " is out of range: nodes are numbered 1 to " + nodeCount);
     }
     double fromSeconds = matcher.group(2) == null ? 0 : Double.parseDouble(matcher.group(2));

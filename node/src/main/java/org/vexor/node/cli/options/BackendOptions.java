@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.config.Choice;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The options that select and configure the packet I/O backend. [#selection] converts them to a
@@ -88,14 +88,14 @@ public final class BackendOptions implements OptionEffects.Conditional {
   ///
   /// @param bind the local address of the UDP port
   /// @param engineOptions the settings of the packet engine, whichever backend provides it
-  public Selection selection(Endpoint bind, EngineOptions engineOptions) throws UserException {
+  public Selection selection(Endpoint bind, EngineOptions engineOptions) throws ConfigException {
     Selection selection =
         Selection.automatic(bind)
             .withPreference(
                 parseChoice(
                     "--backend", backend, BackendPreference.values(), BackendPreference::label))
             .withXdpMode(parseChoice("--xdp-mode", xdpMode, DeviceMode.values(), DeviceMode::label))
-            .withQueues(parseQueues())
+            .withQueues(ConfigException.parse("--queues", () -> QueueChoice.parse(queues)))
             .withConfirmation(validatedConfirmSeconds())
             .withEngine(engineOptions);
     return networkInterface == null ? selection : selection.withInterface(networkInterface);
@@ -110,19 +110,11 @@ public final class BackendOptions implements OptionEffects.Conditional {
         && selection.bind().isAnyLocal();
   }
 
-  private int validatedConfirmSeconds() throws UserException {
+  private int validatedConfirmSeconds() throws ConfigException {
     if (confirmSeconds < 0) {
-      throw new UserException("--xdp-confirm " + confirmSeconds + ": must not be negative");
+      throw new ConfigException("--xdp-confirm " + confirmSeconds + ": must not be negative");
     }
     return confirmSeconds;
-  }
-
-  private QueueChoice parseQueues() throws UserException {
-    try {
-      return QueueChoice.parse(queues);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--queues: " + e.getMessage(), e);
-    }
   }
 
   /// Parses the value of an option that has a fixed set of choices.
@@ -130,11 +122,7 @@ public final class BackendOptions implements OptionEffects.Conditional {
   /// @param option the option's name, for the error message
   /// @param nameOf returns the name by which the user selects a choice
   public static <T> T parseChoice(
-      String option, String text, T[] values, Function<T, String> nameOf) throws UserException {
-    try {
-      return Choice.of(option, text, values, nameOf);
-    } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+      String option, String text, T[] values, Function<T, String> nameOf) throws ConfigException {
+    return ConfigException.parse("", () -> Choice.of(option, text, values, nameOf));
   }
 }

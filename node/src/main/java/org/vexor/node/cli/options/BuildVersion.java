@@ -1,6 +1,5 @@
 package org.vexor.node.cli.options;
 
-import java.io.IOException;
 import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.IVersionProvider;
 
@@ -9,9 +8,9 @@ import picocli.CommandLine.IVersionProvider;
 public final class BuildVersion implements IVersionProvider {
 
   @Override
-  public String[] getVersion() throws IOException {
+  public String[] getVersion() {
     return new String[] {
-      "vexor " + version() + " (commit " + BuildInfo.CURRENT.commit() + ")",
+      "vexor " + BuildInfo.CURRENT.version() + " (commit " + BuildInfo.CURRENT.commit() + ")",
       "java "
           + Runtime.version()
           + " ("
@@ -23,9 +22,5 @@ public final class BuildVersion implements IVersionProvider {
           + " "
           + System.getProperty("os.arch")
     };
-  }
-
-  public static String version() throws IOException {
-    return BuildInfo.CURRENT.version();
   }
 }

@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Target;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.PublicCluster;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
@@ -68,7 +68,7 @@ public final class ClusterOption {
   /// Fills in what `given` lacks, without network access. A localnet's entrypoint is only a
   /// placeholder: to join it, pass the result of [#entrypoints] in `given`. Call [#pinLocalnet]
   /// before using the RPC URLs.
-  public ClusterConfig withDefaults(ClusterConfig given) throws UserException {
+  public ClusterConfig withDefaults(ClusterConfig given) throws ConfigException {
     if (name == null) {
       return given;
     }
@@ -89,7 +89,7 @@ public final class ClusterOption {
 
   /// Returns a configuration that has the given RPC URLs and the cluster's other defaults, as
   /// [#withDefaults] does.
-  public ClusterConfig withRpc(List<String> rpcUrls) throws UserException {
+  public ClusterConfig withRpc(List<String> rpcUrls) throws ConfigException {
     return withDefaults(
         new ClusterConfig(
             new Entrypoints(List.of()),
@@ -102,8 +102,8 @@ public final class ClusterOption {
   /// localnet's entrypoint changes at every start, so it is queried from its RPC node.
   ///
   /// @param rpcUrls the values of `--rpc`, which replace a localnet's default URL
-  /// @throws UserException if the name is invalid or the localnet does not respond
-  public List<String> entrypoints(List<String> given, List<String> rpcUrls) throws UserException {
+  /// @throws ConfigException if the name is invalid or the localnet does not respond
+  public List<String> entrypoints(List<String> given, List<String> rpcUrls) throws ConfigException {
     if (!given.isEmpty() || name == null) {
       return given;
     }
@@ -119,9 +119,9 @@ public final class ClusterOption {
   /// the option names a localnet that is not pinned yet.
   ///
   /// @param rpcUrls the values of `--rpc`, which replace a localnet's default URL
-  /// @throws UserException if the node does not respond, or serves a public cluster: a validator or
-  ///   an RPC proxy has the same default port, and `--rpc` may come from the configuration file
-  public void pinLocalnet(List<String> rpcUrls) throws UserException {
+  /// @throws ConfigException if the node does not respond, or serves a public cluster: a validator
+  ///   or an RPC proxy has the same default port, and `--rpc` may come from the configuration file
+  public void pinLocalnet(List<String> rpcUrls) throws ConfigException {
     pinLocalnet(rpcUrls, Duration.ZERO, _ -> {});
   }
 
@@ -129,7 +129,7 @@ public final class ClusterOption {
   ///
   /// @param onWait receives one message if the wait begins
   public void pinLocalnet(List<String> rpcUrls, Duration maxWait, Consumer<String> onWait)
-      throws UserException {
+      throws ConfigException {
     if (localnetUrl().isEmpty() || localnetGenesis.isPresent()) {
       return;
     }
@@ -157,14 +157,14 @@ public final class ClusterOption {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new UserException("--cluster " + name + ": interrupted while waiting", e);
+      throw new ConfigException("--cluster " + name + ": interrupted while waiting", e);
     }
   }
 
-  private void requirePrivate(Hash genesis, String subject, String fix) throws UserException {
+  private void requirePrivate(Hash genesis, String subject, String fix) throws ConfigException {
     for (PublicCluster cluster : PublicCluster.values()) {
       if (cluster.genesis().equals(genesis)) {
-        throw new UserException(
+        throw new ConfigException(
             "--cluster %s: %s %s, not a localnet; %s"
                 .formatted(name(), subject, cluster.moniker(), fix));
       }
@@ -172,11 +172,11 @@ public final class ClusterOption {
   }
 
   /// Returns the URL of the RPC node that identifies a localnet.
-  private RpcUrl primaryUrl(List<String> rpcUrls) throws UserException {
+  private RpcUrl primaryUrl(List<String> rpcUrls) throws ConfigException {
     RpcUrl url = withRpc(rpcUrls).rpc().getFirst();
     // The MASQUE client has not started yet, so a query to another host could bypass it.
     if (!Target.of(url.uri()).isLoopback()) {
-      throw new UserException(
+      throw new ConfigException(
           "--cluster %s: --rpc %s is not on loopback; use --entrypoint instead of --cluster"
               .formatted(name(), url));
     }
@@ -184,7 +184,7 @@ public final class ClusterOption {
   }
 
   /// Returns the gossip address of the RPC node itself, which has a localnet's only IP echo server.
-  private String discoverEntrypoint(RpcUrl url) throws UserException {
+  private String discoverEntrypoint(RpcUrl url) throws ConfigException {
     try (var client = new RpcClient(List.of(url), DISCOVERY_TIMEOUT)) {
       String identity = client.call("getIdentity").path("identity").asText();
       return new ClusterRpc(client)
@@ -195,7 +195,7 @@ public final class ClusterOption {
               .findFirst()
               .orElseThrow(
                   () ->
-                      new UserException(
+                      new ConfigException(
                           "--cluster %s: %s reports no gossip address; set --entrypoint HOST:PORT"
                               .formatted(name(), url)));
     } catch (RpcException e) {
@@ -203,8 +203,8 @@ public final class ClusterOption {
     }
   }
 
-  private UserException notFound(RpcException cause) {
-    return new UserException(
+  private ConfigException notFound(RpcException cause) {
+    return new ConfigException(
         "--cluster %s: no localnet found: %s; %s"
             .formatted(name(), cause.getMessage(), START_ADVICE),
         cause);
@@ -220,7 +220,7 @@ public final class ClusterOption {
     return port > 0xffff ? Optional.empty() : Optional.of(RpcUrl.parse("http://127.0.0.1:" + port));
   }
 
-  private PublicCluster publicCluster() throws UserException {
+  private PublicCluster publicCluster() throws ConfigException {
     String moniker = name().replaceFirst("(?i)^mainnet$", PublicCluster.MAINNET_BETA.moniker());
     for (PublicCluster cluster : PublicCluster.values()) {
       if (cluster.moniker().equalsIgnoreCase(moniker)) {
@@ -229,9 +229,9 @@ public final class ClusterOption {
     }
     if (name().matches(".*[/@?].*")) {
       // Not printed, because a URL may contain an API key.
-      throw new UserException("--cluster takes a name such as mainnet; use --rpc for a URL");
+      throw new ConfigException("--cluster takes a name such as mainnet; use --rpc for a URL");
     }
-    throw new UserException(
+    throw new ConfigException(
         "--cluster '"
             + name
             + "' is not one of mainnet, mainnet-beta, testnet, devnet, localnet, localnet:RPC_PORT");

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,12 +27,12 @@ public final class GossipNodeOptions {
   private @Nullable Path contactsPath;
 
   /// Returns the keypair of `--identity`, or a newly generated one if that option is not set.
-  public Keypair keypair() throws UserException {
+  public Keypair keypair() throws ConfigException {
     return identityOption.keypair();
   }
 
   /// Returns the keypair of `--identity`, or empty if that option is not set.
-  public Optional<Keypair> configuredKeypair() throws UserException {
+  public Optional<Keypair> configuredKeypair() throws ConfigException {
     return identityOption.isSet() ? Optional.of(identityOption.keypair()) : Optional.empty();
   }
 
@@ -44,14 +44,14 @@ public final class GossipNodeOptions {
   /// which a node joins a cluster. An entrypoint that does not resolve is skipped with a logged
   /// warning, provided that at least one other resolves.
   ///
-  /// @throws UserException if an entrypoint is malformed or none resolves
-  public static List<Endpoint> resolveEntrypoints(List<String> hostPorts) throws UserException {
+  /// @throws ConfigException if an entrypoint is malformed or none resolves
+  public static List<Endpoint> resolveEntrypoints(List<String> hostPorts) throws ConfigException {
     var endpoints = new ArrayList<Endpoint>();
-    var failures = new ArrayList<UserException>();
+    var failures = new ArrayList<ConfigException>();
     for (String text : parseEntrypoints(hostPorts).names()) {
       try {
         endpoints.add(endpoint("--entrypoint", text));
-      } catch (UserException e) {
+      } catch (ConfigException e) {
         failures.add(e);
       }
     }
@@ -63,14 +63,14 @@ public final class GossipNodeOptions {
   }
 
   /// Checks the syntax of the values of `--entrypoint`, without resolving them.
-  public static Entrypoints parseEntrypoints(List<String> hostPorts) throws UserException {
-    return UserException.parse("--entrypoint", () -> new Entrypoints(hostPorts));
+  public static Entrypoints parseEntrypoints(List<String> hostPorts) throws ConfigException {
+    return ConfigException.parse("--entrypoint", () -> new Entrypoints(hostPorts));
   }
 
   /// Parses and resolves `HOST:PORT`.
   ///
   /// @param option the option's name, for the error message
-  public static Endpoint endpoint(String option, String text) throws UserException {
-    return UserException.parse(option, () -> Endpoint.parse(text));
+  public static Endpoint endpoint(String option, String text) throws ConfigException {
+    return ConfigException.parse(option, () -> Endpoint.parse(text));
   }
 }

@@ -3,7 +3,7 @@ package org.vexor.node.cli.options;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
@@ -17,7 +17,8 @@ public final class HttpOptions extends MetricsOption {
   /// set. Closing the returned handle stops both.
   @Override
   public StatusOptions.ServiceHandle serve(
-      MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
+      MonitoringSources sources, PrintWriter messages, Supervisor supervisor)
+      throws ConfigException {
     StatusOptions.ServiceHandle server = serveLocally(sources, messages, supervisor);
     Optional<Uplink> uplink = startReporting(sources, messages);
     return () -> {
@@ -28,18 +29,19 @@ public final class HttpOptions extends MetricsOption {
 
   /// Opens the configured HTTP port, without reporting to the aggregator.
   public StatusOptions.ServiceHandle serveLocally(
-      MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
+      MonitoringSources sources, PrintWriter messages, Supervisor supervisor)
+      throws ConfigException {
     return super.serve(sources, messages, supervisor);
   }
 
   /// Starts reporting to the aggregator if `--report-to` is set. The caller closes the result.
   public Optional<Uplink> startReporting(MonitoringSources sources, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     return reportOptions.start(sources, messages);
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     var _ = super.validate();
     return List.of(reportOptions.aggregator());
   }

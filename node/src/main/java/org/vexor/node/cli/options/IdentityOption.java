@@ -3,8 +3,8 @@ package org.vexor.node.cli.options;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.InputFile;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine.Option;
@@ -25,15 +25,15 @@ public final class IdentityOption implements Validated {
   }
 
   /// Reads the keypair file, or generates a keypair if the option is not set.
-  public Keypair keypair() throws UserException {
+  public Keypair keypair() throws ConfigException {
     Path file = keypairFile;
     return file == null
         ? Keypair.generate()
-        : UserException.parse("--identity " + file, () -> KeypairFile.read(file));
+        : ConfigException.parse("--identity " + file, () -> KeypairFile.read(file));
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     return keypairFile == null ? List.of() : List.of(keypair());
   }
 }

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.log.ProcessLog;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.tpu.leader.LeaderList;
 import picocli.CommandLine.Option;
@@ -36,7 +36,7 @@ public final class LeaderListOptions implements Validated {
   /// Opens the list, which the caller closes. Returns empty if neither option is set.
   ///
   /// @param messages receives the size of the list, and later its reloads and warnings
-  public Optional<LeaderList> open(PrintWriter messages) throws UserException {
+  public Optional<LeaderList> open(PrintWriter messages) throws ConfigException {
     NodeLog log = ProcessLog.of(messages);
     Optional<LeaderList> list = open(log);
     list.ifPresent(opened -> log.info("using the " + opened));
@@ -44,18 +44,18 @@ public final class LeaderListOptions implements Validated {
   }
 
   /// Like [#open(PrintWriter)], but fails if the list allows no leader.
-  public Optional<LeaderList> openNonEmpty(PrintWriter messages) throws UserException {
+  public Optional<LeaderList> openNonEmpty(PrintWriter messages) throws ConfigException {
     Optional<LeaderList> list = open(messages);
     if (allowlist != null && list.orElseThrow().size() == 0) {
       list.get().close();
-      throw new UserException("nothing was sent: add a validator identity to " + allowlist);
+      throw new ConfigException("nothing was sent: add a validator identity to " + allowlist);
     }
     return list;
   }
 
-  private Optional<LeaderList> open(NodeLog log) throws UserException {
+  private Optional<LeaderList> open(NodeLog log) throws ConfigException {
     if (allowlist != null && denylist != null) {
-      throw new UserException(
+      throw new ConfigException(
           "--leader-allowlist and --leader-denylist cannot be combined; remove the denied leaders from the allowlist");
     }
     try {
@@ -64,12 +64,12 @@ public final class LeaderListOptions implements Validated {
       }
       return denylist == null ? Optional.empty() : Optional.of(LeaderList.deny(denylist, log::log));
     } catch (IOException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     Optional<LeaderList> list = open((_, _) -> {});
     list.ifPresent(LeaderList::close);
     return list.stream().toList();

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderScheduleJson;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -57,35 +57,35 @@ public final class LeaderOptions implements Validated, OptionEffects.Conditional
 
   /// Returns the leaders that `--leader` or `--leader-schedule` specifies, or empty if neither is
   /// set.
-  public Optional<SlotLeaders> slotLeaders() throws UserException {
+  public Optional<SlotLeaders> slotLeaders() throws ConfigException {
     if (leaders == null) {
       return Optional.empty();
     }
     String leader = leaders.leaderPubkey;
     if (leader != null) {
-      Pubkey key = UserException.parse("--leader", () -> Pubkey.fromBase58(leader));
+      Pubkey key = ConfigException.parse("--leader", () -> Pubkey.fromBase58(leader));
       return Optional.of(SlotLeaders.always(key));
     }
     return Optional.of(
         readSchedule(leaders.scheduleFile == null ? Path.of("") : leaders.scheduleFile));
   }
 
-  private SlotLeaders readSchedule(Path file) throws UserException {
+  private SlotLeaders readSchedule(Path file) throws ConfigException {
     try {
       return SlotLeaders.of(
           epochStartSlot == null
               ? LeaderScheduleJson.read(file, EPOCH_SLOTS)
               : LeaderScheduleJson.read(file, epochStartSlot, EPOCH_SLOTS));
     } catch (IOException e) {
-      throw new UserException(
+      throw new ConfigException(
           "--leader-schedule " + file + " cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException("--leader-schedule: " + e.getMessage(), e);
+      throw new ConfigException("--leader-schedule: " + e.getMessage(), e);
     }
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     return List.of(slotLeaders());
   }
 }

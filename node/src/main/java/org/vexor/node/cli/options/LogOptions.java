@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.log.EscapingWriter;
 import org.vexor.node.log.LineOutput;
@@ -19,7 +19,7 @@ import org.vexor.node.process.HangupSignal;
 import org.vexor.node.process.Progress;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.node.settings.SpellingHint;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -136,9 +136,9 @@ public final class LogOptions implements OptionEffects.Conditional {
   /// If `command` has no logging options, both writers are made to escape control characters,
   /// unless it is one of the [#UNESCAPED_COMMANDS].
   ///
-  /// @throws UserException if the log file cannot be opened
+  /// @throws ConfigException if the log file cannot be opened
   public static void redirectOutput(CommandLine rootCommandLine, CommandSpec command)
-      throws UserException {
+      throws ConfigException {
     Optional<LogOptions> options = optionsOf(command);
     if (options.isPresent()) {
       options.get().install(rootCommandLine, command.name());
@@ -149,7 +149,7 @@ public final class LogOptions implements OptionEffects.Conditional {
     }
   }
 
-  private void install(CommandLine commandLine, String commandName) throws UserException {
+  private void install(CommandLine commandLine, String commandName) throws ConfigException {
     Optional<Path> path =
         file == null || file.equals("-")
             ? Optional.empty()
@@ -165,7 +165,7 @@ public final class LogOptions implements OptionEffects.Conditional {
         commandLine.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
       }
     } catch (IOException e) {
-      throw new UserException("--log " + file + " cannot be written: " + FileFailure.reason(e), e);
+      throw new ConfigException("--log " + file + " cannot be written: " + UserFile.reason(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
     // Make SIGHUP reopen the output files instead of stopping the process, if there is a log file

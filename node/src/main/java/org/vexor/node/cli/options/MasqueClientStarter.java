@@ -13,8 +13,8 @@ import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.gateway.outbound.OutboundRouter;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.cluster.ProxyUsage;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 
@@ -67,10 +67,10 @@ public final class MasqueClientStarter implements AutoCloseable {
   ///
   /// @param identity the key for the client certificate, in case the proxy requests one
   /// @param messages receives the client's log lines
-  /// @throws UserException if the options are invalid
+  /// @throws ConfigException if the options are invalid
   public static MasqueClientStarter begin(
       MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     Optional<MasqueConfig> enabledConfig = options.enabledConfig();
     var starter = new MasqueClientStarter(enabledConfig, identity, messages);
     starter.startTask.ifPresent(task -> registerRoute(enabledConfig.orElseThrow(), task));
@@ -91,9 +91,9 @@ public final class MasqueClientStarter implements AutoCloseable {
   /// @param onWait repeatedly receives the reason for waiting, and then an empty value once the
   ///   proxy is usable
   /// @param log receives a warning at most once a minute while the health check fails
-  /// @throws UserException if the client cannot start, or the proxy rejects the credentials
+  /// @throws ConfigException if the client cannot start, or the proxy rejects the credentials
   public void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
-      throws UserException, InterruptedException {
+      throws ConfigException, InterruptedException {
     if (!blocksStartup) {
       return;
     }
@@ -101,7 +101,7 @@ public final class MasqueClientStarter implements AutoCloseable {
     long lastWarningNs = System.nanoTime() - WARNING_INTERVAL_NS;
     for (ProxyVerdict verdict = client.verdict(); !verdict.isUsable(); verdict = client.verdict()) {
       if (verdict.kind() == ProxyVerdict.Kind.REFUSED) {
-        throw new UserException(
+        throw new ConfigException(
             "MASQUE proxy " + client.authority() + " " + verdict + "; check --masque-auth");
       }
       String reason = "waiting for the MASQUE proxy " + client.authority() + ": " + verdict;
@@ -120,24 +120,24 @@ public final class MasqueClientStarter implements AutoCloseable {
   /// Waits until the client has started and returns it. The client may not be connected yet.
   /// Returns empty if no proxy is enabled.
   ///
-  /// @throws UserException if a setting is invalid, a local port cannot be opened, or the thread is
-  ///   interrupted
-  public Optional<ProxyUse> await() throws UserException {
+  /// @throws ConfigException if a setting is invalid, a local port cannot be opened, or the thread
+  ///   is interrupted
+  public Optional<ProxyUse> await() throws ConfigException {
     return startTask.isEmpty() ? Optional.empty() : Optional.of(awaitResult(startTask.get()));
   }
 
-  private static ProxyUse awaitResult(FutureTask<ProxyUse> task) throws UserException {
+  private static ProxyUse awaitResult(FutureTask<ProxyUse> task) throws ConfigException {
     try {
       return task.get();
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
-      if (cause instanceof UserException) {
-        throw new UserException(String.valueOf(cause.getMessage()), cause);
+      if (cause instanceof ConfigException) {
+        throw new ConfigException(String.valueOf(cause.getMessage()), cause);
       }
       throw new IllegalStateException("cannot start the MASQUE client", cause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new UserException("interrupted while connecting to the MASQUE proxy", e);
+      throw new ConfigException("interrupted while connecting to the MASQUE proxy", e);
     }
   }
 
@@ -149,7 +149,7 @@ public final class MasqueClientStarter implements AutoCloseable {
     closed = true;
     try {
       await().ifPresent(ProxyUse::close);
-    } catch (UserException _) {
+    } catch (ConfigException _) {
       // The client failed to start, or the wait for it was interrupted, so it cannot be closed.
     }
   }

@@ -17,7 +17,6 @@ import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.startup.RequiredProxy;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.OptionTable;
@@ -89,9 +88,9 @@ public final class MasqueOptions implements Validated {
   /// Starts the MASQUE client for a short-lived command, and waits a limited time for the first
   /// health check. If no proxy is enabled, returns direct connectivity.
   ///
-  /// @throws UserException if a setting is invalid, the client cannot start, or a required proxy is
-  ///   unavailable
-  public Outbound open(PrintWriter messages) throws UserException {
+  /// @throws ConfigException if a setting is invalid, the client cannot start, or a required proxy
+  ///   is unavailable
+  public Outbound open(PrintWriter messages) throws ConfigException {
     printWarnings(messages);
     Optional<MasqueConfig> enabledConfig = enabledConfig();
     if (enabledConfig.isEmpty()) {
@@ -111,7 +110,7 @@ public final class MasqueOptions implements Validated {
             .awaitVerdict(config.isRequired() ? REQUIRED_PROXY_TIMEOUT : OPTIONAL_PROXY_TIMEOUT);
     if (config.isRequired() && !verdict.isUsable()) {
       proxy.close();
-      throw new UserException("cannot use the required MASQUE proxy: " + verdict);
+      throw new ConfigException("cannot use the required MASQUE proxy: " + verdict);
     }
     isAwaitingRequiredProxy.set(false);
     return new Outbound(proxy.egress(), Optional.of(proxy));
@@ -122,7 +121,7 @@ public final class MasqueOptions implements Validated {
   ///
   /// @param outbound the result of [#open]
   /// @throws IllegalArgumentException if the text is malformed or the name does not resolve
-  public Endpoint resolve(String hostPort, Outbound outbound) throws UserException {
+  public Endpoint resolve(String hostPort, Outbound outbound) throws ConfigException {
     if (!isProxyRequired() || Target.isLoopbackAuthority(hostPort)) {
       return Endpoint.parse(hostPort);
     }
@@ -142,8 +141,8 @@ public final class MasqueOptions implements Validated {
   /// Checks that a sending command may join gossip, which it does not tunnel.
   ///
   /// @param cause what makes the command join gossip, for the error message
-  /// @throws UserException if the proxy is required
-  public void requireDirectGossipAllowed(String cause) throws UserException {
+  /// @throws ConfigException if the proxy is required
+  public void requireDirectGossipAllowed(String cause) throws ConfigException {
     if (isProxyRequired()) {
       throw RequiredProxy.error(
           command, cause, "use --rpc, send through the --rpc-bind port of 'vexor run', or ");
@@ -155,40 +154,32 @@ public final class MasqueOptions implements Validated {
     return value != null && !value.equals(false);
   }
 
-  private boolean isProxyRequired() throws UserException {
+  private boolean isProxyRequired() throws ConfigException {
     return enabledConfig().filter(MasqueConfig::isRequired).isPresent();
   }
 
   /// Prints a warning if MASQUE settings are present but have no effect.
-  public void printWarnings(PrintWriter messages) throws UserException {
+  public void printWarnings(PrintWriter messages) throws ConfigException {
     warnings().forEach(text -> ProcessLog.of(messages).warn(Settings.explain(command, text)));
   }
 
   /// Describes the MASQUE settings that have no effect.
-  public List<String> warnings() throws UserException {
-    try {
-      var warnings = new ArrayList<>(config().warnings());
-      warnings.addAll(Settings.unknownMasqueVariables(command));
-      if (proxyUrl != null && (isSet("--masque-proxy-host") || isSet("--masque-proxy-port"))) {
-        warnings.add("--masque-proxy-host and --masque-proxy-port have no effect with --proxy");
-      }
-      return warnings;
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+  public List<String> warnings() throws ConfigException {
+    var warnings = new ArrayList<>(config().warnings());
+    warnings.addAll(Settings.unknownMasqueVariables(command));
+    if (proxyUrl != null && (isSet("--masque-proxy-host") || isSet("--masque-proxy-port"))) {
+      warnings.add("--masque-proxy-host and --masque-proxy-port have no effect with --proxy");
     }
+    return warnings;
   }
 
   /// Returns the configuration, or empty if the proxy is not enabled.
   ///
-  /// @throws UserException if the configuration is invalid
-  public Optional<MasqueConfig> enabledConfig() throws UserException {
-    try {
-      MasqueConfig config = config();
-      config.requireEnabledIfRequired();
-      return Optional.of(config).filter(MasqueConfig::enabled);
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+  /// @throws ConfigException if the configuration is invalid
+  public Optional<MasqueConfig> enabledConfig() throws ConfigException {
+    MasqueConfig config = config();
+    config.requireEnabledIfRequired();
+    return Optional.of(config).filter(MasqueConfig::enabled);
   }
 
   /// Starts the MASQUE client, which logs changes of the proxy's health.
@@ -196,13 +187,13 @@ public final class MasqueOptions implements Validated {
   /// @param identity the key for the client certificate, in case the proxy requests one
   /// @param callerReportsFailure while this returns true, an unusable proxy is not logged, because
   ///   the caller reports the error itself
-  /// @throws UserException if a setting is invalid, or a local port cannot be opened
+  /// @throws ConfigException if a setting is invalid, or a local port cannot be opened
   static ProxyUse start(
       MasqueConfig config,
       Optional<Keypair> identity,
       PrintWriter messages,
       BooleanSupplier callerReportsFailure)
-      throws UserException {
+      throws ConfigException {
     Consumer<String> logLine = ProcessLog.of(messages).named("masque")::info;
     try {
       MasqueNode node =
@@ -215,8 +206,8 @@ public final class MasqueOptions implements Validated {
                 }
               });
       return new ProxyUse(node, logLine);
-    } catch (ConfigException | PortException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+    } catch (PortException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 

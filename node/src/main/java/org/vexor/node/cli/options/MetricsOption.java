@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.node.cli.startup.OpenFileLimit;
 import org.vexor.node.log.LineOutput;
@@ -15,12 +14,14 @@ import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HealthMonitor;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.Row;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.Option;
 
 /// The `--metrics` option, which opens an HTTP port for the dashboard, metrics and health checks.
@@ -33,7 +34,7 @@ public class MetricsOption implements Validated {
   private @Nullable String metricsListenAddress;
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     if (metricsListenAddress != null) {
       var _ = ListenAddress.socketAddress("--metrics", metricsListenAddress);
     }
@@ -46,7 +47,7 @@ public class MetricsOption implements Validated {
   }
 
   /// Serves `site` on the configured HTTP port, if there is one. The caller closes the result.
-  public final Optional<HttpPort> openPort(SiteFactory site) throws UserException {
+  public final Optional<HttpPort> openPort(SiteFactory site) throws ConfigException {
     if (metricsListenAddress == null) {
       return Optional.empty();
     }
@@ -55,14 +56,14 @@ public class MetricsOption implements Validated {
           HttpPort.start(
               site.create(), ListenAddress.socketAddress("--metrics", metricsListenAddress)));
     } catch (IOException e) {
-      throw new UserException("--metrics " + metricsListenAddress + ": " + e.getMessage(), e);
+      throw new ConfigException("--metrics " + metricsListenAddress + ": " + e.getMessage(), e);
     }
   }
 
   /// Starts monitoring a command that has no event loops to supervise. See
   /// [#serve(MonitoringSources, PrintWriter, Components, Map)].
   public final StatusOptions.ServiceHandle serve(MonitoringSources sources, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     return serve(sources, messages, new Components(), Map.of());
   }
 
@@ -78,7 +79,7 @@ public class MetricsOption implements Validated {
       PrintWriter messages,
       Components components,
       Map<String, EventLoopGroup> loops)
-      throws UserException {
+      throws ConfigException {
     var supervisor = new Supervisor(System::nanoTime, ProcessLog.of(messages));
     loops.forEach((name, group) -> group.forEach(loop -> supervisor.watch(name, loop)));
     components.add(supervisor);
@@ -121,12 +122,13 @@ public class MetricsOption implements Validated {
   /// @param supervisor watches the HTTP threads; close it before closing the returned handle, or it
   ///   reports those threads as terminated
   public StatusOptions.ServiceHandle serve(
-      MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
+      MonitoringSources sources, PrintWriter messages, Supervisor supervisor)
+      throws ConfigException {
     var _ = validate();
     Optional<HttpPort> port;
     try {
       port = openPort(sources::site);
-    } catch (UserException e) {
+    } catch (ConfigException e) {
       sources.feed().close();
       throw e;
     }
@@ -146,14 +148,9 @@ public class MetricsOption implements Validated {
 
   /// Creates the dashboard feed, which streams the status of `components` to browsers. Also adds
   /// the status of the process's log, event outputs and open files to `components`.
-  public static PageFeed createFeed(String commandName, Components components)
-      throws UserException {
+  public static PageFeed createFeed(String commandName, Components components) {
     components.add(LineOutput::statusOfAll);
     components.add(OpenFileLimit::status);
-    try {
-      return new PageFeed(commandName, BuildVersion.version(), components);
-    } catch (IOException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+    return new PageFeed(commandName, BuildInfo.CURRENT.version(), components);
   }
 }

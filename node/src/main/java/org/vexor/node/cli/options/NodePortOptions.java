@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.node.settings.ShownDefault;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.cluster.PortCheck;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The ports that a node binds and the addresses that it advertises. The TVU (transaction
@@ -69,7 +69,7 @@ public final class NodePortOptions {
   private boolean advertiseSharedTvu;
 
   /// Returns the dynamic port range and the addresses to advertise.
-  public PortConfig config() throws UserException {
+  public PortConfig config() throws ConfigException {
     Optional<Endpoint> host =
         publicAddress == null
             ? Optional.empty()
@@ -80,7 +80,7 @@ public final class NodePortOptions {
             : Optional.of(GossipNodeOptions.endpoint("--public-tvu-address", publicTvuAddress));
     if (host.filter(Endpoint::isAnyLocal).isPresent()
         || tvu.filter(endpoint -> endpoint.isAnyLocal() || endpoint.port() == 0).isPresent()) {
-      throw new UserException(
+      throw new ConfigException(
           "--public-address, --public-tvu-address: peers cannot reach a wildcard address or port 0");
     }
     return new PortConfig(dynamicRange(), host.map(Endpoint::address), tvu, advertiseSharedTvu);
@@ -92,9 +92,9 @@ public final class NodePortOptions {
   /// @param cluster supplies the `--gossip-bind` address, whose port is skipped when a port is
   ///   taken from the range
   /// @param reserved the ports of other sockets, which are skipped too
-  public Endpoint tvu(ClusterConfig cluster, Set<Integer> reserved) throws UserException {
+  public Endpoint tvu(ClusterConfig cluster, Set<Integer> reserved) throws ConfigException {
     if (tvuBind != null && bindAddress != null) {
-      throw new UserException("set either --tvu-bind or --bind-address, not both");
+      throw new ConfigException("set either --tvu-bind or --bind-address, not both");
     }
     if (tvuBind != null) {
       return GossipNodeOptions.endpoint("--tvu-bind", tvuBind);
@@ -107,7 +107,7 @@ public final class NodePortOptions {
   }
 
   /// Returns `--bind-address`, with port 0.
-  public Endpoint bindHost() throws UserException {
+  public Endpoint bindHost() throws ConfigException {
     return parseHost("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
   }
 
@@ -117,18 +117,18 @@ public final class NodePortOptions {
   ///
   /// @param tvu the TVU's bind address
   /// @param reserved the ports of other sockets, which are not taken from the range
-  /// @throws UserException if an option is invalid, or `--gossip-port` is combined with
+  /// @throws ConfigException if an option is invalid, or `--gossip-port` is combined with
   ///   `--gossip-bind`
   public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu, Set<Integer> reserved)
-      throws UserException {
+      throws ConfigException {
     if (cluster.gossipBind().isPresent()) {
       if (gossipPort != null) {
-        throw new UserException("set either --gossip-bind or --gossip-port, not both");
+        throw new ConfigException("set either --gossip-bind or --gossip-port, not both");
       }
       return cluster;
     }
     if (gossipPort != null && (gossipPort < 0 || gossipPort > 0xffff)) {
-      throw new UserException("--gossip-port " + gossipPort + ": must be between 0 and 65535");
+      throw new ConfigException("--gossip-port " + gossipPort + ": must be between 0 and 65535");
     }
     return new ClusterConfig(
         cluster.entrypoints(),
@@ -143,7 +143,7 @@ public final class NodePortOptions {
   /// `reserved`, or empty if no range is set. If there is no such port, the first port of the range
   /// is used, so that the attempt to bind it reports the error.
   private Optional<Endpoint> firstFreePort(Endpoint host, int taken, Set<Integer> reserved)
-      throws UserException {
+      throws ConfigException {
     // An address that the node will wait for cannot be bound yet. A port that is free on the
     // wildcard address is free on all.
     Endpoint probed = ListenAddress.isMissing(host.address()) ? host.anyLocal() : host;
@@ -158,7 +158,7 @@ public final class NodePortOptions {
                     .orElse(host.withPort(ports.min())));
   }
 
-  private Optional<PortConfig.Range> dynamicRange() throws UserException {
+  private Optional<PortConfig.Range> dynamicRange() throws ConfigException {
     return range("--dynamic-port-range", dynamicPortRange);
   }
 
@@ -166,15 +166,15 @@ public final class NodePortOptions {
   ///
   /// @param option the option's name, for the error message
   public static Optional<PortConfig.Range> range(String option, @Nullable String text)
-      throws UserException {
+      throws ConfigException {
     if (text == null) {
       return Optional.empty();
     }
     if (!text.matches("[0-9]{1,5}-[0-9]{1,5}")) {
-      throw new UserException(option + " " + text + ": expected MIN-MAX, such as 9000-9020");
+      throw new ConfigException(option + " " + text + ": expected MIN-MAX, such as 9000-9020");
     }
     String[] bounds = text.split("-", -1);
-    return UserException.parse(
+    return ConfigException.parse(
         option + " " + text,
         () ->
             Optional.of(
@@ -182,7 +182,7 @@ public final class NodePortOptions {
   }
 
   /// Parses a host without a port into an endpoint with port 0. An IPv6 address needs no brackets.
-  private static Endpoint parseHost(String option, String text) throws UserException {
+  private static Endpoint parseHost(String option, String text) throws ConfigException {
     return GossipNodeOptions.endpoint(
         option, (text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text) + ":0");
   }

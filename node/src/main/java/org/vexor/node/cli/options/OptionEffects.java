@@ -4,9 +4,9 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Settings;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Finds the options of a command that are set but would have no effect. Such an option is refused
@@ -15,7 +15,7 @@ public final class OptionEffects {
   /// A command or option group with options whose effect depends on other options.
   public interface Conditional {
     /// States those dependencies. Must not read a file or open a connection.
-    void checkEffects(OptionEffects effects) throws UserException;
+    void checkEffects(OptionEffects effects) throws ConfigException;
   }
 
   private final CommandSpec command;
@@ -27,20 +27,20 @@ public final class OptionEffects {
 
   /// Checks a parsed command and its option groups, and returns the warnings.
   ///
-  /// @throws UserException if an option is refused
-  public static List<String> check(CommandSpec command) throws UserException {
+  /// @throws ConfigException if an option is refused
+  public static List<String> check(CommandSpec command) throws ConfigException {
     var effects = new OptionEffects(command);
     effects.visit(command);
     return List.copyOf(effects.warnings);
   }
 
   /// Like [#check], but prints the warnings to the command's standard error.
-  public static void report(CommandSpec command) throws UserException {
+  public static void report(CommandSpec command) throws ConfigException {
     PrintWriter err = command.commandLine().getErr();
     check(command).forEach(text -> ProcessLog.of(err).warn(Settings.explain(command, text)));
   }
 
-  private void visit(CommandSpec commandOrMixin) throws UserException {
+  private void visit(CommandSpec commandOrMixin) throws ConfigException {
     if (commandOrMixin.userObject() instanceof Conditional conditional) {
       conditional.checkEffects(this);
     }
@@ -77,10 +77,10 @@ public final class OptionEffects {
   ///
   /// @param reason completes "OPTION has no effect", and states the harm and the fix
   public void refuseUnless(boolean hasEffect, String reason, String... options)
-      throws UserException {
+      throws ConfigException {
     List<String> set = filterSet(options);
     if (!hasEffect && !set.isEmpty()) {
-      throw new UserException(set.getFirst() + " has no effect " + reason);
+      throw new ConfigException(set.getFirst() + " has no effect " + reason);
     }
   }
 

@@ -13,11 +13,10 @@ import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Secret;
 import org.vexor.node.settings.SecretFile;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
@@ -64,7 +63,7 @@ public final class ReportOptions implements OptionEffects.Conditional {
 
   /// Starts reporting if `--report-to` is set. The caller closes the returned [Uplink], the
   /// WebSocket client that sends the reports.
-  Optional<Uplink> start(MonitoringSources sources, PrintWriter messages) throws UserException {
+  Optional<Uplink> start(MonitoringSources sources, PrintWriter messages) throws ConfigException {
     return aggregator()
         .map(
             destination ->
@@ -72,7 +71,7 @@ public final class ReportOptions implements OptionEffects.Conditional {
   }
 
   /// Returns the aggregator to report to, or empty if `--report-to` is not set.
-  Optional<Uplink.Destination> aggregator() throws UserException {
+  Optional<Uplink.Destination> aggregator() throws ConfigException {
     if (aggregatorUrl == null) {
       return Optional.empty();
     }
@@ -87,48 +86,48 @@ public final class ReportOptions implements OptionEffects.Conditional {
   }
 
   /// The errors do not quote `text`, because it may contain credentials.
-  private static URI parseUrl(String text) throws UserException {
+  private static URI parseUrl(String text) throws ConfigException {
     if (!text.matches("https?://[^/\\s]+/?.*")) {
-      throw new UserException("--report-to: expected http://HOST:PORT or https://HOST:PORT");
+      throw new ConfigException("--report-to: expected http://HOST:PORT or https://HOST:PORT");
     }
     try {
       var url = new URI(text);
       if (url.getHost() == null) {
-        throw new UserException("--report-to " + Target.describeInvalidHost(url));
+        throw new ConfigException("--report-to " + Target.describeInvalidHost(url));
       }
       return url;
     } catch (URISyntaxException e) {
-      throw new UserException("--report-to is not a valid URL: " + e.getReason());
+      throw new ConfigException("--report-to is not a valid URL: " + e.getReason());
     }
   }
 
-  private String validatedName() throws UserException {
+  private String validatedName() throws ConfigException {
     String nodeName = configuredNodeName == null ? hostName() : configuredNodeName;
-    return UserException.parse(
+    return ConfigException.parse(
         "--report-as '" + nodeName + "'", () -> NodeRegistry.requireValidName(nodeName));
   }
 
   /// Returns the host name. It is read from the kernel if possible, because the JDK's lookup fails
   /// if the name does not resolve.
-  public static String hostName() throws UserException {
+  public static String hostName() throws ConfigException {
     Path hostnameFile = Path.of("/proc/sys/kernel/hostname");
     try {
       return Files.isReadable(hostnameFile)
           ? UserFile.SECRET.read(hostnameFile).strip()
           : InetAddress.getLocalHost().getHostName();
     } catch (IOException e) {
-      throw new UserException(
+      throw new ConfigException(
           "cannot determine the host name: " + e.getMessage() + "; set --report-as NAME", e);
     }
   }
 
-  private static HttpProxy parseHttpProxy(String text) throws UserException {
+  private static HttpProxy parseHttpProxy(String text) throws ConfigException {
     try {
       // A stored vexor.toml may have this scheme. Ignoring it is harmless unless that exposes a
       // password.
       return HttpProxy.parse(text.contains("@") ? text : text.replaceFirst("^https://", ""));
     } catch (IllegalArgumentException e) {
-      throw new UserException("--report-proxy " + e.getMessage(), e);
+      throw new ConfigException("--report-proxy " + e.getMessage(), e);
     }
   }
 
@@ -136,19 +135,19 @@ public final class ReportOptions implements OptionEffects.Conditional {
   ///
   /// @param option the name of the option that specifies the file, for the error message
   public static Optional<String> readToken(String option, @Nullable Path file)
-      throws UserException {
+      throws ConfigException {
     if (file == null) {
       return Optional.empty();
     }
     if (SecretFile.mayBeInline(file.toString(), file)) {
-      throw new UserException(option + ": " + SecretFile.FILE_EXPECTED);
+      throw new ConfigException(option + ": " + SecretFile.FILE_EXPECTED);
     }
     try {
       return Optional.of(TextLine.secret(UserFile.SECRET.read(file)));
     } catch (IOException e) {
-      throw new UserException(option + " " + file + ": " + FileFailure.reason(e), e);
+      throw new ConfigException(option + " " + file + ": " + UserFile.reason(e), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException(option + " " + file + ": " + e.getMessage(), e);
+      throw new ConfigException(option + " " + file + ": " + e.getMessage(), e);
     }
   }
 }

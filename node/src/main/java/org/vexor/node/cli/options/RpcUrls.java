@@ -2,7 +2,7 @@ package org.vexor.node.cli.options;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.rpc.RpcUrl;
 
 /// Parses the values of `--rpc`, which are the URLs of Solana JSON-RPC servers.
@@ -15,19 +15,19 @@ public final class RpcUrls {
 
   /// Parses the URLs, keeping their order.
   ///
-  /// @throws UserException if a URL is malformed
-  public static List<RpcUrl> parse(List<String> urlStrings) throws UserException {
-    return UserException.parse("--rpc", () -> RpcUrl.parseAll(urlStrings));
+  /// @throws ConfigException if a URL is malformed
+  public static List<RpcUrl> parse(List<String> urlStrings) throws ConfigException {
+    return ConfigException.parse("--rpc", () -> RpcUrl.parseAll(urlStrings));
   }
 
   /// Applies the values of `--ws`: the nth belongs to the nth URL. A URL whose value is empty or
   /// missing keeps its derived WebSocket URL.
   ///
-  /// @throws UserException if a value is malformed or has no URL
+  /// @throws ConfigException if a value is malformed or has no URL
   public static List<RpcUrl> withWebSockets(List<RpcUrl> urls, List<String> webSockets)
-      throws UserException {
+      throws ConfigException {
     if (webSockets.size() > urls.size()) {
-      throw new UserException(
+      throw new ConfigException(
           "--ws: there are more WebSocket URLs (%d) than RPC URLs (%d); set at most one --ws for each --rpc, in the same order"
               .formatted(webSockets.size(), urls.size()));
     }
@@ -36,7 +36,7 @@ public final class RpcUrls {
       RpcUrl url = urls.get(i);
       String webSocket = webSockets.get(i);
       if (!webSocket.isEmpty()) {
-        result.set(i, UserException.parse("--ws", () -> url.withWebSocket(webSocket)));
+        result.set(i, ConfigException.parse("--ws", () -> url.withWebSocket(webSocket)));
       }
     }
     return result;

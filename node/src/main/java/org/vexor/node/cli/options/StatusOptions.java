@@ -1,6 +1,5 @@
 package org.vexor.node.cli.options;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Settings;
@@ -18,6 +16,8 @@ import org.vexor.node.status.StatusException;
 import org.vexor.node.status.StatusServer;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -78,13 +78,13 @@ public final class StatusOptions implements Validated {
       return () -> {};
     }
     try {
-      var document = new StatusDocument(BuildVersion.version(), role(), components, engine);
+      var document = new StatusDocument(BuildInfo.CURRENT.version(), role(), components, engine);
       StatusServer server =
           socketPath == null
               ? StatusServer.start(document)
               : StatusServer.start(PathConverter.convert("--status-socket", socketPath), document);
       return server::close;
-    } catch (StatusException | UserException | IOException e) {
+    } catch (StatusException | ConfigException e) {
       ProcessLog.of(messages).warn(warning(e));
       return () -> {};
     }
@@ -105,7 +105,7 @@ public final class StatusOptions implements Validated {
           PathConverter.convert("--status-socket", socketPath),
           /* checksOwner= */ user == null || user.stringValues().isEmpty());
       return List.of();
-    } catch (StatusException | UserException e) {
+    } catch (StatusException | ConfigException e) {
       return List.of(warning(e));
     }
   }

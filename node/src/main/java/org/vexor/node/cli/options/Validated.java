@@ -1,7 +1,6 @@
 package org.vexor.node.cli.options;
 
 import java.util.List;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.status.ConfigException;
 
 /// A command or option group that `vexor config check` can validate. The option groups of a command
@@ -12,7 +11,7 @@ public interface Validated {
   ///
   /// @return values that were parsed during the checks, such as the contents of the files that the
   ///   options name; may be empty. Tests compare these values to verify how the files are read.
-  default List<?> validate() throws UserException, ConfigException, InterruptedException {
+  default List<?> validate() throws ConfigException, InterruptedException {
     return List.of();
   }
 

@@ -2,7 +2,6 @@ package org.vexor.node.cli.options;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.startup.AddressWait;
 import org.vexor.node.cli.startup.OutputPaths;
 import org.vexor.node.cli.startup.RequiredProxy;
@@ -30,7 +29,7 @@ public record Validation(List<Object> values, List<String> warnings) {
     Settings.current(command).orElseThrow().throwIfCausedBySetting(parsed.errors());
     try {
       if (isComplete && !parsed.errors().isEmpty()) {
-        throw new UserException(
+        throw new ConfigException(
             ParseErrorMessages.simplify(String.valueOf(parsed.errors().getFirst().getMessage())));
       }
       RequiredProxy.check(command);
@@ -45,7 +44,7 @@ public record Validation(List<Object> values, List<String> warnings) {
       }
       return new Validation(
           values, warnings.stream().map(text -> Settings.explain(command, text)).toList());
-    } catch (UserException | ConfigException e) {
+    } catch (ConfigException e) {
       throw new ConfigException(Settings.explain(command, FileFailure.explain(e)), e);
     }
   }
@@ -58,7 +57,7 @@ public record Validation(List<Object> values, List<String> warnings) {
   }
 
   private static void validate(CommandSpec commandOrMixin, List<Object> values)
-      throws UserException, ConfigException, InterruptedException {
+      throws ConfigException, InterruptedException {
     if (commandOrMixin.userObject() instanceof Validated validated) {
       values.addAll(validated.validate());
     }

@@ -1,12 +1,12 @@
 package org.vexor.node.cli.perf;
 
 import java.util.List;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.startup.CpuAffinity;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The options of both sides.
@@ -37,7 +37,7 @@ final class PerfOptions {
 
   /// Validates the options, and returns the backend selection for a local address.
   Selection selection(BackendOptions backend, Endpoint bind, EngineOptions engine)
-      throws UserException {
+      throws ConfigException {
     requireRange("--threads", threads, 1, 256);
     requireRange("--busy-poll", busyPollMicros, 0, 1_000_000);
     CpuAffinity.requireAvailable("--cpus", cpus);
@@ -45,9 +45,9 @@ final class PerfOptions {
   }
 
   static void requireRange(String option, Number value, Number min, Number max)
-      throws UserException {
+      throws ConfigException {
     if (!(value.doubleValue() >= min.doubleValue() && value.doubleValue() <= max.doubleValue())) {
-      throw new UserException("%s %s: must be from %s to %s".formatted(option, value, min, max));
+      throw new ConfigException("%s %s: must be from %s to %s".formatted(option, value, min, max));
     }
   }
 }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.errors.ErrorLine;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.perf.ControlMessage.Kind;
@@ -23,6 +22,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,7 +58,7 @@ final class PerfReceiveCommand implements Callable<Integer> {
   @Mixin private final BackendOptions backend = new BackendOptions();
 
   @Override
-  public Integer call() throws UserException, InterruptedException {
+  public Integer call() throws ConfigException, InterruptedException {
     OptionEffects.report(spec);
     InetSocketAddress address = ListenAddress.socketAddress("--listen", listen);
     Selection _ = options.selection(backend, Endpoint.of(address), ENGINE);
@@ -77,12 +77,12 @@ final class PerfReceiveCommand implements Callable<Integer> {
   /// Runs the test of the first peer with a valid request, and returns whether it had a result.
   @SuppressWarnings("try") // The listener is closed as soon as a test is accepted.
   private boolean acceptTest(InetSocketAddress address, PrintWriter err)
-      throws IOException, UserException, InterruptedException {
+      throws IOException, ConfigException, InterruptedException {
     try (ServerSocket server = ServerSocketChannel.open().socket()) {
       try {
         server.bind(address);
       } catch (IOException e) {
-        throw new UserException(
+        throw new ConfigException(
             "cannot bind %s (--listen): %s; use a local address and a free port"
                 .formatted(listen, e.getMessage()),
             e);
@@ -111,7 +111,7 @@ final class PerfReceiveCommand implements Callable<Integer> {
   }
 
   private boolean runTest(ControlConnection control, long durationNs, PrintWriter err)
-      throws IOException, UserException, InterruptedException {
+      throws IOException, ConfigException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     Selection selection = options.selection(backend, control.local(), ENGINE);
     BackendPreference requested = selection.preference();

@@ -12,7 +12,6 @@ import org.vexor.base.Shutdown;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.node.cli.errors.ErrorLine;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.perf.ControlMessage.Kind;
@@ -21,6 +20,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,7 +92,7 @@ final class PerfSendCommand implements Callable<Integer> {
   private final List<PacketGenerator> generators = new ArrayList<>();
 
   @Override
-  public Integer call() throws UserException, InterruptedException {
+  public Integer call() throws ConfigException, InterruptedException {
     OptionEffects.report(spec);
     PerfOptions.requireRange("--seconds", seconds, 0.1, ControlMessage.MAX_SECONDS);
     PerfOptions.requireRange("--warm-up", warmUpSeconds, 0, ControlMessage.MAX_SECONDS);
@@ -112,7 +112,7 @@ final class PerfSendCommand implements Callable<Integer> {
       runTest(control);
       return 0;
     } catch (PortException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       ErrorLine.print(
           spec.commandLine().getErr(),
@@ -122,7 +122,7 @@ final class PerfSendCommand implements Callable<Integer> {
   }
 
   private void runTest(ControlConnection control)
-      throws IOException, UserException, InterruptedException {
+      throws IOException, ConfigException, InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     Endpoint bind = control.local().withPort(0);
     Selection selection = options.selection(backend, bind, ENGINE);

@@ -27,7 +27,6 @@ import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.node.cli.options.LogOptions;
@@ -84,30 +83,22 @@ public final class ProxyCommand
   ProxyCommand() {}
 
   @Override
-  public void checkEffects(OptionEffects effects) throws UserException {
+  public void checkEffects(OptionEffects effects) throws ConfigException {
     // The proxy reads these settings from its file itself, so the parsed options may lack them.
-    loadedConfig().warnings().forEach(effects::warn);
+    Settings.of(spec).proxy().warnings().forEach(effects::warn);
     effects.warnUnless(effects.isSet("--stakes"), "without --stakes", "--min-stake");
   }
 
   /// The proxy assigns an address of `--ip-pool` to its own interface, after the wait.
   @Override
-  public boolean needsAddress(String option, InetAddress address) throws UserException {
+  public boolean needsAddress(String option, InetAddress address) throws ConfigException {
     Endpoint local = Endpoint.of(address, 0);
-    return loadedConfig().ip().pool().stream()
+    return Settings.of(spec).proxy().ip().pool().stream()
         .noneMatch(network -> network.contains(local.high(), local.low()));
   }
 
-  private ProxyConfig loadedConfig() throws UserException {
-    try {
-      return Settings.of(spec).proxy();
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     PrintWriter out = spec.commandLine().getOut();
     // Renegotiation lets a client waste the proxy's CPU, and HTTP/2 forbids it (RFC 9113 §9.2.1).
@@ -148,8 +139,8 @@ public final class ProxyCommand
         upstream.ifPresent(ProxyClient::close);
         accessLogFile.ifPresent(AccessLogFile::close);
       }
-    } catch (ConfigException | PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+    } catch (PortException | IllegalStateException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     return 0;
   }
@@ -163,7 +154,7 @@ public final class ProxyCommand
   }
 
   private static Optional<AccessLogFile> openAccessLog(ProxyConfig config, PrintWriter out)
-      throws UserException {
+      throws ConfigException {
     if (config.accessLog().isEmpty()) {
       return Optional.empty();
     }
@@ -174,7 +165,7 @@ public final class ProxyCommand
               ? AccessLogFile.to(out)
               : AccessLogFile.append(PathConverter.convert("--access-log", file)));
     } catch (IOException e) {
-      throw new UserException("access log " + file + " cannot be written: " + e.getMessage(), e);
+      throw new ConfigException("access log " + file + " cannot be written: " + e.getMessage(), e);
     }
   }
 
@@ -197,7 +188,7 @@ public final class ProxyCommand
   /// Runs the proxy until it is stopped or `--seconds` have elapsed, and prints the start-up lines
   /// and the summary.
   private void serve(ProxyService service, ProxyConfig config, PrintWriter out)
-      throws ConfigException, UserException {
+      throws ConfigException {
     MasqueProxy proxy = service.proxy();
     Components components = service.components();
     StopSignal stop =
@@ -234,7 +225,7 @@ public final class ProxyCommand
     }
   }
 
-  private static MonitoringSources monitoringSources(ProxyService service) throws UserException {
+  private static MonitoringSources monitoringSources(ProxyService service) {
     MasqueProxy proxy = service.proxy();
     // The dashboard polls the traffic data every second (2 ticks of 500 ms).
     return new MonitoringSources(
@@ -333,7 +324,7 @@ public final class ProxyCommand
   /// Checks the options for `vexor config check`, without starting the proxy, and returns the
   /// parsed values.
   @Override
-  public List<?> validate() throws UserException, ConfigException {
+  public List<?> validate() throws ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
     var parsedValues = new ArrayList<Object>();
@@ -350,7 +341,7 @@ public final class ProxyCommand
     return parsedValues;
   }
 
-  private void requireDistinctPorts(ProxyConfig config) throws UserException, ConfigException {
+  private void requireDistinctPorts(ProxyConfig config) throws ConfigException {
     // The --listen address is passed explicitly, because it may come from the configuration file.
     Listeners.requireDistinctTcp(
         spec, Map.of("--listen", ProxySetup.listen(config).toSocketAddress()), "--metrics");

@@ -9,7 +9,6 @@ import org.vexor.gateway.proxy.StakedNodes;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindAddress;
 import org.vexor.masque.bind.proxy.BindService;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.NodePortOptions;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
@@ -96,12 +95,12 @@ final class ProxyOptionsMixin {
   /// Returns the service that offers public UDP ports to clients, if `--bound-udp` is set.
   ///
   /// @throws ConfigException if an address is invalid
-  /// @throws UserException if `--bound-udp-ports` is invalid, or is set without `--bound-udp`
-  Optional<BindService> bindService() throws ConfigException, UserException {
+  /// @throws ConfigException if `--bound-udp-ports` is invalid, or is set without `--bound-udp`
+  Optional<BindService> bindService() throws ConfigException {
     Optional<PortConfig.Range> range =
         NodePortOptions.range("--bound-udp-ports", boundUdpPortRange);
     if (range.isPresent() && boundUdpAddresses.isEmpty()) {
-      throw new UserException("--bound-udp-ports requires --bound-udp");
+      throw new ConfigException("--bound-udp-ports requires --bound-udp");
     }
     try {
       // A port range from 0 to 0 selects ephemeral ports.

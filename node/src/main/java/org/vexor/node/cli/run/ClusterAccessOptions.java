@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.ClusterOption;
 import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.node.cli.options.RpcUrls;
 import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,13 +62,13 @@ public final class ClusterAccessOptions {
   ///
   /// @param maxWait how long to wait for a localnet that is still starting
   /// @param onWait receives one message if the wait begins
-  void discoverLocalnet(Duration maxWait, Consumer<String> onWait) throws UserException {
+  void discoverLocalnet(Duration maxWait, Consumer<String> onWait) throws ConfigException {
     cluster.pinLocalnet(rpcUrls, maxWait, onWait);
     entrypoints = cluster.entrypoints(entrypoints, rpcUrls);
   }
 
   /// Returns the cluster configuration, with the defaults of `--cluster` applied.
-  public ClusterConfig config() throws UserException {
+  public ClusterConfig config() throws ConfigException {
     var config =
         new ClusterConfig(
             GossipNodeOptions.parseEntrypoints(entrypoints),
@@ -80,11 +80,11 @@ public final class ClusterAccessOptions {
     return cluster.withDefaults(config);
   }
 
-  private Optional<Hash> parseGenesisHash() throws UserException {
+  private Optional<Hash> parseGenesisHash() throws ConfigException {
     if (expectedGenesisHash != null && !hasRpc()) {
-      throw new UserException("--expected-genesis-hash needs --rpc URL, which reports the hash");
+      throw new ConfigException("--expected-genesis-hash needs --rpc URL, which reports the hash");
     }
-    return UserException.parse(
+    return ConfigException.parse(
         "--expected-genesis-hash",
         () -> Optional.ofNullable(expectedGenesisHash).map(Hash::fromBase58));
   }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.node.cli.options.RpcUrls;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesReader;
 import org.vexor.solana.crypto.Keypair;
@@ -56,19 +56,19 @@ final class ClusterOptions {
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
-  void configure(NodeConfig.Builder node) throws UserException {
+  void configure(NodeConfig.Builder node) throws ConfigException {
     node.identity(nodeOptions.keypair());
     nodeOptions.contactFile().ifPresent(node::contacts);
     shredVersion().ifPresent(node::shredVersion);
   }
 
   /// Returns the keypair in the `--identity` file, if that option is set.
-  Optional<Keypair> identity() throws UserException {
+  Optional<Keypair> identity() throws ConfigException {
     return nodeOptions.configuredKeypair();
   }
 
   /// See [ClusterAccessOptions#discoverLocalnet].
-  void discoverLocalnet(Duration maxWait, Consumer<String> onWait) throws UserException {
+  void discoverLocalnet(Duration maxWait, Consumer<String> onWait) throws ConfigException {
     accessOptions.discoverLocalnet(maxWait, onWait);
   }
 
@@ -90,7 +90,7 @@ final class ClusterOptions {
   }
 
   /// Reads the `--stakes` file, if that option is set.
-  Optional<Map<Pubkey, Long>> readStakes() throws UserException {
+  Optional<Map<Pubkey, Long>> readStakes() throws ConfigException {
     if (stakesFile == null) {
       return Optional.empty();
     }
@@ -104,7 +104,7 @@ final class ClusterOptions {
       }
       return Optional.of(parsed);
     } catch (IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new UserException("--stakes " + stakesFile + ": " + e.getMessage(), e);
+      throw new ConfigException("--stakes " + stakesFile + ": " + e.getMessage(), e);
     }
   }
 
@@ -115,7 +115,7 @@ final class ClusterOptions {
 
   /// Returns how to reach the cluster: its entrypoints, RPC nodes and genesis hash, and the local
   /// gossip address.
-  ClusterConfig clusterConfig() throws UserException {
+  ClusterConfig clusterConfig() throws ConfigException {
     ClusterConfig config = accessOptions.config();
     return new ClusterConfig(
         config.entrypoints(),

@@ -2,17 +2,17 @@ package org.vexor.node.cli.run;
 
 import java.util.List;
 import org.agrona.concurrent.Agent;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.startup.CpuAffinity;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
+import org.vexor.runtime.status.ConfigException;
 
 /// Pins the threads of the TVU (the pipeline that turns received shreds into blocks) to `cpus`, one
 /// CPU each, in pipeline order: receive, verify, assemble. Each thread runs one [Agent]. If there
 /// are more threads than CPUs in the list, the remaining threads are not pinned.
 record CpuPinning(List<Integer> cpus) implements Service {
   /// Creates the service after checking that this process may use each CPU.
-  static CpuPinning of(List<Integer> cpus) throws UserException {
+  static CpuPinning of(List<Integer> cpus) throws ConfigException {
     CpuAffinity.requireAvailable("--tvu-cpus", cpus);
     return new CpuPinning(cpus);
   }

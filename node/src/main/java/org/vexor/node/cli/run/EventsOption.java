@@ -2,14 +2,14 @@ package org.vexor.node.cli.run;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.cli.options.StatusOptions;
 import org.vexor.node.log.LineOutput;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.tpu.history.HistoryListener;
 import picocli.CommandLine.Option;
 
@@ -39,7 +39,8 @@ final class EventsOption {
   ///
   /// @param isTerse whether `--quiet` or `--log-format json` disables the text lines
   /// @return a handle that closes the output
-  StatusOptions.ServiceHandle open(NodeConfig.Builder node, boolean isTerse) throws UserException {
+  StatusOptions.ServiceHandle open(NodeConfig.Builder node, boolean isTerse)
+      throws ConfigException {
     boolean json = eventsDestination != null;
     if (!json && (noSlotLines || isTerse)) {
       return () -> {};
@@ -71,8 +72,8 @@ final class EventsOption {
       }
       return output::close;
     } catch (IOException e) {
-      throw new UserException(
-          "--events " + eventsDestination + " cannot be written: " + FileFailure.reason(e), e);
+      throw new ConfigException(
+          "--events " + eventsDestination + " cannot be written: " + UserFile.reason(e), e);
     }
   }
 

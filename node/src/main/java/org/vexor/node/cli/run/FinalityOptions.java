@@ -3,10 +3,10 @@ package org.vexor.node.cli.run;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMapJson;
 import picocli.CommandLine.Option;
@@ -40,20 +40,20 @@ final class FinalityOptions {
           "UDP address for Alpenglow votes and certificates. An unstaked node receives them only from validators configured to send to it (default: none)")
   private @Nullable String votorBindAddress;
 
-  Optional<Endpoint> votorAddress() throws UserException {
+  Optional<Endpoint> votorAddress() throws ConfigException {
     return votorBindAddress == null
         ? Optional.empty()
         : Optional.of(GossipNodeOptions.endpoint("--votor-bind", votorBindAddress));
   }
 
-  void configure(NodeConfig.Builder node) throws UserException {
+  void configure(NodeConfig.Builder node) throws ConfigException {
     votorAddress().ifPresent(node::votor);
     if (rankMapFirstSlot != null) {
       if (rankMapFile == null) {
-        throw new UserException("--rank-map-first-slot needs --rank-map FILE");
+        throw new ConfigException("--rank-map-first-slot needs --rank-map FILE");
       }
       if (rankMapFirstSlot < 0) {
-        throw new UserException(
+        throw new ConfigException(
             "--rank-map-first-slot " + rankMapFirstSlot + ": must not be negative");
       }
       node.rankMapFirstSlot(rankMapFirstSlot);
@@ -64,9 +64,9 @@ final class FinalityOptions {
     // Certificates carry BLS signatures, so the validator set is of no use without the BLS library.
     Optional<String> loadError = BlsLibrary.fault();
     if (loadError.isPresent()) {
-      throw new UserException("--rank-map: cannot load the BLS library: " + loadError.get());
+      throw new ConfigException("--rank-map: cannot load the BLS library: " + loadError.get());
     }
     Path file = rankMapFile;
-    node.rankMap(UserException.parse("--rank-map " + file, () -> RankMapJson.read(file)));
+    node.rankMap(ConfigException.parse("--rank-map " + file, () -> RankMapJson.read(file)));
   }
 }

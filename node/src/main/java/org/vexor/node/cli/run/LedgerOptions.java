@@ -3,8 +3,8 @@ package org.vexor.node.cli.run;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -31,12 +31,12 @@ final class LedgerOptions {
               + " two hours of mainnet blocks (default ${DEFAULT-VALUE})")
   private int maxSizeGib;
 
-  void configure(NodeConfig.Builder node) throws UserException {
+  void configure(NodeConfig.Builder node) throws ConfigException {
     if (directory == null) {
       return;
     }
     if (maxSizeGib < 1) {
-      throw new UserException("--ledger-size " + maxSizeGib + ": must be at least 1 GiB");
+      throw new ConfigException("--ledger-size " + maxSizeGib + ": must be at least 1 GiB");
     }
     node.ledger(directory);
     if (spec.commandLine().getParseResult().hasMatchedOption("--ledger-size")) {

@@ -2,8 +2,8 @@ package org.vexor.node.cli.run;
 
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.ShownDefault;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The option that sizes the cache of address lookup tables.
@@ -17,10 +17,10 @@ final class LookupTableOptions {
               + " evicted (default: 64; less with a heap below 1.5 GiB)")
   private @Nullable Integer cacheSizeMib;
 
-  long maxBytes(MemoryLimits memory) throws UserException {
+  long maxBytes(MemoryLimits memory) throws ConfigException {
     int mib = memory.resolve("--lookup-table-cache", cacheSizeMib, MemoryBudget.LOOKUP_TABLES);
     if (mib < 1) {
-      throw new UserException("--lookup-table-cache " + mib + ": must be at least 1 MiB");
+      throw new ConfigException("--lookup-table-cache " + mib + ": must be at least 1 MiB");
     }
     return (long) mib << 20;
   }

@@ -4,13 +4,13 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MasqueClientStarter;
 import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 
 /// The addresses, packet backend and routes of a parsed `vexor run`, which `vexor doctor` checks.
@@ -19,7 +19,7 @@ public final class NodeNetwork {
   private final MasqueOptions masque;
   private final Selection tvu;
 
-  NodeNetwork(NodeOptions options, MasqueOptions masque) throws UserException {
+  NodeNetwork(NodeOptions options, MasqueOptions masque) throws ConfigException {
     this.options = options;
     this.masque = masque;
     tvu = options.tvu();
@@ -35,18 +35,18 @@ public final class NodeNetwork {
   }
 
   /// The entrypoints, the RPC nodes and the gossip address. Queries a localnet, without waiting.
-  public ClusterConfig cluster() throws UserException {
+  public ClusterConfig cluster() throws ConfigException {
     options.cluster.discoverLocalnet(Duration.ZERO, _ -> {});
     return options.clusterConfig(tvu.bind());
   }
 
   /// The configured leaders, stakes and TVU allowlist. Reads their files.
-  public ReceiveSettings receiveSettings() throws UserException {
+  public ReceiveSettings receiveSettings() throws ConfigException {
     return options.receiveSettings();
   }
 
   /// The dynamic port range and the advertised addresses.
-  public PortConfig ports() throws UserException {
+  public PortConfig ports() throws ConfigException {
     return options.ports.config();
   }
 
@@ -56,7 +56,7 @@ public final class NodeNetwork {
   }
 
   /// The node's identity, if it is configured.
-  public Optional<Keypair> identity() throws UserException {
+  public Optional<Keypair> identity() throws ConfigException {
     return options.cluster.identity();
   }
 
@@ -67,7 +67,7 @@ public final class NodeNetwork {
 
   /// Starts the MASQUE client if a proxy is enabled, and routes outbound TCP as the node does.
   public MasqueClientStarter startProxyClient(Optional<Keypair> identity, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     return MasqueClientStarter.begin(masque, identity, messages);
   }
 

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import org.vexor.base.MemoryBudget;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.options.LeaderOptions;
 import org.vexor.node.cli.options.NodePortOptions;
@@ -14,6 +13,7 @@ import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.tvu.TvuReceiver;
 import picocli.CommandLine.Mixin;
 
@@ -39,7 +39,7 @@ final class NodeOptions {
 
   /// Builds the node's configuration from the options and the files that they refer to. It leaves
   /// no port open and starts no thread.
-  NodeConfig.Builder configure(Selection tvu, ClusterConfig clusterConfig) throws UserException {
+  NodeConfig.Builder configure(Selection tvu, ClusterConfig clusterConfig) throws ConfigException {
     NodeConfig.Builder node =
         NodeConfig.builder()
             .cluster(clusterConfig)
@@ -61,12 +61,12 @@ final class NodeOptions {
   }
 
   /// Returns the configured leaders, stakes and TVU allowlist. Reads their files.
-  ReceiveSettings receiveSettings() throws UserException {
+  ReceiveSettings receiveSettings() throws ConfigException {
     return new ReceiveSettings(leader.slotLeaders(), cluster.readStakes(), sender.allowlist());
   }
 
   /// Returns the TVU's address and packet backend.
-  Selection tvu() throws UserException {
+  Selection tvu() throws ConfigException {
     ClusterConfig clusterConfig = cluster.clusterConfig();
     Endpoint address = ports.tvu(clusterConfig, reservedPorts(ports.bindHost()));
     PortConfig portConfig = ports.config();
@@ -84,17 +84,17 @@ final class NodeOptions {
   }
 
   /// Returns the cluster, with the gossip address that goes with the TVU address `tvu`.
-  ClusterConfig clusterConfig(Endpoint tvu) throws UserException {
+  ClusterConfig clusterConfig(Endpoint tvu) throws ConfigException {
     return ports.withGossip(cluster.clusterConfig(), tvu, reservedPorts(tvu));
   }
 
   /// Returns the addresses that the sources bind, by option.
-  Map<String, Endpoint> sourceAddresses() throws UserException {
+  Map<String, Endpoint> sourceAddresses() throws ConfigException {
     return source.udpAddresses(backend.networkInterface());
   }
 
   /// Returns the ports that the sources, Votor and serve repair take on the IP address of `host`.
-  private Set<Integer> reservedPorts(Endpoint host) throws UserException {
+  private Set<Integer> reservedPorts(Endpoint host) throws ConfigException {
     var reserved = new ArrayList<>(sourceAddresses().values());
     finality.votorAddress().ifPresent(reserved::add);
     repair.serveRepairPort().map(host::withPort).ifPresent(reserved::add);

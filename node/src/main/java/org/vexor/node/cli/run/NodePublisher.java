@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.node.cli.options.StatusOptions;
 import org.vexor.packet.TrafficCounters;
@@ -53,19 +52,16 @@ final class NodePublisher implements MonitoringService.Publisher {
   }
 
   @Override
-  public PageFeed createFeed(Components components) throws ConfigException {
-    try {
-      return HttpOptions.createFeed("run", components);
-    } catch (UserException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
-    }
+  public PageFeed createFeed(Components components) {
+    return HttpOptions.createFeed("run", components);
   }
 
   @Override
   public void publish(NodeContext node, Components components, MonitoringSources sources)
       throws ConfigException {
     environment
-        .awaitProxy()
+        .proxy()
+        .await()
         .ifPresent(
             proxyUse -> {
               proxyUse.addStatusRows(proxyComponents);
@@ -74,13 +70,9 @@ final class NodePublisher implements MonitoringService.Publisher {
             });
     // Release the addresses that the start-up monitor has bound, so that they can be bound below.
     uplink = environment.startup().handOver(sources);
-    try {
-      servers.push(httpOptions.serveLocally(sources, messages, node.supervisor()));
-      if (uplink.isEmpty()) {
-        uplink = httpOptions.startReporting(sources, messages);
-      }
-    } catch (UserException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    servers.push(httpOptions.serveLocally(sources, messages, node.supervisor()));
+    if (uplink.isEmpty()) {
+      uplink = httpOptions.startReporting(sources, messages);
     }
     servers.push(statusOptions.serve(components, node::engineStatus, messages));
   }

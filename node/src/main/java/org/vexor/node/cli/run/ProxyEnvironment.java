@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.vexor.gateway.masque.ProxyUse;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MasqueClientStarter;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -28,19 +27,10 @@ record ProxyEnvironment(
     this(proxy, startup, new ConcurrentSkipListMap<>());
   }
 
-  /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
-  Optional<ProxyUse> awaitProxy() throws ConfigException {
-    try {
-      return proxy.await();
-    } catch (UserException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
   /// Waits until the proxy client has started, and returns the routes for outgoing traffic. Without
   /// a proxy, all traffic is sent directly.
   Egress routes() throws ConfigException {
-    return awaitProxy().map(ProxyUse::egress).orElse(Egress.DIRECT);
+    return proxy.await().map(ProxyUse::egress).orElse(Egress.DIRECT);
   }
 
   @Override

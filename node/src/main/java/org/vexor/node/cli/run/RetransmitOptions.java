@@ -1,7 +1,7 @@
 package org.vexor.node.cli.run;
 
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The options for retransmitting shreds in turbine, the tree through which a cluster distributes
@@ -22,9 +22,9 @@ final class RetransmitOptions {
       description = "Retransmit rate limit in Mbit/s (default ${DEFAULT-VALUE})")
   private int limitMbitPerSecond;
 
-  void configure(NodeConfig.Builder node) throws UserException {
+  void configure(NodeConfig.Builder node) throws ConfigException {
     if (limitMbitPerSecond < 1) {
-      throw new UserException(
+      throw new ConfigException(
           "--retransmit-limit " + limitMbitPerSecond + ": must be at least 1 Mbit/s");
     }
     if (retransmitEnabled) {

@@ -1,20 +1,19 @@
 package org.vexor.node.cli.run;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.InputFile;
-import org.vexor.node.cli.options.BuildVersion;
 import org.vexor.node.cli.options.LeaderListOptions;
 import org.vexor.node.cli.send.TransactionFiles;
 import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.runtime.sending.SendingService;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
+import org.vexor.serve.version.BuildInfo;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.leader.LeaderList;
 import picocli.CommandLine.Mixin;
@@ -44,7 +43,7 @@ final class RpcProxyOptions {
 
   /// Validates the options and opens the leader list, if one is set. The caller closes it.
   Optional<LeaderList> openLeaderList(ClusterOptions cluster, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     validate(cluster);
     return leaderListOptions.open(messages);
   }
@@ -58,31 +57,27 @@ final class RpcProxyOptions {
       SendingService.Routes routes,
       Optional<LeaderList> leaderList,
       HistoryListener listener)
-      throws UserException {
+      throws ConfigException {
     if (bindAddress == null) {
       return Optional.empty();
     }
     validate(cluster);
-    try {
-      return Optional.of(
-          new RpcProxyService(
-              ListenAddress.socketAddress(bindAddress),
-              BuildVersion.version(),
-              routes,
-              leaderList,
-              Optional.ofNullable(tpuIdentityFile),
-              listener));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--rpc-bind: " + e.getMessage(), e);
-    }
+    return Optional.of(
+        new RpcProxyService(
+            ListenAddress.socketAddress("--rpc-bind", bindAddress),
+            BuildInfo.CURRENT.version(),
+            routes,
+            leaderList,
+            Optional.ofNullable(tpuIdentityFile),
+            listener));
   }
 
   /// Checks that `--rpc-bind`, if it is set, is a valid address and is accompanied by entrypoints
   /// and an RPC node.
-  void validate(ClusterOptions cluster) throws UserException {
+  void validate(ClusterOptions cluster) throws ConfigException {
     if (bindAddress == null) {
       if (leaderListOptions.isSet() || tpuIdentityFile != null) {
-        throw new UserException(
+        throw new ConfigException(
             (tpuIdentityFile == null
                     ? "--leader-allowlist and --leader-denylist need"
                     : "--tpu-identity needs")
@@ -94,14 +89,14 @@ final class RpcProxyOptions {
       var _ = TransactionFiles.keypair("--tpu-identity", tpuIdentityFile);
     }
     if (!cluster.hasEntrypoints()) {
-      throw new UserException(
+      throw new ConfigException(
           "--rpc-bind needs --entrypoint HOST:PORT to find the leaders through gossip");
     }
     if (!cluster.hasRpc()) {
-      throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
+      throw new ConfigException("--rpc-bind needs --rpc URL to fetch blockhashes");
     }
     if (ListenAddress.socketAddress("--rpc-bind", bindAddress).getPort() > RpcServer.MAX_PORT) {
-      throw new UserException(
+      throw new ConfigException(
           "--rpc-bind %s: the WebSocket API needs the next port; use a port up to %d"
               .formatted(bindAddress, RpcServer.MAX_PORT));
     }

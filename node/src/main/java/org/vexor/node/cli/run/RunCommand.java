@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.Confirmation;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.node.cli.options.LogOptions;
@@ -75,7 +74,7 @@ public final class RunCommand
   Consumer<NodeConfig.Builder> customizer = _ -> {};
 
   @Override
-  public Integer call() throws UserException, ConfigException, InterruptedException {
+  public Integer call() throws ConfigException, InterruptedException {
     switchUser();
     nodeOptions.threads.requestShortTimeSlices();
     PrintWriter messages = spec.commandLine().getErr();
@@ -142,7 +141,7 @@ public final class RunCommand
   }
 
   @Override
-  public List<?> validate() throws UserException, ConfigException {
+  public List<?> validate() throws ConfigException {
     return List.of(configure().build());
   }
 
@@ -152,18 +151,18 @@ public final class RunCommand
   }
 
   @Override
-  public void checkEffects(OptionEffects effects) throws UserException {
+  public void checkEffects(OptionEffects effects) throws ConfigException {
     new RunEffects(spec, nodeOptions, masqueOptions).check(effects);
   }
 
   @Override
-  public boolean needsAddress(String option, InetAddress address) throws UserException {
+  public boolean needsAddress(String option, InetAddress address) throws ConfigException {
     return new RunEffects(spec, nodeOptions, masqueOptions).bindsLocally(option);
   }
 
   /// Validates the options, and returns the configuration that they describe. Writes no file and
   /// leaves no port open.
-  private NodeConfig.Builder configure() throws UserException, ConfigException {
+  private NodeConfig.Builder configure() throws ConfigException {
     var _ = httpOptions.validate();
     Selection tvu = nodeOptions.tvu();
     ClusterConfig cluster = nodeOptions.clusterConfig(tvu.bind());
@@ -183,13 +182,13 @@ public final class RunCommand
   }
 
   /// Returns how this node would use the network.
-  public NodeNetwork network() throws UserException {
+  public NodeNetwork network() throws ConfigException {
     return new NodeNetwork(nodeOptions, masqueOptions);
   }
 
   /// Restarts the process as the user set by `--user`. Does nothing if that option is not set, or
   /// if the process already runs as that user.
-  public void switchUser() throws UserException, InterruptedException {
+  public void switchUser() throws ConfigException, InterruptedException {
     userOption.apply(nodeOptions.backend.mayUseXdp());
   }
 }

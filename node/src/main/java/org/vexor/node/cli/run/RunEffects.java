@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.startup.Listeners;
@@ -17,12 +16,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The conditions under which the options of `vexor run` have an effect. The option groups that
 /// other commands share state their own.
 record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
-  void check(OptionEffects effects) throws UserException {
+  void check(OptionEffects effects) throws ConfigException {
     masque.warnings().forEach(effects::warn);
     checkReception(effects);
     checkGossip(effects);
@@ -35,7 +35,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
   }
 
   /// Whether the node binds the address of a listener's option on this host.
-  boolean bindsLocally(String option) throws UserException {
+  boolean bindsLocally(String option) throws ConfigException {
     return switch (option) {
       case "--tvu-bind", "--bind-address", "--votor-bind" -> hasLocalPorts();
       case "--gossip-bind" -> hasLocalPorts() && node.cluster.hasEntrypoints();
@@ -45,7 +45,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
 
   /// Refuses two sockets on one UDP port of this host, and a `--dynamic-port-range` that is too
   /// small even if all its ports are free.
-  void checkUdpPorts(NodeConfig config, Endpoint tvu, Endpoint gossip) throws UserException {
+  void checkUdpPorts(NodeConfig config, Endpoint tvu, Endpoint gossip) throws ConfigException {
     Optional<PortConfig.Range> range = node.ports.config().range();
     // A port from the range is not fixed: it depends on which are free, perhaps beside a node.
     boolean isTvuFixed = range.isEmpty() || value("--tvu-bind") != null;
@@ -92,17 +92,17 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
                 .filter(port -> port >= range.get().min() && port < range.get().max())
                 .count();
     if (needed > range.get().max() - range.get().min()) {
-      throw new UserException(
+      throw new ConfigException(
           "--dynamic-port-range %s is too small: the node needs %d ports from it, and MAX is excluded; widen it"
               .formatted(range.get(), needed));
     }
   }
 
-  private boolean hasLocalPorts() throws UserException {
+  private boolean hasLocalPorts() throws ConfigException {
     return masque.enabledConfig().filter(MasqueConfig::hasBoundPorts).isEmpty();
   }
 
-  private void checkReception(OptionEffects effects) throws UserException {
+  private void checkReception(OptionEffects effects) throws ConfigException {
     boolean isLocal = hasLocalPorts();
     String onProxy = "on the ports of a MASQUE proxy";
     effects.refuseUnless(
@@ -129,7 +129,7 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
         "--threads");
   }
 
-  private void checkGossip(OptionEffects effects) throws UserException {
+  private void checkGossip(OptionEffects effects) throws ConfigException {
     boolean joins = node.cluster.hasEntrypoints();
     String withoutGossip = "without --entrypoint or --cluster";
     effects.warnUnless(

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.status.ConfigException;
@@ -31,15 +30,15 @@ final class SourceOptions {
   /// @param idle how the threads of the sources wait when they have no work
   /// @param networkInterface the default interface for multicast groups
   void configure(NodeConfig.Builder node, IdleMode idle, Optional<String> networkInterface)
-      throws UserException {
+      throws ConfigException {
     if (sourceUrls.size() > ShredSources.MAX_SOURCES) {
-      throw new UserException(
+      throw new ConfigException(
           "--source: %d sources exceed the maximum of %d"
               .formatted(sourceUrls.size(), ShredSources.MAX_SOURCES));
     }
     for (String url : sourceUrls) {
       if (parse(url) instanceof SourceAddress.CaptureFile(var file) && !Files.isReadable(file)) {
-        throw new UserException("--source " + url + ": not a readable file");
+        throw new ConfigException("--source " + url + ": not a readable file");
       }
     }
     if (!sourceUrls.isEmpty()) {
@@ -49,7 +48,7 @@ final class SourceOptions {
 
   /// Returns the addresses that the sources bind, by option. Multicast sources can share a port, so
   /// those on one port have one entry.
-  Map<String, Endpoint> udpAddresses(Optional<String> networkInterface) throws UserException {
+  Map<String, Endpoint> udpAddresses(Optional<String> networkInterface) throws ConfigException {
     Map<String, Endpoint> bound = new LinkedHashMap<>();
     for (int i = 0; i < sourceUrls.size(); i++) {
       if (parse(sourceUrls.get(i)) instanceof SourceAddress.Udp udp) {
@@ -68,12 +67,8 @@ final class SourceOptions {
     return bound;
   }
 
-  private static SourceAddress parse(String url) throws UserException {
-    try {
-      return SourceAddress.parse(url);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--source: " + e.getMessage(), e);
-    }
+  private static SourceAddress parse(String url) throws ConfigException {
+    return ConfigException.parse("--source", () -> SourceAddress.parse(url));
   }
 
   /// Refuses a private source whose shreds a node with `config` would serve.

@@ -5,13 +5,13 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.node.cli.options.StatusOptions;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.Row;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
@@ -40,8 +40,8 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
 
   /// Opens the status socket and the HTTP ports, and starts reporting to the aggregator.
   ///
-  /// @throws UserException if an HTTP port cannot be bound
-  void open(HttpOptions http, StatusOptions status, PrintWriter messages) throws UserException {
+  /// @throws ConfigException if an HTTP port cannot be bound
+  void open(HttpOptions http, StatusOptions status, PrintWriter messages) throws ConfigException {
     var components = new Components();
     components.add(this);
     PageFeed feed = HttpOptions.createFeed("run", components).add("startup", 2, steps);

@@ -11,7 +11,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.net.Target;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.InputFile;
 import org.vexor.node.cli.files.SecretFileConverter;
 import org.vexor.node.cli.options.Validated;
@@ -20,6 +19,7 @@ import org.vexor.node.settings.Secret;
 import org.vexor.node.settings.ShownDefault;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.stream.StreamBuffers;
 import org.vexor.serve.stream.StreamConfig;
 import org.vexor.serve.stream.StreamService;
@@ -211,8 +211,8 @@ final class StreamOptions implements Validated {
               + " cluster (default ${DEFAULT-VALUE})")
   private int natsReplicas;
 
-  void configure(NodeConfig.Builder node, MemoryLimits memory) throws UserException {
-    UserException.parse("--forward", () -> node.forwardTo(forwardAddresses));
+  void configure(NodeConfig.Builder node, MemoryLimits memory) throws ConfigException {
+    ConfigException.parse("--forward", () -> node.forwardTo(forwardAddresses));
     require(grpcKey == null || grpcCertificate != null, "--grpc-key requires --grpc-cert");
     require(
         grpcAddress != null || (grpcCertificate == null && !grpcPlaceholderMeta),
@@ -270,11 +270,11 @@ final class StreamOptions implements Validated {
   }
 
   private static Optional<InetSocketAddress> parseListenAddress(
-      String option, @Nullable String text) throws UserException {
+      String option, @Nullable String text) throws ConfigException {
     return text == null ? Optional.empty() : Optional.of(ListenAddress.socketAddress(option, text));
   }
 
-  private NatsConfig natsConfig(String urls) throws UserException {
+  private NatsConfig natsConfig(String urls) throws ConfigException {
     require(
         natsStream.matches("[A-Za-z0-9_-]{1,64}"),
         "--nats-stream '" + natsStream + "': use 1 to 64 letters, digits, '-' and '_'");
@@ -288,7 +288,7 @@ final class StreamOptions implements Validated {
         servers.add(URI.create(url.contains("://") ? url : "nats://" + url));
       } catch (IllegalArgumentException _) {
         // Omit the cause, because its message may contain the password.
-        throw new UserException(invalidUrlMessage);
+        throw new ConfigException(invalidUrlMessage);
       }
       URI server = servers.getLast();
       require(
@@ -310,21 +310,21 @@ final class StreamOptions implements Validated {
   }
 
   /// Returns `value` if it is between 1 and `max`, inclusive, and throws otherwise.
-  private static int requireInRange(String option, int value, int max) throws UserException {
+  private static int requireInRange(String option, int value, int max) throws ConfigException {
     require(
         value >= 1 && value <= max,
         "%s %d: must be between 1 and %d".formatted(option, value, max));
     return value;
   }
 
-  private static void require(boolean condition, String message) throws UserException {
+  private static void require(boolean condition, String message) throws ConfigException {
     if (!condition) {
-      throw new UserException(message);
+      throw new ConfigException(message);
     }
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     try {
       return List.of(
           new AccessControl(Optional.ofNullable(tokensFile), StreamLimits.DEFAULT),
@@ -332,19 +332,20 @@ final class StreamOptions implements Validated {
           loadTlsIdentity("--grpc-cert", grpcCertificate, grpcKey),
           loadTlsIdentity("--nats-cert", natsCertificate, natsKey));
     } catch (IOException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
   /// Loads a certificate chain and its private key, or returns empty if `certificateFile` is null.
   /// If `keyFile` is null, the key is read from the certificate file.
   private static Optional<TlsIdentity> loadTlsIdentity(
-      String option, @Nullable Path certificateFile, @Nullable Path keyFile) throws UserException {
+      String option, @Nullable Path certificateFile, @Nullable Path keyFile)
+      throws ConfigException {
     try {
       return Optional.ofNullable(certificateFile)
           .map(file -> TlsIdentity.fromPem(file, keyFile == null ? file : keyFile));
     } catch (IllegalArgumentException | UncheckedIOException e) {
-      throw new UserException(option + ": " + e.getMessage(), e);
+      throw new ConfigException(option + ": " + e.getMessage(), e);
     }
   }
 }

@@ -3,10 +3,10 @@ package org.vexor.node.cli.run;
 import java.util.List;
 import java.util.Locale;
 import org.vexor.linux.process.TimeSlice;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.TvuThreads;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.turbine.tvu.ThreadingMode;
 import picocli.CommandLine.Option;
@@ -61,15 +61,15 @@ final class ThreadOptions {
               + " verify, assemble (default: no pinning)")
   private List<Integer> pinnedCpus = List.of();
 
-  void configure(NodeConfig.Builder node) throws UserException {
-    UserException.parse(
+  void configure(NodeConfig.Builder node) throws ConfigException {
+    ConfigException.parse(
         "", () -> node.tvuThreads(new TvuThreads(receiveThreadCount, verifyThreadCount)));
     if (!pinnedCpus.isEmpty()) {
       node.service(CpuPinning.of(pinnedCpus));
     }
   }
 
-  ThreadingMode threading() throws UserException {
+  ThreadingMode threading() throws ConfigException {
     if (threadingModeName.equalsIgnoreCase("auto")) {
       return ThreadingMode.SHARED;
     }
@@ -80,7 +80,7 @@ final class ThreadOptions {
         mode -> mode.name().toLowerCase(Locale.ROOT));
   }
 
-  IdleMode idle() throws UserException {
+  IdleMode idle() throws ConfigException {
     return BackendOptions.parseChoice("--idle", idle, IdleMode.values(), IdleMode::label);
   }
 

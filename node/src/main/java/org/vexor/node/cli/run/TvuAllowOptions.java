@@ -2,8 +2,8 @@ package org.vexor.node.cli.run;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Subnet;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The option that restricts which networks may send shreds to the TVU port.
@@ -19,8 +19,8 @@ final class TvuAllowOptions {
   private List<String> allowedNetworks = new ArrayList<>();
 
   /// Returns the allowed networks; empty if all are allowed.
-  List<Subnet> allowlist() throws UserException {
-    return UserException.parse(
+  List<Subnet> allowlist() throws ConfigException {
+    return ConfigException.parse(
         "--tvu-allow", () -> allowedNetworks.stream().map(Subnet::parse).toList());
   }
 }

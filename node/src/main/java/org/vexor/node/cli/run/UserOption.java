@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.UserSwitch;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.Validated;
 import org.vexor.packet.probe.HostEnvironment;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 import picocli.CommandLine.Option;
 
@@ -28,7 +28,7 @@ final class UserOption implements Validated {
   ///
   /// @param mayUseXdp true to keep the capabilities that AF_XDP needs, false to drop all
   ///   capabilities
-  void apply(boolean mayUseXdp) throws UserException, InterruptedException {
+  void apply(boolean mayUseXdp) throws ConfigException, InterruptedException {
     if (userName == null) {
       return;
     }
@@ -40,11 +40,11 @@ final class UserOption implements Validated {
         return;
       }
       if (host.privileges().uid() != 0) {
-        throw new UserException(errorPrefix + "only root can change the user; start with sudo");
+        throw new ConfigException(errorPrefix + "only root can change the user; start with sudo");
       }
       target.restart(mayUseXdp ? host.capabilities().wanted() : Set.of());
     } catch (IOException | KernelException e) {
-      throw new UserException(errorPrefix + e.getMessage(), e);
+      throw new ConfigException(errorPrefix + e.getMessage(), e);
     }
   }
 
@@ -66,23 +66,23 @@ final class UserOption implements Validated {
   }
 
   @Override
-  public List<?> validate() throws UserException, InterruptedException {
+  public List<?> validate() throws ConfigException, InterruptedException {
     if (userName != null) {
       try {
         var _ = lookUpUser(userName);
       } catch (IOException e) {
-        throw new UserException("--user " + userName + ": " + e.getMessage(), e);
+        throw new ConfigException("--user " + userName + ": " + e.getMessage(), e);
       }
     }
     return List.of();
   }
 
   private static UserSwitch lookUpUser(String name)
-      throws UserException, IOException, InterruptedException {
+      throws ConfigException, IOException, InterruptedException {
     return UserSwitch.to(name)
         .orElseThrow(
             () ->
-                new UserException(
+                new ConfigException(
                     "--user " + name + ": no such user; create it with useradd --system"));
   }
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.LeaderListOptions;
 import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.log.ProcessLog;
@@ -22,6 +21,7 @@ import org.vexor.node.settings.ShownDefault;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -95,7 +95,7 @@ public final class LandingOptions {
   ///
   /// @return the list, which the caller closes; null if none is set
   @Nullable LeaderList applyLeaderList(LeaderListOptions options, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     leaderList = options.openNonEmpty(messages);
     return leaderList.orElse(null);
   }
@@ -103,8 +103,9 @@ public final class LandingOptions {
   /// Applies `--cluster`. It supplies the entrypoints only if gossip is needed or a bind address is
   /// set, because joining gossip delays the first transaction.
   ///
-  /// @throws UserException if a localnet does not respond, or gossip would bypass a required proxy
-  public void applyCluster(boolean needsGossip, MasqueOptions masque) throws UserException {
+  /// @throws ConfigException if a localnet does not respond, or gossip would bypass a required
+  ///   proxy
+  public void applyCluster(boolean needsGossip, MasqueOptions masque) throws ConfigException {
     if (hasEntrypoints()) {
       return;
     }
@@ -117,7 +118,7 @@ public final class LandingOptions {
 
   /// Applies `--cluster` or, if no option selects a cluster, the Solana CLI configuration.
   void applyDefaults(SolanaConfig config, MasqueOptions masque, PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     applyCluster(false, masque);
     if (!hasRpc() && !hasEntrypoints()) {
       rpcOptions.apply(config, messages);
@@ -128,7 +129,7 @@ public final class LandingOptions {
   ///
   /// @return those that turn out to have landed before, with their statuses if those are known
   Map<Signature, Optional<SignatureStatus>> preflight(
-      ClusterRpc clusterRpc, List<byte[]> transactions) throws UserException {
+      ClusterRpc clusterRpc, List<byte[]> transactions) throws ConfigException {
     return skipsPreflight ? Map.of() : PreflightErrors.check(clusterRpc, transactions);
   }
 
@@ -138,14 +139,14 @@ public final class LandingOptions {
   }
 
   /// Creates a client for the configured RPC nodes. The caller must close it.
-  public RpcClient createRpcClient() throws UserException {
+  public RpcClient createRpcClient() throws ConfigException {
     return rpcOptions.createClient();
   }
 
   /// Returns the leader fanout, key check and commitment level that the options select.
-  SendOptions sendOptions() throws UserException {
+  SendOptions sendOptions() throws ConfigException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
-    return UserException.parse(
+    return ConfigException.parse(
         "--commitment",
         () ->
             new SendOptions(fanOut, strictLeaderKeys, commitment.toLowerCase(Locale.ROOT))
@@ -153,23 +154,23 @@ public final class LandingOptions {
   }
 
   /// Returns the value of `--leaders`, or `defaultCount` if it is not set.
-  private int leaderCount(int defaultCount) throws UserException {
+  private int leaderCount(int defaultCount) throws ConfigException {
     int count = leaderFanout == null ? defaultCount : leaderFanout;
     if (count < 1 || count > FanOut.MAX_LEADERS) {
-      throw new UserException(
+      throw new ConfigException(
           "--leaders " + count + " is out of range: must be 1 to " + FanOut.MAX_LEADERS);
     }
     return count;
   }
 
   /// See [RpcOptions#localAddress].
-  public Endpoint localAddress() throws UserException {
+  public Endpoint localAddress() throws ConfigException {
     return rpcOptions.localAddress();
   }
 
   /// Like [#createGossipLink], but without `--entrypoint`, the options `--gossip-bind` and
   /// `--tvu-bind` cause a warning instead of an error.
-  public Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
+  public Optional<ClusterLink> createLink(PrintWriter messages) throws ConfigException {
     if (hasEntrypoints()) {
       return createGossipLink(messages);
     }
@@ -182,9 +183,9 @@ public final class LandingOptions {
 
   /// Creates a cluster link that is not yet started. Returns empty if `--entrypoint` is not set.
   ///
-  /// @throws UserException if `--gossip-bind` or `--tvu-bind` is set without `--entrypoint`, an
+  /// @throws ConfigException if `--gossip-bind` or `--tvu-bind` is set without `--entrypoint`, an
   ///   address is invalid, or the query to the entrypoints fails
-  public Optional<ClusterLink> createGossipLink(PrintWriter messages) throws UserException {
+  public Optional<ClusterLink> createGossipLink(PrintWriter messages) throws ConfigException {
     return linkOptions.createLink(messages);
   }
 
@@ -194,7 +195,7 @@ public final class LandingOptions {
   /// @param egress the network paths to send on: direct, or through a MASQUE proxy
   /// @param identity the key with which the sender authenticates its QUIC connections
   /// @param listener is notified of each delivery step of a transaction
-  /// @throws UserException if `--entrypoint` is not set, `--strict-leader-keys` is set, or no
+  /// @throws ConfigException if `--entrypoint` is not set, `--strict-leader-keys` is set, or no
   ///   target is found
   GossipOnlySender startBroadcast(
       Optional<SlotLeaders> schedule,
@@ -202,13 +203,13 @@ public final class LandingOptions {
       Keypair identity,
       HistoryListener listener,
       PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     if (!hasEntrypoints()) {
-      throw new UserException(
+      throw new ConfigException(
           "no cluster is configured: set --cluster NAME, --rpc URL or --entrypoint HOST:PORT");
     }
     if (strictLeaderKeys) {
-      throw new UserException(
+      throw new ConfigException(
           "--strict-leader-keys requires an RPC node: set --rpc URL, or omit the option");
     }
     int maxTargets =
@@ -234,12 +235,12 @@ public final class LandingOptions {
                   listener),
               Duration.ofNanos(START_TIMEOUT_NS));
     } catch (PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     boolean _ = await(sender::connect, CONNECT_TIMEOUT_NS);
     if (sender.leaders().isEmpty()) {
       sender.close();
-      throw new UserException(
+      throw new ConfigException(
           leaderList
               .map(list -> "no node that the " + list + " allows was found in gossip")
               .orElseGet(() -> noTargetMessage(sender.link())));
@@ -276,7 +277,7 @@ public final class LandingOptions {
   /// @param identity the key with which the sender authenticates its QUIC connections
   /// @param listener is notified of each delivery step of a transaction
   /// @param warnings receives messages about slow start-up steps, and the sender's later warnings
-  /// @throws UserException if the sender cannot be started, or no leader is known before the
+  /// @throws ConfigException if the sender cannot be started, or no leader is known before the
   ///   timeout
   public TransactionSubmitter startSender(
       ClusterRpc clusterRpc,
@@ -285,7 +286,7 @@ public final class LandingOptions {
       Keypair identity,
       HistoryListener listener,
       Consumer<String> warnings)
-      throws UserException {
+      throws ConfigException {
     TransactionSubmitter sender =
         createSubmitter(clusterRpc, clusterLink, egress, identity, listener, warnings);
     SendTransactionService service = sender.service();
@@ -294,14 +295,14 @@ public final class LandingOptions {
       sender.start();
     } catch (PortException e) {
       sender.close();
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     if (!await(() -> !service.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("waiting for the leader schedule from " + rpcOptions.primaryUrl());
     }
     if (!await(() -> !service.plan().targets().isEmpty())) {
       sender.close();
-      throw new UserException(
+      throw new ConfigException(
           sender.rpcFailure().or(service.plan()::problem).orElse("no leader is known"));
     }
     if (clusterLink.isPresent()
@@ -329,7 +330,7 @@ public final class LandingOptions {
       Keypair identity,
       HistoryListener listener,
       Consumer<String> warnings)
-      throws UserException {
+      throws ConfigException {
     try {
       InetSocketAddress bindAddress = localAddress().toSocketAddress();
       // The argument 1 is the number of local UDP ports to send from.
@@ -341,7 +342,7 @@ public final class LandingOptions {
           listener,
           warnings);
     } catch (IOException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.bootstrap.Bootstrap;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 
@@ -60,7 +60,7 @@ final class LinkOptions {
 
   /// Returns the default bind address: loopback if the first entrypoint is on loopback, otherwise
   /// the wildcard address.
-  Endpoint defaultBindAddress() throws UserException {
+  Endpoint defaultBindAddress() throws ConfigException {
     Endpoint firstEntrypoint = GossipNodeOptions.resolveEntrypoints(entrypoints).getFirst();
     InetSocketAddress address = firstEntrypoint.toSocketAddress();
     return address.getAddress().isLoopbackAddress()
@@ -70,7 +70,7 @@ final class LinkOptions {
 
   /// Creates a cluster link for use without an RPC node. Transactions can then be confirmed only
   /// from received blocks, so `--tvu-bind` is set to [#defaultBindAddress] if it is absent.
-  ClusterLink createLinkWithoutRpc(PrintWriter messages) throws UserException {
+  ClusterLink createLinkWithoutRpc(PrintWriter messages) throws ConfigException {
     if (tvuBindAddress == null) {
       tvuBindAddress = defaultBindAddress().toString();
     }
@@ -82,10 +82,10 @@ final class LinkOptions {
   ///
   /// The link has a temporary identity, because a node exits when another process joins gossip with
   /// its key. Agave pushes gossip votes from any origin, so votes need no other identity either.
-  Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
+  Optional<ClusterLink> createLink(PrintWriter messages) throws ConfigException {
     if (entrypoints.isEmpty()) {
       if (hasBindAddress()) {
-        throw new UserException("--gossip-bind and --tvu-bind need --entrypoint");
+        throw new ConfigException("--gossip-bind and --tvu-bind need --entrypoint");
       }
       return Optional.empty();
     }
@@ -113,7 +113,7 @@ final class LinkOptions {
                       Optional.empty()),
                   tvuAddress,
                   messages));
-      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.reason());
+      case Bootstrap.Outcome.Failed failed -> throw new ConfigException(failed.reason());
     };
   }
 }

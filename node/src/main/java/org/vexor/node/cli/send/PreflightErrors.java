@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -33,9 +33,9 @@ final class PreflightErrors {
   /// Checks well-formed transactions concurrently.
   ///
   /// @return those that have landed before, with their statuses if the history has them
-  /// @throws UserException for the first one whose request or simulation fails
+  /// @throws ConfigException for the first one whose request or simulation fails
   static Map<Signature, Optional<SignatureStatus>> check(ClusterRpc rpc, List<byte[]> transactions)
-      throws UserException {
+      throws ConfigException {
     var checks = new PreflightErrors();
     var eager = new ClusterRpc(rpc.client().failFastOnRateLimit());
     int concurrency = MAX_CONCURRENT_CHECKS;
@@ -46,7 +46,7 @@ final class PreflightErrors {
         return checks.landed;
       }
       // This call waits for the end of a rate limit, so its failure is final.
-      Optional<UserException> error = checks.errorOf(rpc, left.getFirst());
+      Optional<ConfigException> error = checks.errorOf(rpc, left.getFirst());
       if (error.isPresent()) {
         throw error.get();
       }
@@ -78,16 +78,16 @@ final class PreflightErrors {
     return false;
   }
 
-  private Optional<UserException> errorOf(ClusterRpc rpc, byte[] transaction) {
+  private Optional<ConfigException> errorOf(ClusterRpc rpc, byte[] transaction) {
     var view = new TransactionView();
     var _ = view.parseExact(transaction, 0, transaction.length);
     Signature signature = Signature.of(transaction, view.signatureOffset(0));
     try {
       return failureOf(rpc, signature, transaction)
-          .map(failure -> new UserException(describe(signature, failure)));
+          .map(failure -> new ConfigException(describe(signature, failure)));
     } catch (RpcException e) {
       return Optional.of(
-          new UserException(
+          new ConfigException(
               "not sent, because the preflight simulation could not be run: "
                   + e.getMessage()
                   + (e.code() == RpcException.METHOD_NOT_FOUND

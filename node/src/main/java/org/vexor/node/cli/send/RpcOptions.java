@@ -8,11 +8,11 @@ import java.time.InstantSource;
 import java.util.List;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.ClusterOption;
 import org.vexor.node.cli.options.RpcUrls;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcUrl;
@@ -45,13 +45,13 @@ final class RpcOptions {
   }
 
   /// Returns the entrypoints of `--cluster`; none if that option is not set.
-  List<String> clusterEntrypoints() throws UserException {
+  List<String> clusterEntrypoints() throws ConfigException {
     return cluster.entrypoints(List.of(), rpcUrls);
   }
 
   /// If the Solana CLI configuration has an RPC URL, uses that URL and prints it. The
   /// configuration's WebSocket URL is then used too, unless `--ws` is set.
-  void apply(SolanaConfig config, PrintWriter messages) throws UserException {
+  void apply(SolanaConfig config, PrintWriter messages) throws ConfigException {
     if (config.rpcUrl().isPresent()) {
       rpcUrls = List.of(config.rpcUrl().get());
       webSocketUrls =
@@ -69,26 +69,26 @@ final class RpcOptions {
   private String redactedUrl() {
     try {
       return primaryUrl().toString();
-    } catch (UserException e) {
+    } catch (ConfigException e) {
       return "an invalid URL";
     }
   }
 
-  private ClusterConfig config() throws UserException {
+  private ClusterConfig config() throws ConfigException {
     if (!isSet()) {
-      throw new UserException(
+      throw new ConfigException(
           "no RPC node for blockhashes and transaction status: set --rpc URL or --cluster NAME");
     }
     return cluster.withRpc(rpcUrls);
   }
 
-  RpcUrl primaryUrl() throws UserException {
+  RpcUrl primaryUrl() throws ConfigException {
     return config().rpc().getFirst();
   }
 
   /// Creates a client, which the caller must close. With `--cluster`, it uses only RPC nodes that
   /// report that cluster's genesis hash.
-  RpcClient createClient() throws UserException {
+  RpcClient createClient() throws ConfigException {
     cluster.pinLocalnet(rpcUrls);
     ClusterConfig config = config();
     List<RpcUrl> urls = RpcUrls.withWebSockets(config.rpc(), webSocketUrls);
@@ -97,7 +97,7 @@ final class RpcOptions {
 
   /// Returns the wildcard address to send from. A remote RPC node suggests the cluster's IP
   /// version.
-  Endpoint localAddress() throws UserException {
+  Endpoint localAddress() throws ConfigException {
     try {
       InetAddress rpcAddress = Connector.SYSTEM.router().resolve(Target.of(primaryUrl().uri()));
       return (rpcAddress.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(rpcAddress, 0))

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.IdentityOption;
 import org.vexor.node.cli.options.LeaderListOptions;
 import org.vexor.node.cli.options.LeaderOptions;
@@ -18,6 +17,7 @@ import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.options.Validated;
 import org.vexor.node.sending.GossipOnlySender;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
@@ -91,7 +91,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     List<TransactionView> parsedTransactions = new ArrayList<>();
     for (String source : transactionSources) {
       parsedTransactions.addAll(TransactionFiles.transactions(source, System.in));
@@ -109,7 +109,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
       return sendWithoutRpc(parsedTransactions, stepListener, out, messages);
     }
     if (leaderOptions.isSet()) {
-      throw new UserException(
+      throw new ConfigException(
           "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc or --cluster");
     }
     try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
@@ -127,7 +127,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
         return sendWithRpc(parsedTransactions, rpc, submitter.service(), out);
       }
     } catch (RpcException e) {
-      throw new UserException(e.getMessage() + "; nothing was sent", e);
+      throw new ConfigException(e.getMessage() + "; nothing was sent", e);
     }
   }
 
@@ -137,7 +137,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
       HistoryListener stepListener,
       PrintWriter out,
       PrintWriter messages)
-      throws UserException {
+      throws ConfigException {
     try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
         MasqueOptions.Outbound outbound = masqueOptions.open(messages);
         GossipOnlySender broadcast =
@@ -195,12 +195,12 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
       ClusterRpc rpc,
       SendTransactionService service,
       PrintWriter out)
-      throws UserException, RpcException {
+      throws ConfigException, RpcException {
     List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
     for (int i = 0; i < signatures.size(); i++) {
       if (landedStatuses.containsKey(signatures.get(i)) && !parsedTransactions.get(i).verify()) {
-        throw new UserException(
+        throw new ConfigException(
             "transaction %s has an invalid signature, and another transaction with that ID has landed; nothing was sent"
                 .formatted(PreflightErrors.abbreviate(signatures.get(i))));
       }

@@ -14,10 +14,9 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.Secrets;
 import org.vexor.node.settings.Settings;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The settings of the Solana CLI (`solana config set`), which are the defaults for the RPC URL and
@@ -39,38 +38,38 @@ record SolanaConfig(Path directory) {
     return directory.resolve("cli/config.yml");
   }
 
-  Optional<String> rpcUrl() throws UserException {
+  Optional<String> rpcUrl() throws ConfigException {
     return setting("json_rpc_url").filter(value -> !value.isEmpty());
   }
 
   /// Returns the WebSocket URL, or empty if it is not set and must be derived from the RPC URL.
-  Optional<String> webSocketUrl() throws UserException {
+  Optional<String> webSocketUrl() throws ConfigException {
     return setting("websocket_url").filter(value -> !value.isEmpty());
   }
 
   /// Returns the keypair file of the fee payer: `keypair_path` if it is set, otherwise `id.json`.
   ///
-  /// @throws UserException if that is not an existing file, such as `usb://ledger`
-  Path keypairFile() throws UserException {
+  /// @throws ConfigException if that is not an existing file, such as `usb://ledger`
+  Path keypairFile() throws ConfigException {
     String path = setting("keypair_path").orElse(directory.resolve("id.json").toString());
     if (Files.notExists(Path.of(path))) {
-      throw new UserException(
+      throw new ConfigException(
           "no fee payer: the Solana CLI's keypair %s is not an existing file; set --identity KEYPAIR"
               .formatted(Secrets.redactKeys(path)));
     }
     return Path.of(path);
   }
 
-  private Optional<String> setting(String name) throws UserException {
+  private Optional<String> setting(String name) throws ConfigException {
     String errorPrefix = "Solana CLI configuration " + file() + ": ";
     try {
       return findValue(UserFile.SETTINGS.read(file()), name);
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {
-      throw new UserException(errorPrefix + FileFailure.reason(e), e);
+      throw new ConfigException(errorPrefix + UserFile.reason(e), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException(errorPrefix + e.getMessage(), e);
+      throw new ConfigException(errorPrefix + e.getMessage(), e);
     }
   }
 

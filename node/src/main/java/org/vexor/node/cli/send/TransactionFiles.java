@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.transaction.TransactionView;
@@ -31,15 +31,15 @@ public final class TransactionFiles {
   /// Reads a keypair file.
   ///
   /// @param option the option that specified the file, for error messages
-  public static Keypair keypair(String option, Path file) throws UserException {
-    return UserException.parse(option + " " + file, () -> KeypairFile.read(file));
+  public static Keypair keypair(String option, Path file) throws ConfigException {
+    return ConfigException.parse(option + " " + file, () -> KeypairFile.read(file));
   }
 
   /// Reads exactly one transaction; see [#transactions].
-  public static TransactionView transaction(String source) throws UserException {
+  public static TransactionView transaction(String source) throws ConfigException {
     List<TransactionView> views = transactions(source, System.in);
     if (views.size() > 1) {
-      throw new UserException(source + " has " + views.size() + " transactions; expected one");
+      throw new ConfigException(source + " has " + views.size() + " transactions; expected one");
     }
     return views.getFirst();
   }
@@ -67,7 +67,7 @@ public final class TransactionFiles {
   ///
   /// @param source a file, `-` for standard input, or the encoded text itself
   static List<TransactionView> transactions(String source, InputStream standardInput)
-      throws UserException {
+      throws ConfigException {
     boolean isFile =
         !source.equals("-") && source.length() < PATH_LENGTH_LIMIT && mayBeFile(Path.of(source));
     // The name is empty if the argument is the encoded text itself.
@@ -81,19 +81,19 @@ public final class TransactionFiles {
               ? UserFile.SETTINGS.bytes(Path.of(source))
               : UserFile.SETTINGS.bytes(standardInput));
     } catch (IOException e) {
-      throw new UserException(sourceName + " cannot be read: " + UserFile.reason(e), e);
+      throw new ConfigException(sourceName + " cannot be read: " + UserFile.reason(e), e);
     } catch (IllegalArgumentException e) {
       if (!sourceName.isEmpty()) {
-        throw new UserException(sourceName + ": " + e.getMessage(), e);
+        throw new ConfigException(sourceName + ": " + e.getMessage(), e);
       }
       if (looksLikePath(source)) {
-        throw new UserException(source + ": no such file", e);
+        throw new ConfigException(source + ": no such file", e);
       }
       String name =
           source.length() <= MAX_QUOTED_LENGTH
               ? source
               : "the argument of " + source.length() + " characters";
-      throw new UserException(name + ": " + e.getMessage(), e);
+      throw new ConfigException(name + ": " + e.getMessage(), e);
     }
   }
 }

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.LeaderListOptions;
 import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.cli.options.Validated;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -131,13 +131,13 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     if (transferCount < 1
         || transferCount > MAX_COUNT
         || transfersPerSecond < 1
         || lamports < 0
         || computeUnitPrice < 0) {
-      throw new UserException(
+      throw new ConfigException(
           "--count must be 1 to "
               + MAX_COUNT
               + ", --rate at least 1, and --lamports and --with-compute-unit-price at least 0");
@@ -146,7 +146,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = loadPayer(config, messages);
     landingOptions.applyDefaults(config, masqueOptions, messages);
-    Pubkey recipient = UserException.parse("--to", () -> Pubkey.fromBase58(recipientAddress));
+    Pubkey recipient = ConfigException.parse("--to", () -> Pubkey.fromBase58(recipientAddress));
     PrintWriter out = spec.commandLine().getOut();
     // Print the delivery steps only if there is exactly one transfer and --json is not set.
     HistoryListener stepListener =
@@ -173,20 +173,20 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   /// Addresses have no checksum, so an empty account is the only sign of a mistyped one.
-  private static void requireFunded(ClusterRpc rpc, Pubkey recipient) throws UserException {
+  private static void requireFunded(ClusterRpc rpc, Pubkey recipient) throws ConfigException {
     try {
       if (rpc.balance(recipient) == 0) {
-        throw new UserException(
+        throw new ConfigException(
             "the recipient %s has no balance, so nothing was sent; check the address, and set --allow-unfunded-recipient if it is a new key"
                 .formatted(recipient));
       }
     } catch (RpcException e) {
-      throw new UserException(
+      throw new ConfigException(
           "cannot check the recipient's balance, so nothing was sent: " + e.getMessage(), e);
     }
   }
 
-  private Keypair loadPayer(SolanaConfig config, PrintWriter messages) throws UserException {
+  private Keypair loadPayer(SolanaConfig config, PrintWriter messages) throws ConfigException {
     if (identityFile != null) {
       return TransactionFiles.keypair("--identity", identityFile);
     }
@@ -198,7 +198,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   /// Signs and submits the transfers at the requested rate, and returns them by signature.
   private Map<Signature, byte[]> send(
       SendTransactionService service, ClusterRpc rpc, Keypair payer, Pubkey recipient)
-      throws UserException {
+      throws ConfigException {
     TransactionSigner signer =
         TransactionSigner.of(
             transferCount <= MAX_JDK_SIGNATURES
@@ -266,7 +266,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
   private int awaitAndReport(
       SendTransactionService service, Map<Signature, byte[]> transfers, PrintWriter out)
-      throws UserException {
+      throws ConfigException {
     while (service.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
@@ -310,8 +310,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     /// Returns the cached blockhash, and refreshes it first if it is too old. If the refresh fails,
     /// returns the old blockhash.
     ///
-    /// @throws UserException if the request fails and no blockhash is cached
-    CachedBlockhash current() throws UserException {
+    /// @throws ConfigException if the request fails and no blockhash is cached
+    CachedBlockhash current() throws ConfigException {
       if (cached.isPresent() && System.nanoTime() - fetchedAtNs < REFRESH_INTERVAL_NS) {
         return cached.get();
       }
@@ -326,7 +326,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
         fetchedAtNs = System.nanoTime();
       } catch (RpcException e) {
         if (cached.isEmpty()) {
-          throw new UserException(String.valueOf(e.getMessage()), e);
+          throw new ConfigException(String.valueOf(e.getMessage()), e);
         }
       }
       return cached.orElseThrow();
@@ -336,7 +336,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   /// Reads and returns the `--identity` keypair, if that option is set, for `vexor config check`.
   /// `--to`, `--lamports`, `--count` and `--rate` are checked only when the command runs.
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     return identityFile == null
         ? List.of()
         : List.of(TransactionFiles.keypair("--identity", identityFile));

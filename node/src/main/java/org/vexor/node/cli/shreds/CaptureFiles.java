@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.errors.ErrorLine;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.process.Progress;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
@@ -35,11 +35,11 @@ public final class CaptureFiles {
   ///
   /// @param file the name in messages
   /// @param copy the file that is read: `file`, or a copy of it
-  /// @throws UserException if the file is unreadable or its format unknown
+  /// @throws ConfigException if the file is unreadable or its format unknown
   public static void read(Path file, Path copy, DatagramSink sink, PrintWriter warnings)
-      throws UserException {
+      throws ConfigException {
     if (Files.isDirectory(file)) {
-      throw new UserException(file + ": is a directory; specify the capture files in it");
+      throw new ConfigException(file + ": is a directory; specify the capture files in it");
     }
     List<String> messages = new ArrayList<>();
     // A total of 0 means that the number of datagrams is unknown.
@@ -58,19 +58,19 @@ public final class CaptureFiles {
             }
           };
       if (CaptureReader.read(copy, countingSink) instanceof Capture.NotRecognised failure) {
-        throw new UserException(file + ": not a shred capture: " + failure.message());
+        throw new ConfigException(file + ": not a shred capture: " + failure.message());
       }
     } catch (IOException e) {
-      throw new UserException(file + ": " + UserFile.reason(e), e);
+      throw new ConfigException(file + ": " + UserFile.reason(e), e);
     }
     messages.forEach(message -> ErrorLine.print(warnings, file + ": " + message));
   }
 
   /// Loads all datagrams of a file into memory, and prints what was skipped.
   ///
-  /// @throws UserException if the file is unreadable, its format is unknown, or its datagrams need
-  ///   more than half of the maximum heap size
-  static List<byte[]> readAll(Path file, PrintWriter warnings) throws UserException {
+  /// @throws ConfigException if the file is unreadable, its format is unknown, or its datagrams
+  ///   need more than half of the maximum heap size
+  static List<byte[]> readAll(Path file, PrintWriter warnings) throws ConfigException {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;
     long[] requiredBytes = {0};
@@ -85,7 +85,7 @@ public final class CaptureFiles {
         },
         warnings);
     if (requiredBytes[0] > maxBytes) {
-      throw new UserException(
+      throw new ConfigException(
           "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
               .formatted(file, requiredBytes[0] >> 20, maxBytes >> 20));
     }

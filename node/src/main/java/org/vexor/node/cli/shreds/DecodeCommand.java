@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.node.cli.errors.ErrorLine;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.turbine.block.BlockChecks;
@@ -66,7 +66,7 @@ public final class DecodeCommand implements Callable<Integer> {
         reportRejected(file, decoded, err);
         anyFileFailed |= decoded.blocks().isEmpty();
         blocks.addAll(decoded.blocks());
-      } catch (UserException e) {
+      } catch (ConfigException e) {
         ErrorLine.print(err, e.getMessage());
         anyFileFailed = true;
       }
@@ -86,7 +86,7 @@ public final class DecodeCommand implements Callable<Integer> {
   }
 
   private static DecodedCapture decode(Path file, Optional<Pubkey> leader, PrintWriter err)
-      throws UserException {
+      throws ConfigException {
     var decoder = new CaptureDecoder(checks(), leader.map(LeaderCheck::new));
     CaptureFiles.read(file, file, decoder::add, err);
     return decoder.finish();

@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -14,6 +13,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.channel.ChannelEngine;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -80,7 +80,7 @@ final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditiona
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     if (datagramsPerSecond < 0) {
       throw usageError("--rate " + datagramsPerSecond + ": must not be negative");
@@ -102,7 +102,7 @@ final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditiona
     counters.drops().forEach((reason, count) -> out.printf("dropped %s %d%n", reason, count));
     long unsent = plan.datagrams().size() - counters.sent();
     if (unsent > 0) {
-      throw new UserException(unsent + " datagrams could not be sent to " + destination);
+      throw new ConfigException(unsent + " datagrams could not be sent to " + destination);
     }
     return 0;
   }
@@ -126,7 +126,7 @@ final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditiona
   }
 
   /// Sends the datagrams of `plan` from an ephemeral UDP port, and returns that port's counters.
-  private TrafficCounters send(ReplayPlan plan, Endpoint destination) throws UserException {
+  private TrafficCounters send(ReplayPlan plan, Endpoint destination) throws ConfigException {
     // The engine only sends, so it gets just 2 receive buffers (frames), and 64 send buffers.
     try (PacketEngine engine =
         new ChannelEngine(
@@ -139,7 +139,7 @@ final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditiona
           .send(plan.datagrams(), destination, datagramsPerSecond);
       return port.counters();
     } catch (PortException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 }

@@ -19,10 +19,10 @@ import org.vexor.base.host.Ipv6Support;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.LibcMessages;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.node.process.Systemd;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.NodeFailure;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,7 +46,7 @@ public final class AddressWait {
   public interface Selective {
     /// Whether the host must already have `address`. False if the command does not bind it locally,
     /// or assigns it itself.
-    boolean needsAddress(String option, InetAddress address) throws UserException;
+    boolean needsAddress(String option, InetAddress address) throws ConfigException;
   }
 
   /// The process and its host, as far as the wait uses them.
@@ -77,8 +77,8 @@ public final class AddressWait {
   /// Prepares the wait for the addresses in the options of `command`. It lasts at most [#TIMEOUT],
   /// or `--seconds` if that is shorter.
   ///
-  /// @throws UserException if an address needs IPv6, and this process has none
-  public static AddressWait of(CommandSpec command) throws UserException {
+  /// @throws ConfigException if an address needs IPv6, and this process has none
+  public static AddressWait of(CommandSpec command) throws ConfigException {
     List<ListenAddress> addresses = new ArrayList<>();
     for (ListenAddress each : ListenAddress.allOf(command)) {
       if (command.userObject() instanceof Selective selective
@@ -87,7 +87,7 @@ public final class AddressWait {
       }
       addresses.add(each);
       if (each.needsIpv6() && !Ipv6Support.isAvailable()) {
-        throw new UserException(
+        throw new ConfigException(
             "cannot bind %s: %s; enable it, or use an IPv4 address"
                 .formatted(each, Ipv6Support.explanation()));
       }

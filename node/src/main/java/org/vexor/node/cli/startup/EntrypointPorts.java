@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.vexor.gossip.bootstrap.IpEchoServer;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ConfigException;
 
 /// Opens the two ports of a gossip entrypoint. No node can join without the IP echo server, whose
 /// TCP port must have the number of the UDP gossip port. The kernel chooses an ephemeral UDP port
@@ -26,7 +26,7 @@ public record EntrypointPorts<T>(
   /// Opens the owner of a gossip port.
   @FunctionalInterface
   public interface Opener<T> {
-    T open() throws UserException;
+    T open() throws ConfigException;
   }
 
   /// Both ports. The caller closes them.
@@ -35,7 +35,7 @@ public record EntrypointPorts<T>(
   /// Opens gossip and then IP echo, and starts again if the TCP port is unavailable.
   ///
   /// @throws IOException if IP echo could not listen in any attempt; nothing is left open
-  public Opened<T> open(int attempts) throws UserException, IOException {
+  public Opened<T> open(int attempts) throws ConfigException, IOException {
     for (int attempt = 1; ; attempt++) {
       T gossip = opener.open();
       try {

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.Settings;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.source.SourceAddress;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -154,7 +154,7 @@ public record ListenAddress(String option, InetAddress address) {
   }
 
   /// Like [#socketAddress(String)], but reports a malformed address as a usage error of `option`.
-  public static InetSocketAddress socketAddress(String option, String text) throws UserException {
-    return UserException.parse(option + " " + text, () -> socketAddress(text));
+  public static InetSocketAddress socketAddress(String option, String text) throws ConfigException {
+    return ConfigException.parse(option + " " + text, () -> socketAddress(text));
   }
 }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.vexor.netty.BindErrors;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Checks that the ports of a command's options are distinct, and free.
@@ -30,7 +30,7 @@ public final class Listeners {
   ///
   /// @param options the names of options whose values have the form `[ADDR:]PORT`
   public static void requireDistinctTcp(CommandSpec command, String... options)
-      throws UserException {
+      throws ConfigException {
     requireDistinctTcp(command, Map.of(), options);
   }
 
@@ -41,7 +41,7 @@ public final class Listeners {
   ///   used for values that may come from the configuration file
   public static void requireDistinctTcp(
       CommandSpec command, Map<String, InetSocketAddress> fixedAddresses, String... options)
-      throws UserException {
+      throws ConfigException {
     List<Listener> listeners = new ArrayList<>();
     fixedAddresses.forEach((option, address) -> listeners.add(new Listener(option, address)));
     for (Listener listener : tcpListeners(command, options)) {
@@ -51,7 +51,7 @@ public final class Listeners {
 
   /// Fails if a port of the options cannot be bound. A command calls this before it changes the
   /// host. The options are as for [#requireDistinctTcp(CommandSpec, String...)].
-  public static void requireFreeTcp(CommandSpec command, String... options) throws UserException {
+  public static void requireFreeTcp(CommandSpec command, String... options) throws ConfigException {
     for (Listener listener : tcpListeners(command, options)) {
       requireFreeTcp(listener.option, listener.address);
     }
@@ -59,20 +59,21 @@ public final class Listeners {
 
   /// Fails if the port cannot be bound. An address that the host lacks is skipped, since the
   /// command may assign it.
-  public static void requireFreeTcp(String option, InetSocketAddress address) throws UserException {
+  public static void requireFreeTcp(String option, InetSocketAddress address)
+      throws ConfigException {
     if (ListenAddress.isMissing(address.getAddress())) {
       return;
     }
     try (var socket = new ServerSocket()) {
       socket.bind(address);
     } catch (IOException e) {
-      throw new UserException(option + ": " + BindErrors.describe(address, e), e);
+      throw new ConfigException(option + ": " + BindErrors.describe(address, e), e);
     }
   }
 
   /// Fails if two of the addresses, by option name, overlap. Port 0 is ignored. Multicast groups
   /// can share a port, but not with a wildcard address.
-  public static void requireDistinctUdp(Map<String, Endpoint> addresses) throws UserException {
+  public static void requireDistinctUdp(Map<String, Endpoint> addresses) throws ConfigException {
     // The native backends set IPV6_V6ONLY, so the two families can share a port.
     List<Listener> ipv4 = new ArrayList<>();
     List<Listener> ipv6 = new ArrayList<>();
@@ -87,7 +88,7 @@ public final class Listeners {
   }
 
   private static List<Listener> tcpListeners(CommandSpec command, String... options)
-      throws UserException {
+      throws ConfigException {
     List<Listener> listeners = new ArrayList<>();
     for (String option : options) {
       if (command.findOption(option).getValue() instanceof String text) {
@@ -107,10 +108,10 @@ public final class Listeners {
   }
 
   private static void addIfDistinct(String protocol, List<Listener> listeners, Listener listener)
-      throws UserException {
+      throws ConfigException {
     for (Listener other : listeners) {
       if (listener.conflictsWith(other)) {
-        throw new UserException(
+        throw new ConfigException(
             "%s and %s both use %s port %d; change one"
                 .formatted(other.option, listener.option, protocol, listener.address.getPort()));
       }

@@ -9,10 +9,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.vexor.base.text.PathResolver;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.settings.ServiceLayout;
 import org.vexor.node.settings.Settings;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -27,7 +27,7 @@ public final class OutputPaths {
   }
 
   /// Checks the file that `option` names, if the command has that option and it is set.
-  public void requireFile(String option) throws UserException {
+  public void requireFile(String option) throws ConfigException {
     OptionSpec spec = command.findOption(option);
     if (spec != null && spec.getValue() instanceof String text) {
       requireFile(option, text);
@@ -37,7 +37,7 @@ public final class OutputPaths {
   /// Checks a file that will be created or appended to in an existing directory.
   ///
   /// @param text the path, or `-` for a standard stream
-  public void requireFile(String option, String text) throws UserException {
+  public void requireFile(String option, String text) throws ConfigException {
     if (text.equals("-")) {
       return;
     }
@@ -56,15 +56,15 @@ public final class OutputPaths {
         checkDirectory(parent(file));
       }
     } catch (InvalidPathException e) {
-      throw new UserException((option + " " + text).strip() + ": " + e.getReason(), e);
+      throw new ConfigException((option + " " + text).strip() + ": " + e.getReason(), e);
     } catch (IOException e) {
-      throw new UserException(
-          option + " " + text + " cannot be written: " + FileFailure.reason(e), e);
+      throw new ConfigException(
+          option + " " + text + " cannot be written: " + UserFile.reason(e), e);
     }
   }
 
   /// Checks a directory that will be created with its parents if it is missing.
-  public void requireDirectory(String option, Path directory) throws UserException {
+  public void requireDirectory(String option, Path directory) throws ConfigException {
     Path nearest = directory.toAbsolutePath();
     while (!Files.exists(nearest, LinkOption.NOFOLLOW_LINKS) && !isCreatedBySystemd(nearest)) {
       nearest = parent(nearest);
@@ -72,7 +72,7 @@ public final class OutputPaths {
     try {
       checkDirectory(nearest);
     } catch (IOException e) {
-      throw new UserException(option + " " + directory + ": " + FileFailure.reason(e), e);
+      throw new ConfigException(option + " " + directory + ": " + UserFile.reason(e), e);
     }
   }
 

@@ -8,7 +8,6 @@ import org.vexor.base.net.Target;
 import org.vexor.gateway.ip.IpConfig;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.outbound.OutboundRouter;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.OptionTable;
@@ -36,7 +35,7 @@ public final class RequiredProxy {
 
   /// Checks a command that is about to run. If its proxy is required, outbound TCP fails until the
   /// command has started its MASQUE client.
-  public static void enforce(CommandSpec command) throws UserException, ConfigException {
+  public static void enforce(CommandSpec command) throws ConfigException {
     check(command);
     if (PROXIED.matcher(name(command)).matches() && isRequired(command)) {
       OutboundRouter.installed()
@@ -48,13 +47,13 @@ public final class RequiredProxy {
   }
 
   /// Checks a parsed command, without side effects.
-  public static void check(CommandSpec command) throws UserException, ConfigException {
+  public static void check(CommandSpec command) throws ConfigException {
     if (!OptionTable.hasTable(command) || EXEMPT.matcher(name(command)).matches()) {
       return;
     }
     Optional<String> bypass = findBypass(command);
     if (bypass.isPresent() && !values(command, "--upstream").isEmpty()) {
-      throw new UserException(bypass.get() + " would bypass --upstream; remove one of them");
+      throw new ConfigException(bypass.get() + " would bypass --upstream; remove one of them");
     }
     if (bypass.isPresent() && isRequired(command)) {
       throw error(command, bypass.get(), bypass.get().startsWith("--") ? "remove it, or " : "");
@@ -64,8 +63,8 @@ public final class RequiredProxy {
   /// Returns the refusal of something that would bypass a required proxy.
   ///
   /// @param alternative a fix other than changing the policy, followed by ", or "; may be empty
-  public static UserException error(CommandSpec command, String cause, String alternative) {
-    return new UserException(
+  public static ConfigException error(CommandSpec command, String cause, String alternative) {
+    return new ConfigException(
         "%s would bypass the proxy, which the MASQUE policy 'require' forbids; %sallow direct traffic with %s"
             .formatted(
                 cause,

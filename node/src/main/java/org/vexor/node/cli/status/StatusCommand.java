@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.errors.ErrorLine;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.cli.options.StatusOptions;
 import org.vexor.node.settings.Settings;
@@ -58,7 +57,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws UserException, ConfigException {
+  public Integer call() throws ConfigException {
     PrintWriter out = spec.commandLine().getOut();
     try {
       JsonNode status = StatusClient.query(socket());
@@ -81,7 +80,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private Path socket() throws StatusException, UserException, ConfigException {
+  private Path socket() throws StatusException, ConfigException {
     if (socketPath != null) {
       return socketPath;
     }
@@ -100,9 +99,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   /// Returns the socket of the file's node, or that of its proxy if it has no node.
   ///
-  /// @throws UserException if the socket is disabled, unless a systemd unit overrides that
+  /// @throws ConfigException if the socket is disabled, unless a systemd unit overrides that
   private Optional<Path> configuredSocket(TomlTable file, boolean isService)
-      throws UserException, ConfigException {
+      throws ConfigException {
     String table = file.table("run").keys().isEmpty() && file.isTable("proxy") ? "proxy" : "run";
     String variable = "VEXOR_" + table.toUpperCase(Locale.ROOT) + "_STATUS_SOCKET";
     String override = Settings.environment(spec).get(variable);
@@ -112,7 +111,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (isService) {
         return Optional.empty();
       }
-      throw new UserException(
+      throw new ConfigException(
           "this configuration has no status socket, because %s is none; set a path and restart the process, or name another socket with --socket"
               .formatted(override != null ? variable : table + ".status_socket"));
     }

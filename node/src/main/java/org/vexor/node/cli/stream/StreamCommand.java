@@ -27,7 +27,6 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Target;
 import org.vexor.base.text.Urls;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.files.InputFile;
 import org.vexor.node.cli.files.SecretFileConverter;
 import org.vexor.node.cli.options.ReportOptions;
@@ -43,6 +42,7 @@ import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.quic.tls.PeerTrust;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
@@ -108,7 +108,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   StreamCommand() {}
 
   @Override
-  public Integer call() throws UserException, InterruptedException {
+  public Integer call() throws ConfigException, InterruptedException {
     SubscribeDeshredRequest request = buildRequest();
     Supplier<GrpcClient> clients = clients();
     Status finalStatus = subscribe(clients, request);
@@ -128,7 +128,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     if (spec.commandLine().getOut().checkError()) {
       return 0;
     }
-    throw new UserException(server + ": " + GrpcClient.describe(finalStatus));
+    throw new ConfigException(server + ": " + GrpcClient.describe(finalStatus));
   }
 
   private Status subscribe(Supplier<GrpcClient> clients, SubscribeDeshredRequest request) {
@@ -142,18 +142,18 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   }
 
   /// Reads the files once, since they may be pipes.
-  private Supplier<GrpcClient> clients() throws UserException {
+  private Supplier<GrpcClient> clients() throws ConfigException {
     InetSocketAddress server = serverAddress();
     Optional<String> token = readToken();
     boolean isTls = url.startsWith("https:");
     if (!isTls && caFile != null) {
-      throw new UserException("--ca requires an https:// URL");
+      throw new ConfigException("--ca requires an https:// URL");
     }
     ChannelCredentials credentials = isTls ? tlsCredentials() : InsecureChannelCredentials.create();
     return () -> new GrpcClient(server, credentials, token);
   }
 
-  private ChannelCredentials tlsCredentials() throws UserException {
+  private ChannelCredentials tlsCredentials() throws ConfigException {
     var tls = TlsChannelCredentials.newBuilder();
     if (caFile == null) {
       return tls.build();
@@ -172,49 +172,48 @@ public final class StreamCommand implements Callable<Integer>, Validated {
         | GeneralSecurityException
         | IllegalArgumentException
         | UncheckedIOException e) {
-      throw new UserException("--ca: " + e.getMessage(), e);
+      throw new ConfigException("--ca: " + e.getMessage(), e);
     }
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     return List.of(readToken(), tlsCredentials());
   }
 
-  private InetSocketAddress serverAddress() throws UserException {
+  private InetSocketAddress serverAddress() throws ConfigException {
     // The URL is not quoted, because it may contain credentials.
     String invalidUrlMessage = "invalid gRPC URL: use http://HOST:PORT or https://HOST[:PORT]";
     try {
       URI uri = URI.create(url);
       boolean isTls = "https".equals(uri.getScheme());
       if (!isTls && !"http".equals(uri.getScheme())) {
-        throw new UserException(invalidUrlMessage);
+        throw new ConfigException(invalidUrlMessage);
       }
       if (uri.getHost() == null) {
-        throw new UserException("the gRPC URL " + Target.describeInvalidHost(uri));
+        throw new ConfigException("the gRPC URL " + Target.describeInvalidHost(uri));
       }
       return InetSocketAddress.createUnresolved(
           uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
     } catch (IllegalArgumentException e) {
-      throw new UserException(invalidUrlMessage, e);
+      throw new ConfigException(invalidUrlMessage, e);
     }
   }
 
-  private Optional<String> readToken() throws UserException {
+  private Optional<String> readToken() throws ConfigException {
     Optional<String> token = ReportOptions.readToken("--token-file", tokenFile);
     if (token.isPresent() && !token.get().matches("[!-~]+")) {
-      throw new UserException(
+      throw new ConfigException(
           "--token-file " + tokenFile + ": expected one token and nothing else");
     }
     return token;
   }
 
-  private SubscribeDeshredRequest buildRequest() throws UserException {
+  private SubscribeDeshredRequest buildRequest() throws ConfigException {
     var filter = SubscribeRequestFilterDeshredTransactions.newBuilder();
-    try {
-      accounts.forEach(account -> filter.addAccountInclude(Pubkey.fromBase58(account).toString()));
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--account: " + e.getMessage(), e);
+    for (String account : accounts) {
+      filter.addAccountInclude(
+          ConfigException.parse("--account", () -> Pubkey.fromBase58(account)).toString());
     }
     // "vexor" is an arbitrary name for each filter. Inter-slot updates add slot statuses such as
     // completed and dead.

@@ -10,7 +10,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.options.Confirmation;
 import org.vexor.node.cli.options.IdentityOption;
@@ -24,6 +23,7 @@ import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
 import org.vexor.quic.cache.CacheEvent;
 import org.vexor.quic.cache.Target;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -120,7 +120,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     if (transactionCount < 1 || transactionsPerSecond < 0 || waitSeconds < 0) {
       throw new ParameterException(
@@ -133,7 +133,8 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
   }
 
   /// Returns the exit status.
-  private int sendAndReport(Keypair keypair, MasqueOptions.Outbound outbound) throws UserException {
+  private int sendAndReport(Keypair keypair, MasqueOptions.Outbound outbound)
+      throws ConfigException {
     List<TpuTarget> targets = parseTargets(outbound);
     PacedLoad load = createLoad(keypair, targets);
     InetSocketAddress localAddress =
@@ -158,7 +159,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
     return result.counters().acknowledged() >= (long) transactionCount * targets.size() ? 0 : 1;
   }
 
-  Selection selectBackend(Endpoint localAddress) throws UserException {
+  Selection selectBackend(Endpoint localAddress) throws ConfigException {
     return backendOptions.selection(localAddress, EngineOptions.ETHERNET);
   }
 
@@ -190,7 +191,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
       InetSocketAddress localAddress,
       Selection backendSelection,
       SendMeter meter)
-      throws UserException {
+      throws ConfigException {
     Supplier<PacketEngine> engines =
         () -> Confirmation.open(backendSelection, spec.commandLine().getErr());
     // The sender uses 1 event loop and 1 local UDP port.
@@ -212,16 +213,16 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
       sender.warm(targets);
       return new SendResult(sender.counters(), load.send(sender, waitSeconds));
     } catch (PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private PacedLoad createLoad(Keypair keypair, List<TpuTarget> targets) throws UserException {
+  private PacedLoad createLoad(Keypair keypair, List<TpuTarget> targets) throws ConfigException {
     try {
       var transfers = new TransferLoad(keypair, Hash.fromBase58(blockhash), transactionSizeBytes);
       return new PacedLoad(transfers, targets, transactionCount, transactionsPerSecond);
     } catch (IllegalArgumentException e) {
-      throw new UserException("--size or --blockhash: " + e.getMessage(), e);
+      throw new ConfigException("--size or --blockhash: " + e.getMessage(), e);
     }
   }
 
@@ -238,7 +239,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
         .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
   }
 
-  private List<TpuTarget> parseTargets(MasqueOptions.Outbound outbound) throws UserException {
+  private List<TpuTarget> parseTargets(MasqueOptions.Outbound outbound) throws ConfigException {
     var targets = new ArrayList<TpuTarget>();
     for (String text : targetArguments) {
       int atSignIndex = text.indexOf('@');
@@ -248,7 +249,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
         Endpoint endpoint = masqueOptions.resolve(text.substring(atSignIndex + 1), outbound);
         targets.add(new TpuTarget(key, endpoint.toSocketAddress()));
       } catch (IllegalArgumentException e) {
-        throw new UserException("--to " + text + ": " + e.getMessage(), e);
+        throw new ConfigException("--to " + text + ": " + e.getMessage(), e);
       }
     }
     return targets;

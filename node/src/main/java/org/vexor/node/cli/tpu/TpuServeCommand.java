@@ -1,6 +1,5 @@
 package org.vexor.node.cli.tpu;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,9 +7,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.BackendOptions;
 import org.vexor.node.cli.options.Confirmation;
+import org.vexor.node.cli.options.GossipNodeOptions;
 import org.vexor.node.cli.options.IdentityOption;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.options.Validated;
@@ -22,6 +21,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.cluster.StakesReader;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.server.ServerLimits;
@@ -113,9 +113,9 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
-    Endpoint listenAddress = parseListenAddress();
+    Endpoint listenAddress = GossipNodeOptions.endpoint("--listen", listenArgument);
     Keypair keypair = identityOption.keypair();
     Stakes stakes = readStakes();
     ServerLimits limits = limits();
@@ -139,20 +139,20 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
                 })) {
       serve(server, keypair);
     } catch (PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     return 0;
   }
 
   /// Validates `--cores` and selects the packet I/O backend. AF_XDP can serve QUIC on only one
   /// core, so with several cores it is rejected, and `--backend auto` selects UDP sockets.
-  Selection selectBackend(Endpoint listenAddress) throws UserException {
+  Selection selectBackend(Endpoint listenAddress) throws ConfigException {
     if (cores < 1 || cores > MAX_CORES) {
-      throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
+      throw new ConfigException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }
     Selection selection = backendOptions.selection(listenAddress, EngineOptions.ETHERNET);
     if (cores > 1 && selection.preference() == BackendPreference.AF_XDP) {
-      throw new UserException(
+      throw new ConfigException(
           "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");
     }
     return cores > 1 && selection.preference() == BackendPreference.AUTO
@@ -160,25 +160,15 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
         : selection;
   }
 
-  private Endpoint parseListenAddress() throws UserException {
-    try {
-      return Endpoint.parse(listenArgument);
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--listen: " + e.getMessage(), e);
-    }
+  private Stakes readStakes() throws ConfigException {
+    return ConfigException.parse(
+        "--stakes " + stakesFile,
+        () -> stakesFile == null ? Stakes.NONE : Stakes.fixed(StakesReader.read(stakesFile)));
   }
 
-  private Stakes readStakes() throws UserException {
-    try {
-      return stakesFile == null ? Stakes.NONE : Stakes.fixed(StakesReader.read(stakesFile));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--stakes " + stakesFile + ": " + e.getMessage(), e);
-    }
-  }
-
-  private ServerLimits limits() throws UserException {
+  private ServerLimits limits() throws ConfigException {
     if (connectionsPerMinute < 1 || connectionsPerPeer < 0 || durationSeconds < 0) {
-      throw new UserException(
+      throw new ConfigException(
           "--connections-per-minute must be at least 1; --connections-per-peer and --seconds must not be negative");
     }
     ServerLimits limits =
@@ -216,7 +206,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffec
   /// Reads the `--stakes` file for `vexor config check` and returns the stakes. This method checks
   /// no other option.
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     return List.of(readStakes());
   }
 }

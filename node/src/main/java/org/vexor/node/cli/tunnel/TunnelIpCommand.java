@@ -12,8 +12,8 @@ import org.vexor.gateway.tunnel.IpMode;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.Validated;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -85,7 +85,7 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
   /// Runs the tunnel. The proxy client's own sockets carry a firewall mark, so that their traffic
   /// is not routed into the tunnel.
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     UriTemplate template;
     IpScope scope;
     List<Network> includedNetworks;
@@ -103,10 +103,10 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
       // Validate the addresses here, where a failure becomes a user error.
       nameServers.forEach(InetAddress::ofLiteral);
     } catch (IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     if (maxMtu < 1_280) {
-      throw new UserException("--mtu " + maxMtu + ": must be at least 1280, the minimum of IPv6");
+      throw new ConfigException("--mtu " + maxMtu + ": must be at least 1280, the minimum of IPv6");
     }
     var options =
         new RouteOptions(

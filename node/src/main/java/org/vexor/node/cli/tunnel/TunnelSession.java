@@ -22,7 +22,6 @@ import org.vexor.gateway.tunnel.TunnelRunner;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.link.MarkedSockets;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.LogOptions;
 import org.vexor.node.cli.options.MetricsOption;
 import org.vexor.node.cli.options.OptionEffects;
@@ -82,8 +81,8 @@ final class TunnelSession {
 
   /// Runs a tunnel until it is stopped or `--seconds` have elapsed, and returns the exit code 0.
   ///
-  /// @throws UserException if the configuration is invalid, or a port cannot be bound
-  int run(TunnelMode.Factory modeFactory) throws UserException {
+  /// @throws ConfigException if the configuration is invalid, or a port cannot be bound
+  int run(TunnelMode.Factory modeFactory) throws ConfigException {
     return run(modeFactory, ProxyClient::start, Optional.empty());
   }
 
@@ -96,7 +95,7 @@ final class TunnelSession {
       List<InetAddress> nameServers,
       Optional<KillSwitchRules> rules,
       BiFunction<BypassResolver, Optional<KillSwitch>, TunnelMode.Factory> modeFactory)
-      throws UserException {
+      throws ConfigException {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
       var resolver = new BypassResolver(sockets, nameServers);
       Optional<KillSwitch> killSwitch = rules.map(each -> new KillSwitch(resolver, each));
@@ -111,7 +110,7 @@ final class TunnelSession {
           options -> ProxyClient.start(options, sockets, resolver),
           killSwitch);
     } catch (IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -125,7 +124,7 @@ final class TunnelSession {
       TunnelMode.Factory modeFactory,
       Function<ClientOptions, ProxyClient> clientFactory,
       Optional<KillSwitch> killSwitch)
-      throws UserException {
+      throws ConfigException {
     OptionEffects.report(command);
     AddressWait.of(command).await();
     Listeners.requireFreeTcp(command, "--metrics");
@@ -147,8 +146,8 @@ final class TunnelSession {
       killSwitch.ifPresent(tunnel::explainOutagesWith);
       reload.start(proxyClient.client());
       serve(proxyClient, tunnel, stop, killSwitch);
-    } catch (ConfigException | PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+    } catch (PortException | IllegalStateException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     } finally {
       stop.markFinished();
     }
@@ -170,7 +169,7 @@ final class TunnelSession {
       TunnelRunner tunnel,
       StopSignal stop,
       Optional<KillSwitch> killSwitch)
-      throws UserException {
+      throws ConfigException {
     PrintWriter messages = command.commandLine().getErr();
     Components components = tunnel.components();
     try (var _ = statusOptions.serve(components, proxyClient::engine, messages);
@@ -200,7 +199,7 @@ final class TunnelSession {
     }
   }
 
-  private static MonitoringSources monitoringSources(TunnelRunner tunnel) throws UserException {
+  private static MonitoringSources monitoringSources(TunnelRunner tunnel) {
     // The dashboard's traffic data is polled every second (2 ticks of 500 ms).
     return new MonitoringSources(
         MetricsOption.createFeed("tunnel", tunnel.components())

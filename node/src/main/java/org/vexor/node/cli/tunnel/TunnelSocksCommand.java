@@ -9,7 +9,6 @@ import org.vexor.gateway.tunnel.SocksMode;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.local.SocksLogin;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.Validated;
 import org.vexor.node.cli.startup.Listeners;
 import org.vexor.node.settings.Secret;
@@ -55,9 +54,9 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
   @Mixin private TunnelSession session = new TunnelSession();
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     if (maxTunnels < 1) {
-      throw new UserException("--tunnels " + maxTunnels + ": must be at least 1");
+      throw new ConfigException("--tunnels " + maxTunnels + ": must be at least 1");
     }
     Endpoint listenAddress;
     Optional<SocksLogin> login;
@@ -65,12 +64,12 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
       listenAddress = Endpoint.parse(listen);
       login = login();
     } catch (IllegalArgumentException e) {
-      throw new UserException("--listen: " + e.getMessage(), e);
+      throw new ConfigException("--listen: " + e.getMessage(), e);
     } catch (ConfigException e) {
-      throw new UserException("--socks-auth: " + e.getMessage(), e);
+      throw new ConfigException("--socks-auth: " + e.getMessage(), e);
     }
     if (login.isEmpty() && !listenAddress.address().isLoopbackAddress()) {
-      throw new UserException(
+      throw new ConfigException(
           "--listen "
               + listenAddress
               + " is not a loopback address, so authentication is required: set --socks-auth");

@@ -9,8 +9,8 @@ import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.tunnel.TransparentMode;
 import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.proxy.policy.Network;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.Validated;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,12 +56,12 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   /// Runs the tunnel. The proxy client's own sockets carry a firewall mark, so that their traffic
   /// is not redirected into the tunnel.
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     List<Network> includedNetworks = parse(includedDestinations);
     List<Network> excludedNetworks = parse(excludedDestinations);
     // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
     ListenerLimits limits =
-        UserException.parse(
+        ConfigException.parse(
             "", () -> new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle()));
     var rules = new RedirectRules(includedNetworks, excludedNetworks);
     session.checkOpenFileLimit(maxTunnels);
@@ -80,7 +80,7 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     return parse(excludedDestinations);
   }
 
@@ -92,7 +92,7 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
         .toList();
   }
 
-  private static List<Network> parse(List<String> networks) throws UserException {
-    return UserException.parse("", () -> networks.stream().map(Network::parse).toList());
+  private static List<Network> parse(List<String> networks) throws ConfigException {
+    return ConfigException.parse("", () -> networks.stream().map(Network::parse).toList());
   }
 }

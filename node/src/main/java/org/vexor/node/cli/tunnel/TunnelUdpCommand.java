@@ -6,8 +6,8 @@ import java.util.concurrent.Callable;
 import org.vexor.gateway.tunnel.UdpMode;
 import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,14 +53,14 @@ final class TunnelUdpCommand implements Callable<Integer> {
   @Mixin private TunnelSession session = new TunnelSession();
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     if (maxTunnelsPerPort < 1) {
-      throw new UserException("--tunnels " + maxTunnelsPerPort + ": must be at least 1");
+      throw new ConfigException("--tunnels " + maxTunnelsPerPort + ": must be at least 1");
     }
     var ports = new ArrayList<UdpMode.Port>();
     for (PortForward portForward : portForwards) {
-      UdpTarget target = UserException.parse("", () -> UdpTarget.of(portForward.target));
-      Endpoint listen = UserException.parse("", () -> Endpoint.parse(portForward.listen));
+      UdpTarget target = ConfigException.parse("", () -> UdpTarget.of(portForward.target));
+      Endpoint listen = ConfigException.parse("", () -> Endpoint.parse(portForward.listen));
       ports.add(new UdpMode.Port(target, listen));
     }
     ListenerLimits limits = ListenerLimits.DEFAULT.withTunnels(maxTunnelsPerPort);

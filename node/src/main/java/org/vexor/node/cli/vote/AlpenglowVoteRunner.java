@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.send.LandingOptions;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.cluster.AlpenglowGenesis;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMap;
@@ -43,10 +43,10 @@ final class AlpenglowVoteRunner {
   }
 
   /// Fails if the cluster runs Alpenglow, where a Tower vote would fail and still cost a fee.
-  static void requireTowerCluster(RpcClient rpc) throws UserException, RpcException {
+  static void requireTowerCluster(RpcClient rpc) throws ConfigException, RpcException {
     OptionalLong genesisSlot = AlpenglowGenesis.slot(rpc);
     if (genesisSlot.isPresent()) {
-      throw new UserException(
+      throw new ConfigException(
           "the cluster has run Alpenglow since slot "
               + genesisSlot.getAsLong()
               + ", so a vote transaction would fail and still cost a fee; use --notarize SLOT:BLOCK_ID, --finalize SLOT or --skip SLOT instead of --like");
@@ -66,20 +66,20 @@ final class AlpenglowVoteRunner {
       Pubkey voteAccount,
       Path historyDirectory,
       Duration timeout)
-      throws UserException {
+      throws ConfigException {
     if (!clusterOptions.hasEntrypoints()) {
-      throw new UserException(
+      throw new ConfigException(
           "Alpenglow votes require --entrypoint HOST:PORT or --cluster NAME, to find the validators through gossip");
     }
     if (BlsLibrary.fault().isPresent()) {
-      throw new UserException(
+      throw new ConfigException(
           "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());
     }
     try (RpcClient rpc = clusterOptions.createRpcClient();
         VoteHistory history = VoteHistory.open(historyDirectory, voteAccount);
         ClusterLink link = clusterOptions.createGossipLink(messages).orElseThrow()) {
       if (AlpenglowGenesis.slot(rpc).isEmpty()) {
-        throw new UserException(
+        throw new ConfigException(
             "the cluster runs Tower consensus: use --like to copy a vote transaction");
       }
       RankMap validatorSet =
@@ -87,7 +87,7 @@ final class AlpenglowVoteRunner {
               .rankMap(vote.slot())
               .orElseThrow(
                   () ->
-                      new UserException(
+                      new ConfigException(
                           rpc.name() + " has no validator set for slot " + vote.slot()));
       // The cluster link can also receive blocks, but only gossip is needed here. Pass a
       // placeholder leader schedule.
@@ -96,7 +96,7 @@ final class AlpenglowVoteRunner {
           new AlpenglowVoteSender(identity, voter, history, link.shredVersion(), validatorSet);
       return report(vote, sender.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
     } catch (IOException | PortException | IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -2,8 +2,8 @@ package org.vexor.node.cli.vote;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.send.TransactionFiles;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
@@ -39,7 +39,7 @@ final class VoteContent {
 
   /// Returns the Alpenglow vote that the options specify, or empty if `--like` selects a Tower
   /// vote.
-  Optional<Vote> alpenglowVote() throws UserException {
+  Optional<Vote> alpenglowVote() throws ConfigException {
     if (finalizeSlot != null) {
       return Optional.of(Vote.of(VoteKind.FINALIZE, requireValidSlot("--finalize", finalizeSlot)));
     }
@@ -51,14 +51,14 @@ final class VoteContent {
         : Optional.of(parseNotarize(notarizeArgument));
   }
 
-  private static long requireValidSlot(String option, long slot) throws UserException {
+  private static long requireValidSlot(String option, long slot) throws ConfigException {
     if (slot < 0) {
-      throw new UserException(option + " " + slot + " is not a valid slot");
+      throw new ConfigException(option + " " + slot + " is not a valid slot");
     }
     return slot;
   }
 
-  private static Vote parseNotarize(String text) throws UserException {
+  private static Vote parseNotarize(String text) throws ConfigException {
     int colon = text.indexOf(':');
     try {
       long slot = Long.parseLong(text.substring(0, Math.max(0, colon)));
@@ -67,19 +67,19 @@ final class VoteContent {
           requireValidSlot("--notarize", slot),
           Hash.fromBase58(text.substring(colon + 1)));
     } catch (IllegalArgumentException e) {
-      throw new UserException(
+      throw new ConfigException(
           "--notarize \"" + text + "\" is not SLOT:BLOCK_ID, as in 460000001:9h8mZL...", e);
     }
   }
 
   /// Reads the Tower vote that `--like` specifies.
-  VoteParseResult.Vote readTowerVote() throws UserException {
+  VoteParseResult.Vote readTowerVote() throws ConfigException {
     TransactionView view =
         TransactionFiles.transaction(towerVoteSource == null ? "" : towerVoteSource);
     if (VoteTransactions.read(view) instanceof VoteParseResult.Vote vote) {
       return vote;
     }
-    throw new UserException(
+    throw new ConfigException(
         "--like is not a valid vote transaction: " + VoteTransactions.read(view));
   }
 }

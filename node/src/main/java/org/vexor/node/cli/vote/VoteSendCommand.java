@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.cli.options.OptionEffects;
 import org.vexor.node.cli.options.Validated;
@@ -21,6 +20,7 @@ import org.vexor.node.log.ProcessLog;
 import org.vexor.node.sending.ClusterLink;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.VotePorts;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.crypto.Keypair;
@@ -132,7 +132,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
-  public void checkEffects(OptionEffects effects) throws UserException {
+  public void checkEffects(OptionEffects effects) throws ConfigException {
     boolean isTower = voteOptions.alpenglowVote().isEmpty();
     effects.warnUnless(false, "on votes", "--commitment", "--skip-preflight");
     effects.warnUnless(!isTower, "on Tower votes", "--timeout");
@@ -153,7 +153,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   }
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws ConfigException {
     OptionEffects.report(spec);
     Keypair identityKeypair = TransactionFiles.keypair("--identity", identityFile);
     Keypair voter =
@@ -162,7 +162,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
             : TransactionFiles.keypair("--authorized-voter", authorizedVoterFile);
     Pubkey voteAccountKey = voteAccountKey();
     if (timeoutSeconds < 1) {
-      throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
+      throw new ConfigException("--timeout " + timeoutSeconds + ": must be at least 1 second");
     }
     PrintWriter messages = spec.commandLine().getErr();
     Optional<Vote> alpenglowVote = voteOptions.alpenglowVote();
@@ -188,11 +188,11 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
     }
     VoteParseResult.Vote towerVote = voteOptions.readTowerVote();
     if ((quicEnabled || gossipEnabled) && !landingOptions.hasEntrypoints()) {
-      throw new UserException(
+      throw new ConfigException(
           "--vote-quic and --vote-gossip need --entrypoint HOST:PORT or --cluster NAME");
     }
     if (udpDisabled && !quicEnabled && !gossipEnabled) {
-      throw new UserException(
+      throw new ConfigException(
           "--no-vote-udp needs another transport: --vote-quic or --vote-gossip");
     }
     try (RpcClient client = landingOptions.createRpcClient();
@@ -231,18 +231,18 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
         return reportAndAwaitLanding(outcome, rpc, voteAccountKey);
       }
     } catch (IOException | PortException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private Pubkey voteAccountKey() throws UserException {
-    return UserException.parse("--vote-account", () -> Pubkey.fromBase58(voteAccount));
+  private Pubkey voteAccountKey() throws ConfigException {
+    return ConfigException.parse("--vote-account", () -> Pubkey.fromBase58(voteAccount));
   }
 
   /// Refuses to start an empty history, which would admit a vote that conflicts with earlier ones.
-  private void requireHistory(Path history) throws UserException {
+  private void requireHistory(Path history) throws ConfigException {
     if (!createsHistory && Files.notExists(history)) {
-      throw new UserException(
+      throw new ConfigException(
           "the vote history %s does not exist; correct --guard, or set --create-guard for the account's first vote"
               .formatted(history.toAbsolutePath()));
     }
@@ -351,7 +351,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
   /// Reads the files of `--identity` and `--authorized-voter` for `vexor config check` and returns
   /// the keypairs. Also checks that the vote history exists, for either consensus.
   @Override
-  public List<?> validate() throws UserException {
+  public List<?> validate() throws ConfigException {
     var keypairs = new ArrayList<Keypair>();
     // The path is empty if --identity is not set.
     if (!identityFile.toString().isEmpty()) {

@@ -22,8 +22,8 @@ import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.HttpGet;
 import org.vexor.node.cli.RunningCommand;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.runtime.cluster.AlpenglowGenesis;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.net.FreePorts;
@@ -34,7 +34,7 @@ final class LocalnetOptionsTest {
 
   @TempDir private Path directory;
 
-  private static LocalnetOptions options(String... arguments) throws UserException {
+  private static LocalnetOptions options(String... arguments) throws ConfigException {
     LocalnetCommand command = RunningCommand.parse("localnet", List.of(arguments)).getCommand();
     return command.options();
   }
@@ -49,7 +49,7 @@ final class LocalnetOptionsTest {
     "localnet --update-parent-every",
     "localnet --repair"
   })
-  void passesTheFaultsToTheCluster() throws UserException {
+  void passesTheFaultsToTheCluster() throws ConfigException {
     LocalnetRules rules =
         options(
                 "--kill-leader=3",

@@ -13,10 +13,10 @@ import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.SlotReport;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.startup.EntrypointPorts;
 import org.vexor.node.localnet.LocalnetRpc;
 import org.vexor.node.localnet.LocalnetSubscriptions;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 import org.vexor.testkit.Await;
@@ -82,7 +82,7 @@ public final class RunningLocalnet implements AutoCloseable {
               .open(EntrypointPorts.EPHEMERAL_ATTEMPTS);
       opened.gossip().ipEcho = Optional.of(opened.ipEcho());
       return opened.gossip();
-    } catch (IOException | UserException e) {
+    } catch (IOException | ConfigException e) {
       throw new IllegalStateException("cannot start a localnet with an IP echo server", e);
     }
   }

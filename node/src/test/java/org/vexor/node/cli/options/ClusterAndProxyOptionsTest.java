@@ -22,10 +22,10 @@ import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.cli.CliRun;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.PublicCluster;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -189,9 +189,9 @@ final class ClusterAndProxyOptionsTest {
   void theWaitForALocalnetTimesOut() throws IOException {
     try (Socket socket = closedPort()) {
       ClusterOption option = named("localnet:" + socket.getLocalPort());
-      UserException error =
+      ConfigException error =
           assertThrows(
-              UserException.class,
+              ConfigException.class,
               () -> option.pinLocalnet(List.of(), Duration.ofMillis(100), _ -> {}));
       assertTrue(error.toString().contains("no localnet found"), error::toString);
     }
@@ -237,7 +237,7 @@ final class ClusterAndProxyOptionsTest {
   }
 
   @Test
-  void resolvesNamesWithoutNetworkAccess() throws UserException {
+  void resolvesNamesWithoutNetworkAccess() throws ConfigException {
     assertEquals(
         "entrypoint.mainnet-beta.solana.com:8001",
         named("mainnet").entrypoints(List.of(), List.of()).getFirst());

@@ -26,10 +26,10 @@ import org.vexor.masque.proxy.resolve.HostResolver;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.node.cli.CliRun;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.TomlTable;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.testkit.ProxyFiles;
 import picocli.CommandLine;
 
@@ -43,7 +43,7 @@ final class CommandPrivacyTest {
   private static String reportError(String... arguments) {
     var options = CommandLine.populateCommand(new ReportOptions(), arguments);
     String message =
-        String.valueOf(assertThrows(UserException.class, options::aggregator).getMessage());
+        String.valueOf(assertThrows(ConfigException.class, options::aggregator).getMessage());
     assertFalse(message.contains("SECRET"), message);
     return message;
   }

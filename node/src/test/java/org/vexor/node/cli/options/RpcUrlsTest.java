@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 
 final class RpcUrlsTest {
-  private static List<String> webSockets(String... values) throws UserException {
+  private static List<String> webSockets(String... values) throws ConfigException {
     return RpcUrls.withWebSockets(RpcUrls.parse(List.of("a:1", "b:1", "c:1")), List.of(values))
         .stream()
         .map(url -> url.webSocket().toString())
@@ -17,7 +17,7 @@ final class RpcUrlsTest {
   }
 
   @Test
-  void pairsWebSocketsWithUrlsByPosition() throws UserException {
+  void pairsWebSocketsWithUrlsByPosition() throws ConfigException {
     assertEquals(
         List.of("ws://a:2", "wss://other/ws", "ws://c:2"), webSockets("", "wss://other/ws"));
   }
@@ -26,10 +26,11 @@ final class RpcUrlsTest {
   void rejectsSurplusAndInvalidWebSockets() {
     String surplus =
         String.valueOf(
-            assertThrows(UserException.class, () -> webSockets("", "", "", "ws://d")).getMessage());
+            assertThrows(ConfigException.class, () -> webSockets("", "", "", "ws://d"))
+                .getMessage());
     assertTrue(surplus.contains("at most one --ws for each --rpc"), surplus);
     assertEquals(
         "--ws: WebSocket URL http://a must use ws or wss",
-        assertThrows(UserException.class, () -> webSockets("http://a")).getMessage());
+        assertThrows(ConfigException.class, () -> webSockets("http://a")).getMessage());
   }
 }

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.cli.options.HttpOptions;
 import org.vexor.node.cli.options.StatusOptions;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.aggregate.Aggregator;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.Uplink;
@@ -43,7 +43,7 @@ final class StartupMonitorTest {
     http.shutdownNow();
   }
 
-  private void open(String... options) throws UserException {
+  private void open(String... options) throws ConfigException {
     startup.setWaitReason(Optional.of(REASON));
     startup.open(
         CommandLine.populateCommand(new HttpOptions(), options),

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.cli.errors.UserException;
 import org.vexor.node.settings.Secrets;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
@@ -109,7 +109,7 @@ final class PreflightErrorsTest {
   }
 
   private static Map<Signature, Optional<SignatureStatus>> check(
-      RpcClient.Handler node, byte[]... transactions) throws UserException {
+      RpcClient.Handler node, byte[]... transactions) throws ConfigException {
     try (var client = RpcClient.inProcess(RpcUrl.parse("localhost"), node)) {
       return PreflightErrors.check(new ClusterRpc(client), List.of(transactions));
     }
@@ -117,7 +117,7 @@ final class PreflightErrorsTest {
 
   private static String refusal(RpcClient.Handler node, byte[]... transactions) {
     return String.valueOf(
-        assertThrows(UserException.class, () -> check(node, transactions)).getMessage());
+        assertThrows(ConfigException.class, () -> check(node, transactions)).getMessage());
   }
 
   /// A node whose simulations give these errors.

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
-import org.vexor.node.cli.errors.UserException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Keypair;
@@ -82,7 +82,7 @@ final class TransactionFilesTest {
 
   private static String errorMessage(String source) {
     return String.valueOf(
-        assertThrows(UserException.class, () -> TransactionFiles.transactions(source, NO_INPUT))
+        assertThrows(ConfigException.class, () -> TransactionFiles.transactions(source, NO_INPUT))
             .getMessage());
   }
 
@@ -172,7 +172,7 @@ final class TransactionFilesTest {
     assertTrue(config.rpcUrl().orElseThrow().equals("http://127.0.0.1:8899"));
     assertTrue(config.webSocketUrl().isEmpty());
     String message =
-        String.valueOf(assertThrows(UserException.class, config::keypairFile).getMessage());
+        String.valueOf(assertThrows(ConfigException.class, config::keypairFile).getMessage());
     assertTrue(message.contains("usb://ledger is not an existing file"), message);
   }
 
@@ -221,7 +221,7 @@ final class TransactionFilesTest {
 
     // In ISO 8859-1, the non-ASCII letter in the setting's comment is not valid UTF-8.
     Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);
-    assertThrows(UserException.class, config::keypairFile);
+    assertThrows(ConfigException.class, config::keypairFile);
     for (String text :
         List.of(
             setting + "keypair_path: /other",
@@ -233,7 +233,7 @@ final class TransactionFilesTest {
             "json_rpc_url: a\n  keypair_path:" + payer,
             "json_rpc_url: \"http://host/?api-key=hidden\n" + setting)) {
       Files.writeString(config.file(), text);
-      String message = assertThrows(UserException.class, config::keypairFile, text).toString();
+      String message = assertThrows(ConfigException.class, config::keypairFile, text).toString();
       assertTrue(message.contains("solana config set") && !message.contains("hidden"), message);
     }
   }

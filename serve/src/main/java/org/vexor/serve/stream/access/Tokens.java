@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.vexor.base.text.UserFile;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.stream.access.AccessControl.Client;
 
 /// The valid tokens of stream clients. Thread-safe.
@@ -34,8 +33,7 @@ final class Tokens {
       } catch (IllegalArgumentException e) {
         throw new IOException("--stream-tokens " + tokenFile.get() + ": " + e.getMessage(), e);
       } catch (IOException e) {
-        throw new IOException(
-            "--stream-tokens " + tokenFile.get() + ": " + FileFailure.reason(e), e);
+        throw new IOException("--stream-tokens " + tokenFile.get() + ": " + UserFile.reason(e), e);
       }
     }
   }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.vexor.base.DurableFile;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.base.text.UserFile;
 
 /// Stores the NATS checkpoint, the last finalized slot that was published, in a file in the ledger
 /// directory. A ledger without a finalized chain stores the slot of the last status instead. The
@@ -38,7 +38,7 @@ final class CheckpointFile {
     } catch (NoSuchFileException _) {
       return OptionalLong.empty(); // normal on the first start with NATS
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "NATS: cannot read " + path + ": " + FileFailure.reason(e));
+      LOG.log(Level.WARNING, "NATS: cannot read " + path + ": " + UserFile.reason(e));
     }
     return OptionalLong.empty();
   }

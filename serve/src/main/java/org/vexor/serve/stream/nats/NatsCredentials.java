@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.base.text.UserFile;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
@@ -42,7 +41,7 @@ public final class NatsCredentials implements AuthHandler {
     } catch (IllegalArgumentException e) {
       throw new IOException("--nats-creds " + file + ": " + e.getMessage(), e);
     } catch (IOException e) {
-      throw new IOException("--nats-creds " + file + ": " + FileFailure.reason(e), e);
+      throw new IOException("--nats-creds " + file + ": " + UserFile.reason(e), e);
     }
     Matcher jwtMatcher = JWT.matcher(text);
     Matcher seedMatcher = SEED.matcher(text);
