@@ -5,14 +5,7 @@ import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.EventExecutorGroup;
-import io.netty.util.concurrent.MultithreadEventExecutorGroup;
 import io.netty.util.concurrent.ThreadAwareExecutor;
-import java.util.Collections;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -74,24 +67,14 @@ public final class PacketIoHandler implements IoHandler {
   }
 
   /// Returns a factory for event loops that sleep when idle, each with an engine on the backend
-  /// that `selection` chooses. The loops of a group divide the AF_XDP queues, as in
-  /// [PacketEngines#openGroup]; if there are fewer queues, the remaining loops use kernel sockets.
-  /// To receive through all queues, bind one channel per loop with SO_REUSEPORT.
+  /// that `selection` chooses.
+  ///
+  /// The first loop, which gets a group's first channel, takes all selected AF_XDP queues. Further
+  /// loops use kernel sockets, or fail to open if `selection` requests AF_XDP. To divide the queues
+  /// among the loops, supply the engines of [PacketEngines#openGroup] to [#newFactory(Supplier)],
+  /// and bind one channel per loop with SO_REUSEPORT.
   public static IoHandlerFactory newFactory(Selection selection) {
-    Map<EventExecutorGroup, Iterator<PacketEngine>> groups = new WeakHashMap<>();
-    return executor -> {
-      Iterator<PacketEngine> engines = Collections.emptyIterator();
-      if (executor instanceof EventExecutor loop
-          && loop.parent() instanceof MultithreadEventExecutorGroup group) {
-        synchronized (groups) {
-          engines =
-              groups.computeIfAbsent(
-                  group, _ -> PacketEngines.openGroup(selection, group.executorCount()).iterator());
-        }
-      }
-      PacketEngine engine = engines.hasNext() ? engines.next() : PacketEngines.open(selection);
-      return new PacketIoHandler(engine, executor, IdleMode.BLOCK);
-    };
+    return newFactory(() -> PacketEngines.open(selection));
   }
 
   @Override

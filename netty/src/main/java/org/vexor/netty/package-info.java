@@ -3,7 +3,7 @@
 /// class:
 ///
 /// ```java
-/// var group = new MultiThreadIoEventLoopGroup(cores, PacketIoHandler.newFactory(selection));
+/// var group = new MultiThreadIoEventLoopGroup(1, PacketIoHandler.newFactory(selection));
 /// new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(handler).bind(9000);
 /// ```
 ///

@@ -3,6 +3,7 @@ package org.vexor.netty.suite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.Inet4Address;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,7 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Device;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
@@ -124,12 +127,27 @@ final class XdpSuiteTest extends DatagramSuite {
   }
 
   @Test
-  void theLoopsOfAGroupDivideTheQueues() {
+  void theFirstLoopOfAGroupTakesAllQueues() {
+    assertEquals(List.of(List.of(0, 1), List.of()), queuesOfTwoLoops(PacketIoHandler::newFactory));
+  }
+
+  @Test
+  void theEnginesOfOpenGroupDivideTheQueuesAmongLoops() {
+    assertEquals(
+        List.of(List.of(0), List.of(1)),
+        queuesOfTwoLoops(
+            selection ->
+                PacketIoHandler.newFactory(
+                    PacketEngines.openGroup(selection, 2).iterator()::next)));
+  }
+
+  private static List<List<Integer>> queuesOfTwoLoops(
+      Function<Selection, IoHandlerFactory> factory) {
     var link = VirtualHosts.Options.standard().withQueues(2);
     try (var twoQueues = VirtualHosts.create("netty-queues", link);
         var _ = NetworkNamespace.enter(twoQueues.left().path())) {
       var selection = Selection.automatic(Endpoint.parse(twoQueues.left().ipv4() + ":0"));
-      var group = new MultiThreadIoEventLoopGroup(3, PacketIoHandler.newFactory(selection));
+      var group = new MultiThreadIoEventLoopGroup(2, factory.apply(selection));
       try {
         List<List<Integer>> queues = new ArrayList<>();
         for (var _ : group) {
@@ -137,7 +155,7 @@ final class XdpSuiteTest extends DatagramSuite {
           group.register(channel).syncUninterruptibly();
           queues.add(channel.report().orElseThrow().device().map(Device::queues).orElse(List.of()));
         }
-        assertEquals(List.of(List.of(0), List.of(1), List.of()), queues);
+        return queues;
       } finally {
         group.shutdownGracefully(0, 10, TimeUnit.SECONDS).syncUninterruptibly();
       }

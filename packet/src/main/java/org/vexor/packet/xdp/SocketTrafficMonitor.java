@@ -1,8 +1,10 @@
 package org.vexor.packet.xdp;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DropReason;
@@ -58,6 +60,7 @@ final class SocketTrafficMonitor {
   private final TrafficCounters totalCounters;
   private final TrafficCounters socketCounters;
   private final QueueDrops queueDrops;
+  private final Supplier<List<Note>> portNotes;
   private final int maxRedirectedBytes;
   private final long[] countsByReason = new long[Reason.values().length];
 
@@ -100,12 +103,15 @@ final class SocketTrafficMonitor {
   /// @param totalCounters the counters of the AF_XDP engine, which include its socket traffic
   /// @param socketCounters the counters of its socket engine
   /// @param frameBytes the size of an AF_XDP frame
+  /// @param portNotes supplies the known reasons why ports get datagrams through their sockets
   SocketTrafficMonitor(
       TrafficCounters totalCounters,
       TrafficCounters socketCounters,
       QueueDrops queueDrops,
       DeviceState device,
-      int frameBytes) {
+      int frameBytes,
+      Supplier<List<Note>> portNotes) {
+    this.portNotes = portNotes;
     maxRedirectedBytes = frameBytes - FRAME_OVERHEAD_BYTES;
     this.totalCounters = totalCounters;
     this.socketCounters = socketCounters;
@@ -248,6 +254,9 @@ final class SocketTrafficMonitor {
           .formatted(
               device.link().kind().equals("bond") && !device.isGeneric() ? "members or " : "",
               OptionName.QUEUES);
+    }
+    if (reason == Reason.NONE && !portNotes.get().isEmpty()) {
+      return "see the note on the port";
     }
     if (reason == Reason.NONE && device.isGeneric()) {
       return "local processes or virtual machines send them, possibly with GSO, which"

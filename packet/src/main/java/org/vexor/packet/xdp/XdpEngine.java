@@ -119,7 +119,12 @@ public final class XdpEngine implements PacketEngine {
         new Transmitter(memory, drivers[0].queue(), destinations, deviceState, bond.isEmpty());
     trafficMonitor =
         new SocketTrafficMonitor(
-            counters, socketEngine.counters(), queueDrops, deviceState, memory.frameBytes());
+            counters,
+            socketEngine.counters(),
+            queueDrops,
+            deviceState,
+            memory.frameBytes(),
+            this::portNotes);
     poller = new QueuePoller(socketEngine);
     poller.setDrivers(findActiveDrivers());
   }
@@ -396,12 +401,19 @@ public final class XdpEngine implements PacketEngine {
         .flatMap(each -> each.device.notes().stream())
         .distinct()
         .forEach(notes::add);
+    notes.addAll(portNotes());
     trafficMonitor.note().ifPresent(notes::add);
     trafficMonitor.overflowNote().ifPresent(notes::add);
     if (!device.obeysFirewall() && Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
       notes.add(XdpReport.FIREWALL_BYPASS);
     }
     return XdpReport.of(List.of(devices), bond, socketEngine, notes);
+  }
+
+  private List<Note> portNotes() {
+    return Arrays.stream(ports.all())
+        .flatMap(port -> device.portNote(port.localEndpoint()).stream())
+        .toList();
   }
 
   @Override

@@ -104,6 +104,10 @@ final class XdpSharingTest {
       IntStream.range(0, 32)
           .forEach(i -> lab.exchange(lab.openPeerPort(PEER, 0), "flow " + i, port.localEndpoint()));
       assertTrue(XdpLab.socketCounters(port).received() > 0);
+      String cause = "port " + port.localEndpoint() + " is not open on the engines of the other";
+      assertTrue(lab.xdp().report().toText().contains(cause));
+      idle.close();
+      assertFalse(lab.xdp().report().toText().contains(cause));
     }
   }
 

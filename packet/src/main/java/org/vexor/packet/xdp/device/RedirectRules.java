@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.linux.xdp.program.SourceRange;
 import org.vexor.linux.xdp.program.XdpFilter;
+import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
@@ -69,6 +70,8 @@ final class RedirectRules {
 
   private volatile Optional<PortException> firewallRefusal = Optional.empty();
 
+  private volatile Map<Endpoint, Note> portNotes = Map.of();
+
   /// Creates an empty set of rules without a filter.
   ///
   /// @param deviceState supplies the current device state
@@ -109,6 +112,11 @@ final class RedirectRules {
   /// Returns why the firewall prevents redirection, if it does.
   Optional<PortException> firewallRefusal() {
     return firewallRefusal;
+  }
+
+  /// Returns why a port gets datagrams through its kernel socket, for each port that does.
+  Map<Endpoint, Note> portNotes() {
+    return portNotes;
   }
 
   /// Rescans for sockets that have bound a shared port on a specific address.
@@ -206,8 +214,10 @@ final class RedirectRules {
                     .distinct()
                     .flatMap(local -> rules.refusal(state.network(), state.link(), local).stream())
                     .findFirst());
+    Map<Endpoint, Note> notes = portsWithoutAllQueues();
+    boolean needsPerQueue = !notes.isEmpty();
+    portNotes = Map.copyOf(notes);
     if (filter.isPresent()) {
-      boolean needsPerQueue = queuesDiffer();
       if (needsPerQueue != perQueue) {
         install(filter.get(), Set.of());
         filter.get().countQueues(needsPerQueue);
@@ -217,15 +227,23 @@ final class RedirectRules {
     }
   }
 
-  /// Returns whether different queues redirect different ports, which happens only if several
-  /// engines share the interface.
-  synchronized boolean queuesDiffer() {
-    Map<Integer, Set<Endpoint>> byQueue = new HashMap<>();
-    refCounts
-        .keySet()
-        .forEach(rule -> byQueue.computeIfAbsent(rule.queue, _ -> new HashSet<>()).add(rule.local));
-    return byQueue.values().stream().distinct().count() > 1
-        || (!byQueue.isEmpty() && byQueue.size() < queueCount);
+  /// Returns a note for each port that is open on only some of the interface's engines.
+  private Map<Endpoint, Note> portsWithoutAllQueues() {
+    Map<Endpoint, Integer> counts = new HashMap<>();
+    refCounts.keySet().forEach(rule -> counts.merge(rule.local, 1, Integer::sum));
+    Map<Endpoint, Note> notes = new HashMap<>();
+    counts.forEach(
+        (local, count) -> {
+          if (count < queueCount) {
+            notes.put(
+                local,
+                new Note(
+                    "port %s is not open on the engines of the other receive queues, so their datagrams go to its kernel socket, and a firewall can drop them uncounted"
+                        .formatted(local),
+                    "open the port on every engine with SO_REUSEPORT, or give one engine all queues"));
+          }
+        });
+    return notes;
   }
 
   /// Returns the rules that the filter should have for the current local addresses.
