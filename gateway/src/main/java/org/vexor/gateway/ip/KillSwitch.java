@@ -28,12 +28,13 @@ public final class KillSwitch implements AutoCloseable {
   private final KillSwitchRules rules;
   private volatile boolean isEngaged;
   private volatile Optional<String> refusal = Optional.empty();
-  private volatile boolean isProxyInVpn;
+  private volatile boolean isProxyInLaterVpn;
 
   // Confined to the thread of the `HostState` while that runs.
   private final List<NftTable> tables = new ArrayList<>();
   private Optional<NamespaceLock> lock = Optional.empty();
   private boolean isInherited;
+  private boolean hasBeenOutsideVpn;
 
   private boolean hasStarted;
   private boolean hasStopped;
@@ -93,12 +94,13 @@ public final class KillSwitch implements AutoCloseable {
     }
   }
 
-  /// What to do if the proxy does not respond, while the route to it takes another VPN. A VPN that
-  /// has connected through this tunnel carries its own connection. Thread-safe.
+  /// What to do if the proxy does not respond, while the route to it takes a VPN that started
+  /// later. If that VPN has connected through this tunnel, it carries its own connection.
+  /// Thread-safe.
   public Optional<String> outageAction() {
     return Optional.of(
             "another VPN carries the connection to the proxy; stop it, or start it before this tunnel")
-        .filter(_ -> isProxyInVpn);
+        .filter(_ -> isProxyInLaterVpn);
   }
 
   private boolean requireNoProblem() {
@@ -115,7 +117,9 @@ public final class KillSwitch implements AutoCloseable {
     if (!isEngaged || !tryLock()) {
       return false;
     }
-    isProxyInVpn = resolver.lastAddresses().stream().anyMatch(KillSwitchRules::takesVpn);
+    boolean takesVpn = resolver.lastAddresses().stream().anyMatch(KillSwitchRules::takesVpn);
+    hasBeenOutsideVpn |= !takesVpn;
+    isProxyInLaterVpn = takesVpn && hasBeenOutsideVpn;
     List<String> current = rules.current(resolver);
     if (tables.isEmpty()) {
       isInherited = Nft.listRules("table " + TABLE).succeeded();

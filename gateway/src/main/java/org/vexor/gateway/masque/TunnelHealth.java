@@ -128,7 +128,7 @@ public final class TunnelHealth {
     }
     return cause == RefusalCause.DESTINATION && hasTarget
         ? "check the target and the proxy's --allow and --deny rules"
-        : doctorAction();
+        : generalAction();
   }
 
   /// Sets an action that replaces the general one for a proxy that does not respond.
@@ -137,9 +137,11 @@ public final class TunnelHealth {
   }
 
   String doctorAction() {
-    return outageAction
-        .get()
-        .orElse("run vexor doctor --proxy " + client.options().template().authority());
+    return outageAction.get().orElseGet(this::generalAction);
+  }
+
+  private String generalAction() {
+    return "run vexor doctor --proxy " + client.options().template().authority();
   }
 
   DropHealth drops() {
