@@ -27,7 +27,7 @@ public record TransactionMetrics(TransactionHistory history) implements MetricsS
     var stages =
         out.counter(
             "vexor_leader_transactions_total",
-            "Transactions by leader: sent, acknowledged, landed, and missed (pending for a whole slot of the leader, which did not include them)");
+            "Transactions by leader: sent, acknowledged, landed, and missed (acknowledged, pending for a whole slot of the leader, then included by another)");
     var ratios =
         out.gauge(
             "vexor_leader_landing_ratio",

@@ -18,7 +18,7 @@ final class HistoryEntry {
   /// entry.
   private static final int MAX_RECIPIENTS = 8;
 
-  /// A leader that has not been judged yet, and the slot in which it was first sent the
+  /// A leader that has not been judged yet, and the slot in which it first acknowledged the
   /// transaction.
   record Recipient(Pubkey leader, long slot) {}
 
@@ -58,12 +58,7 @@ final class HistoryEntry {
     advanceStage(Stage.QUEUED);
   }
 
-  void recordSent(TpuTarget target, long slot, long nowNs) {
-    if (slot >= 0
-        && recipients.size() < MAX_RECIPIENTS
-        && recipients.stream().noneMatch(each -> each.leader().equals(target.identity()))) {
-      recipients.add(new Recipient(target.identity(), slot));
-    }
+  void recordSent(TpuTarget target, long nowNs) {
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
       attempts.set(index, attempts.get(index).withSentTime(nowNs));
@@ -75,7 +70,12 @@ final class HistoryEntry {
   ///
   /// @return the nanoseconds since the attempt was queued; negative if the attempt is no longer
   ///   kept
-  long recordAcknowledged(TpuTarget target, long nowNs) {
+  long recordAcknowledged(TpuTarget target, long slot, long nowNs) {
+    if (slot >= 0
+        && recipients.size() < MAX_RECIPIENTS
+        && recipients.stream().noneMatch(each -> each.leader().equals(target.identity()))) {
+      recipients.add(new Recipient(target.identity(), slot));
+    }
     int index = indexOfAttemptInProgress(target);
     advanceStage(Stage.ACKNOWLEDGED);
     if (index < 0) {
@@ -156,14 +156,6 @@ final class HistoryEntry {
     List<Recipient> taken = List.copyOf(recipients);
     recipients.clear();
     return taken;
-  }
-
-  /// The slot up to which an expired transaction is taken to have been valid: that of its last
-  /// retry, or two leader windows after an attempt without retries. Expiry is proved much later.
-  long lastValidSlot() {
-    return attempts.isEmpty()
-        ? -1
-        : Math.max(attempts.getLast().slot(), attempts.getFirst().slot() + 8);
   }
 
   boolean wasSentTo(Pubkey leader) {

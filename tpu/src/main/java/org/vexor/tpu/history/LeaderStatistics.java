@@ -10,8 +10,8 @@ import org.vexor.solana.Pubkey;
 /// @param acknowledged the number of those transmissions that the leader acknowledged
 /// @param landed the number of transactions that were sent to the leader and included in one of its
 ///   blocks
-/// @param missed the number of transactions that were sent to the leader, stayed pending for a
-///   whole slot of it, and then landed elsewhere or expired
+/// @param missed the number of transactions that the leader acknowledged, that stayed pending for a
+///   whole slot of it, and that then landed elsewhere
 /// @param acknowledgeP50Ns the median time from queueing to acknowledgement
 /// @param acknowledgeP99Ns the 99th percentile of that time
 /// @param landP50Ns the median time from submission until the transaction was seen in one of the

@@ -113,13 +113,14 @@ final class TransactionHistoryTest {
     assertEquals(Stage.SEEN, story(1).stage());
   }
 
-  /// Sends a transaction to both leaders.
+  /// Sends a transaction to both leaders, which acknowledge it.
   private void send(int number, long inSlot) {
     slot = inSlot;
     history.accepted(signature(number));
     for (TpuTarget target : List.of(FIRST_LEADER, SECOND_LEADER)) {
       history.queued(signature(number), target);
       history.sent(signature(number), target, 0);
+      history.acknowledged(signature(number), target, 0);
     }
   }
 
@@ -146,25 +147,28 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void blamesNobodyForAnUnknownOutcomeAndEachLeaderOnceForAnExpiry() {
+  void blamesNobodyForATransactionThatDidNotLand() {
     send(1, 100);
     slot = 300;
     history.abandoned(signature(1), "no RPC node");
     assertEquals("0/0 0/0", landedAndMissed());
     history.expired(signature(1), "blockhash expired");
     history.ended(signature(1), StopReason.EXPIRED);
-    assertEquals("0/1 0/1", landedAndMissed());
+    assertEquals("0/0 0/0", landedAndMissed());
   }
 
-  @Test
-  void doesNotBlameALeaderWhoseWindowFollowsTheLastRetry() {
+  @ParameterizedTest
+  @CsvSource({"102, 0/1", "103, 0/0", ", 0/0"})
+  void aLeadersChanceBeginsWithItsAcknowledgement(Long acknowledgedSlot, String expected) {
     history.accepted(signature(1));
     history.queued(signature(1), FIRST_LEADER);
     history.sent(signature(1), FIRST_LEADER, 0);
-    send(1, 246);
-    slot = 300;
-    history.expired(signature(1), "blockhash expired");
-    assertEquals("0/1 0/0", landedAndMissed());
+    if (acknowledgedSlot != null) {
+      slot = acknowledgedSlot;
+      history.acknowledged(signature(1), FIRST_LEADER, 0);
+    }
+    history.seen(signature(1), sighting(104, NS_PER_MS));
+    assertEquals(expected, landedAndMissed());
   }
 
   @Test
