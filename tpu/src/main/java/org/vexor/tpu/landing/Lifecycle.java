@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.client.TpuClient;
@@ -196,8 +197,11 @@ final class Lifecycle {
     if (entry.inclusion.filter(previous -> contradicts(status, previous)).isPresent()) {
       drop(entry, "it landed in slot " + status.slot() + " instead");
     }
-    long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
-    include(entry, new Sighting(status.slot(), Sighting.Via.RPC, includedNs, status.error()));
+    LongFunction<Sighting> at =
+        ns -> new Sighting(status.slot(), Sighting.Via.RPC, ns, status.error());
+    entry.inclusion = Optional.of(at.apply(entry.inclusion.map(Sighting::atNs).orElse(nowNs)));
+    // The landing time excludes the wait for the block from turbine.
+    boolean _ = history.seen(entry.signature, at.apply(entry.firstReportedNs.orElse(nowNs)));
     entry.commitment = status.commitment();
     history.recordCommitment(entry.signature, status.commitment());
     if (isOutcome) {

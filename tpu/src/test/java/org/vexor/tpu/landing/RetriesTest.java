@@ -63,6 +63,19 @@ final class RetriesTest extends SendTransactionFixture {
   }
 
   @Test
+  void theLandingTimeExcludesTheWaitForTurbine() {
+    Signature signature = submit(newRequest());
+    recentStatuses.put(signature, status(slot, "finalized"));
+    while (!requestedMethods.contains("getSignatureStatuses") && slot < 1_100) {
+      advanceSlots(1);
+    }
+    long reportedNs = nowNs;
+    assertEquals(List.of(), settled);
+    advanceSlots(20);
+    assertEquals(reportedNs, settled.getFirst().inclusion().orElseThrow().atNs());
+  }
+
+  @Test
   void anExtrapolatedSlotDoesNotRefuseATransaction() {
     isRpcDown = true;
     stall(Duration.ofSeconds(50));
