@@ -23,6 +23,12 @@ public record PortOptions(
     boolean reusePort,
     boolean reuseAddress,
     List<Subnet> senders) {
+  /// The SO_RCVBUF of ports that receive shreds. It holds the backlog of a pause, or of JIT
+  /// compilation at start-up. Without CAP_NET_ADMIN, net.core.rmem_max caps it.
+  ///
+  /// @hidden
+  public static final int SHRED_RECEIVE_BUFFER_BYTES = 32 << 20;
+
   /// The default SO_RCVBUF. It holds about 30 ms of traffic at Solana mainnet's burst rate of about
   /// 100,000 shreds (datagrams of about 1,200 bytes) per second.
   private static final int DEFAULT_RECEIVE_BUFFER_BYTES = 4 << 20;

@@ -48,10 +48,6 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 /// Receives and verifies shreds, and assembles blocks.
 final class TvuService extends ReportingService implements JobService {
-  /// Large enough for the backlog during JIT compilation at start-up. Without CAP_NET_ADMIN,
-  /// net.core.rmem_max caps it.
-  private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
-
   /// So that timers run without traffic.
   private static final long MAX_QUEUE_WAIT_NS = 20_000_000;
 
@@ -294,8 +290,8 @@ final class TvuService extends ReportingService implements JobService {
     boolean hasMemory =
         MemoryBudget.HEAP_BYTES >= MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB);
     return hasMemory && engine.report().device().isPresent()
-        ? 2 * RECEIVE_BUFFER_BYTES
-        : RECEIVE_BUFFER_BYTES;
+        ? 2 * PortOptions.SHRED_RECEIVE_BUFFER_BYTES
+        : PortOptions.SHRED_RECEIVE_BUFFER_BYTES;
   }
 
   private Worker decoder(DecodeQueue queue) {

@@ -10,6 +10,7 @@ import org.vexor.linux.host.KernelVersion;
 import org.vexor.linux.host.Reading;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ProcessStatus;
+import org.vexor.packet.PortOptions;
 import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.probe.Probe;
@@ -24,10 +25,6 @@ final class KernelFindings {
 
   /// The first kernel version (major, minor) in which io_uring supports multishot recvmsg.
   private static final int[] MULTISHOT_VERSION = {6, 0};
-
-  /// The receive buffer size that Vexor requests for its TVU socket, on which it receives Solana's
-  /// block data.
-  private static final long RECEIVE_BUFFER_BYTES = 32L << 20;
 
   private static final String SYSCTL_FILE = "/etc/sysctl.d/90-vexor.conf";
 
@@ -259,7 +256,8 @@ final class KernelFindings {
     return switch (files.sysctl(sysctlName)) {
       case Reading.Value(String value) -> {
         boolean enough =
-            value.matches("\\d{1,18}") && Long.parseLong(value) >= RECEIVE_BUFFER_BYTES;
+            value.matches("\\d{1,18}")
+                && Long.parseLong(value) >= PortOptions.SHRED_RECEIVE_BUFFER_BYTES;
         boolean mayExceedLimit = environment.privileges().status().has(Capability.CAP_NET_ADMIN);
         yield enough || mayExceedLimit
             ? Finding.of(
@@ -272,7 +270,8 @@ final class KernelFindings {
                 State.WARN,
                 sysctlName + "=" + value,
                 "this caps socket receive buffers: io_uring and UDP drop longer bursts",
-                sysctlFix(sysctlName, Long.toString(RECEIVE_BUFFER_BYTES), value));
+                sysctlFix(
+                    sysctlName, Long.toString(PortOptions.SHRED_RECEIVE_BUFFER_BYTES), value));
       }
       case Reading.Absent() ->
           Finding.of(

@@ -16,7 +16,6 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
-import org.vexor.packet.PortOptions;
 import org.vexor.runtime.status.ComponentStatus;
 
 /// Keeps a socket joined to a multicast group while interfaces and routes are added and removed.
@@ -97,7 +96,7 @@ final class MulticastMembership {
       Endpoint bindAddress = bindAddress(group, interfaceName);
       port =
           Optional.of(
-              engine.open(PortOptions.bind(bindAddress).withReuseAddress(), this::onDatagram));
+              engine.open(UdpFeed.portOptions(bindAddress).withReuseAddress(), this::onDatagram));
       boolean _ = port.get().enableTimestamps();
       if (interfaceName.isPresent()) {
         interfaceIndex = findInterfaceIndex(interfaceName.get());

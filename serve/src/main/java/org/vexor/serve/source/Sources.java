@@ -192,7 +192,10 @@ public final class Sources implements Service {
     SourceCounts total = source.total();
     var metrics = new Metrics();
     metrics.counter(
-        "shreds", "Distinct shreds from this source", total.shreds(), "vexor_source_shreds_total");
+        "shreds",
+        "Distinct shreds from this source, excluding backfill",
+        total.shreds(),
+        "vexor_source_shreds_total");
     metrics.counter(
         "first",
         "Shreds that this source delivered first",

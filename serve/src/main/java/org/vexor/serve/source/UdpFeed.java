@@ -2,6 +2,7 @@ package org.vexor.serve.source;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.vexor.packet.Datagram;
@@ -18,6 +19,9 @@ import org.vexor.turbine.source.ShredSource;
 final class UdpFeed implements ShredFeed, Agent {
   /// How long a loss degrades the feed.
   private static final long LOSS_NS = TimeUnit.MINUTES.toNanos(1);
+
+  /// Less than the time in which the receiver verifies half a queue of shreds.
+  private static final long BACKPRESSURE_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final PacketEngine engine;
   private final Endpoint boundAddress;
@@ -60,11 +64,17 @@ final class UdpFeed implements ShredFeed, Agent {
                   this::onDatagram,
                   clockNs.getAsLong()));
     } else {
-      PacketPort port = engine.open(PortOptions.bind(address.endpoint()), this::onDatagram);
+      PacketPort port = engine.open(portOptions(address.endpoint()), this::onDatagram);
       boolean _ = port.enableTimestamps();
       boundAddress = port.localEndpoint();
       membership = Optional.empty();
     }
+  }
+
+  /// The receive buffer equals that of the TVU port, so that a pause affects all sources alike.
+  static PortOptions portOptions(Endpoint bindAddress) {
+    return PortOptions.bind(bindAddress)
+        .withReceiveBufferBytes(PortOptions.SHRED_RECEIVE_BUFFER_BYTES);
   }
 
   private void onDatagram(PacketPort from, Datagram datagram) {
@@ -79,6 +89,11 @@ final class UdpFeed implements ShredFeed, Agent {
 
   @Override
   public int doWork() {
+    if (source.isHalfFull()) {
+      // The backlog stays in the socket. The socket is readable, so the engine would not block.
+      LockSupport.parkNanos(BACKPRESSURE_WAIT_NS);
+      return 0;
+    }
     int work = engine.doWork();
     if (membership.isPresent()) {
       membership.get().tick(clockNs.getAsLong());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,30 +25,73 @@ import org.vexor.testkit.Await;
 import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
+import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.source.ShredSource;
+import org.vexor.turbine.source.ShredSources;
 
 final class UdpFeedTest {
 
+  private final AtomicLong nowNs = new AtomicLong();
+  private final ShredSource source = new ShredSource("feed", false);
+  private final ShredSources sources =
+      new ShredSources(List.of(source), ShredSink.NONE, ShredSink.NONE);
+
+  private UdpFeed loopbackFeed() {
+    return new UdpFeed(
+        PacketEngines.local(EngineOptions.ETHERNET),
+        new SourceAddress.Udp(Endpoint.loopback(0)),
+        source,
+        () -> {},
+        nowNs::get);
+  }
+
+  /// Polls the feed and drains its queue until both are idle.
+  private void drain(UdpFeed feed) {
+    int work;
+    do {
+      work = feed.doWork() + sources.drain(0, (_, _, _, _) -> {}, 256);
+    } while (work > 0);
+  }
+
+  @Test
+  @RequiresRoot // to exceed net.core.rmem_max
+  void keepsABacklogThatExceedsTheQueueInTheSocket() throws Exception {
+    UdpFeed feed = loopbackFeed();
+    try (var sender = DatagramChannel.open().connect(feed.boundAddress().toSocketAddress())) {
+      for (int i = 0; i < 10_000; i++) {
+        int _ = sender.write(ByteBuffer.allocate(1_203));
+      }
+      for (int i = 0; i < 300; i++) {
+        int _ = feed.doWork();
+      }
+      Await.until(
+          () -> {
+            drain(feed);
+            return feed.droppedByKernel() + feed.receivedCount() == 10_000;
+          });
+      assertEquals(0, feed.droppedByKernel());
+      assertEquals(0, source.lost());
+    } finally {
+      feed.onClose();
+    }
+  }
+
   @Test
   void isDegradedForAMinuteAfterTheKernelDropsDatagrams() throws Exception {
-    var nowNs = new AtomicLong();
-    var feed =
-        new UdpFeed(
-            PacketEngines.local(EngineOptions.DEFAULT),
-            new SourceAddress.Udp(Endpoint.loopback(0)),
-            new ShredSource("feed", false),
-            () -> {},
-            nowNs::get);
+    UdpFeed feed = loopbackFeed();
     try (var sender = DatagramChannel.open().connect(feed.boundAddress().toSocketAddress())) {
       // An oversized datagram is not a lost shred.
       int _ = sender.write(ByteBuffer.allocate(9_000)) + sender.write(ByteBuffer.allocate(1_203));
       Await.until(() -> feed.doWork() == 0 && feed.receivedCount() == 1);
       assertEquals(State.READY, feed.condition().state());
-      for (int i = 0; i < 30_000; i++) {
+      for (int i = 0; i < 60_000; i++) {
         int _ = sender.write(ByteBuffer.allocate(1_203));
       }
       Await.until(
-          () -> feed.doWork() == 0 && feed.droppedByKernel() + feed.receivedCount() == 30_001);
+          () -> {
+            drain(feed);
+            return feed.droppedByKernel() + feed.receivedCount() == 60_001;
+          });
       assertEquals(State.DEGRADED, feed.condition().state());
       nowNs.addAndGet(TimeUnit.SECONDS.toNanos(61));
       int _ = feed.doWork();

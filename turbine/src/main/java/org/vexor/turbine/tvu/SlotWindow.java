@@ -46,6 +46,9 @@ final class SlotWindow {
   private long nowNs;
   private long headMovedNs;
 
+  /// The first head, or the head after its latest jump. The node did not follow the slots up to it.
+  private long resumedSlot = Long.MAX_VALUE;
+
   // The state of a Boyer-Moore majority vote over the slots of the shreds that arrive in a stall.
   private long candidate;
   private int candidateVotes;
@@ -124,11 +127,19 @@ final class SlotWindow {
   }
 
   private void moveHead(long slot) {
+    if (head < 0 || Math.abs(slot - head) > MAX_STEP) {
+      resumedSlot = slot;
+    }
     head = slot;
     headMovedNs = nowNs;
     candidateVotes = 0;
     narrowFilter.advanceRoot(root());
     isStalled = false;
+  }
+
+  /// Returns whether a slot is so old that only repair can deliver its shreds.
+  boolean isBackfill(long slot) {
+    return slot <= resumedSlot || slot < head - MAX_STEP;
   }
 
   /// Returns the filter's root: the highest slot that is too old to be accepted.

@@ -10,7 +10,7 @@ import org.vexor.turbine.shred.ShredView;
 /// queue, verifies them, and assembles blocks.
 final class VerifyAgent implements Stage {
   /// The maximum number of shreds per call of [#doWork]. Each takes a few microseconds.
-  private static final int MAX_SHREDS_PER_POLL = 256;
+  static final int MAX_SHREDS_PER_POLL = 256;
 
   final ShredQueue queue = new ShredQueue(1, this::onShred);
   private final SlotWindow window;
@@ -42,7 +42,7 @@ final class VerifyAgent implements Stage {
 
   @Override
   public int doWork() {
-    return queue.drain(MAX_SHREDS_PER_POLL) + stage.poll();
+    return queue.drain(MAX_SHREDS_PER_POLL) + stage.poll(MAX_SHREDS_PER_POLL);
   }
 
   @Override

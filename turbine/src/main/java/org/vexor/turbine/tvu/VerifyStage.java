@@ -86,22 +86,30 @@ final class VerifyStage {
     sources.beforeOffer(forbidsForwarding);
     boolean isNew =
         assembler.add(shred, root, leaf, kept, receivedNs, origin == BudgetedVerifier.REPAIR);
+    ShredFate fate = isNew ? ShredFate.KEPT : ShredFate.DUPLICATE;
+    if (origin == BudgetedVerifier.REPAIR && window.isBackfill(shred.slot())) {
+      sources.backfilled(shred, fate);
+      return isNew;
+    }
     SourceStatistics sourceStats =
         switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();
           case BudgetedVerifier.REPAIR -> sources.repair();
           default -> sources.statistics(origin);
         };
-    sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, sourceStats, receivedNs);
+    sources.offered(shred, fate, sourceStats, receivedNs);
     return isNew;
   }
 
   /// Ends a duty cycle: verifies its shreds and those of additional sources and repair, closes
   /// expired and settled slots, and plans repair.
-  int poll() {
+  ///
+  /// @param limit the maximum number of shreds per additional source. It must equal the limit for
+  ///   Turbine, so that after a pause the copies of a shred are verified at about the same time
+  int poll(int limit) {
     int work = 0;
     for (currentSourceIndex = 0; currentSourceIndex < sources.size(); currentSourceIndex++) {
-      work += sources.drain(currentSourceIndex, onAdditionalSourceShred);
+      work += sources.drain(currentSourceIndex, onAdditionalSourceShred, limit);
     }
     verifier.flush();
     work += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);

@@ -31,12 +31,14 @@ import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.block.ShredArrivals;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.Shredder;
+import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.ShredSources;
+import org.vexor.turbine.source.SourceCounts;
 import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Tests the [ShredArrivals] of blocks whose shreds come from turbine and from repair.
+/// Tests the [ShredArrivals] and [SourceCounts] of shreds that come from turbine and from repair.
 @ParameterizedClass
 @EnumSource(ThreadingMode.class)
 final class RepairedArrivalsTest implements BlockListener {
@@ -71,7 +73,8 @@ final class RepairedArrivalsTest implements BlockListener {
                 ShredSink.NONE,
                 Optional.of(repair),
                 ShredSink.NONE,
-                ShredSources.none()),
+                new ShredSources(
+                    List.of(new ShredSource("feed", false)), ShredSink.NONE, ShredSink.NONE)),
             threading);
   }
 
@@ -112,6 +115,21 @@ final class RepairedArrivalsTest implements BlockListener {
             101L, new ShredArrivals(20 * NS_PER_MS, 20 * NS_PER_MS, 0),
             102L, new ShredArrivals(30 * NS_PER_MS, 30 * NS_PER_MS, 0)),
         bySlot);
+  }
+
+  @Test
+  void theComparisonOfSourcesExcludesBackfill() {
+    receive(10, shreds(100).subList(0, 10), List.of());
+    receive(20, List.of(), shreds(99).subList(0, 1)); // before the first head
+    receive(30, shreds(130).subList(0, 10), List.of());
+    receive(40, shreds(160).subList(0, 10), List.of());
+    receive(50, List.of(), shreds(110).subList(0, 2)); // far behind the head
+    receive(60, List.of(), shreds(159).subList(0, 4));
+    receiver.onClose();
+    SourceCounts turbine = receiver.sourceStatistics().getFirst().total();
+    assertEquals(30, turbine.shreds());
+    assertEquals(34, turbine.allShreds());
+    assertEquals(4, receiver.sourceStatistics().get(1).total().shreds());
   }
 
   private void receive(long atMs, List<byte[]> fromTurbine, List<byte[]> fromRepair) {

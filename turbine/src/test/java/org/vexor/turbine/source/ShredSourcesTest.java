@@ -126,6 +126,16 @@ final class ShredSourcesTest {
   }
 
   @Test
+  void verifiesABacklogAsFastAsThatOfTurbine() {
+    byte[] shred = shreds(100).getFirst();
+    for (int i = 0; i < 1_000; i++) {
+      assertTrue(publicSource.offer(MemorySegment.ofArray(shred), 0, shred.length, 0));
+    }
+    int _ = receiver.doWork();
+    assertEquals(256, receiver.counters().sourcedDatagrams());
+  }
+
+  @Test
   void withholdsPrivateShredsAndThoseRecoveredFromThem() {
     List<byte[]> shreds = shreds(100);
     List<byte[]> subset = new ArrayList<>();
