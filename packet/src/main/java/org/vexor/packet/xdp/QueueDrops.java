@@ -3,6 +3,7 @@ package org.vexor.packet.xdp;
 import java.util.Arrays;
 import java.util.List;
 import org.vexor.packet.DropReason;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.SendOnly;
 import org.vexor.packet.TrafficCounters;
 
@@ -24,7 +25,7 @@ final class QueueDrops {
   void setPorts(XdpPort[] ports) {
     List<XdpPort> receiving =
         Arrays.stream(ports).filter(port -> !port.handler().equals(SendOnly.HANDLER)).toList();
-    hasSeveralPorts = receiving.size() > 1;
+    hasSeveralPorts = owners(receiving).size() > 1;
     if (!receiving.isEmpty()) {
       other = countersOf(receiving);
       notAllowed = countersOf(receiving.stream().filter(port -> !port.allowsAllSenders()).toList());
@@ -32,7 +33,16 @@ final class QueueDrops {
   }
 
   private TrafficCounters countersOf(List<XdpPort> ports) {
-    return ports.size() == 1 ? ports.getFirst().counters() : engine;
+    return owners(ports).size() == 1 ? ports.getFirst().counters() : engine;
+  }
+
+  /// The IPv4 and IPv6 wildcard ports with one number are one dual-stack owner.
+  private static List<Endpoint> owners(List<XdpPort> ports) {
+    return ports.stream()
+        .map(XdpPort::localEndpoint)
+        .map(local -> local.isAnyLocal() ? new Endpoint(0, 0, local.port()) : local)
+        .distinct()
+        .toList();
   }
 
   /// Whether a full ring must pass its packets to the kernel sockets, which count drops per port.

@@ -212,22 +212,24 @@ final class XdpQueuesTest {
   }
 
   @Test
-  void overflowThatAFirewallDropsIsCounted() {
+  void overflowThatAFirewallDropsIsCountedOnTheFirstPortOfADualStackPair() {
     try (XdpLab lab = labWithSixteenQueues()) {
-      PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 9000);
+      PacketPort _ = lab.openXdpPort("::", 9000);
       PacketPort peer = lab.openPeerPort("10.77.0.2", 0);
-      lab.exchange(peer, "first", xdpPort.localEndpoint());
+      var target = lab.endpointOf("10.77.0.1", xdpPort);
+      lab.exchange(peer, "first", target);
       lab.hosts()
           .left()
           .run(
               "nft",
               "add table ip t; add chain ip t c { type filter hook input priority 0; policy drop; }");
       for (int i = 0; i < 300; i++) {
-        XdpLab.send(peer, "burst", xdpPort.localEndpoint());
+        XdpLab.send(peer, "burst", target);
         int _ = lab.peer().doWork();
       }
       lab.await(
-          () -> xdpPort.counters().received() + lab.xdp().counters().totalDropped() == 301,
+          () -> xdpPort.counters().received() + xdpPort.counters().totalDropped() == 301,
           "the counters reconcile");
       assertTrue(lab.xdp().report().notes().toString().contains("open the UDP port"));
     }
