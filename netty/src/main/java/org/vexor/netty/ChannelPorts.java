@@ -63,7 +63,8 @@ final class ChannelPorts {
   }
 
   void close() {
-    all.forEach(PacketPort::close);
+    // A second port that the firewall refuses would pause AF_XDP if it remained alone.
+    all.reversed().forEach(PacketPort::close);
     all = List.of();
     first = Optional.empty();
   }

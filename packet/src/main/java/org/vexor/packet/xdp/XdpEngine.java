@@ -218,7 +218,14 @@ public final class XdpEngine implements PacketEngine {
       port.close();
       throw PortException.of("AF_XDP port " + portOptions.bind(), e);
     }
+    updateOmittedPorts();
     return port;
+  }
+
+  private void updateOmittedPorts() {
+    for (XdpPort port : ports.all()) {
+      port.setOmitted(device.isOmitted(port.localEndpoint()));
+    }
   }
 
   /// Uses sockets whenever the host's firewall can drop datagrams to one of the ports.
@@ -334,6 +341,7 @@ public final class XdpEngine implements PacketEngine {
 
   private void tick() {
     lastDeviceTick = device.ticks();
+    updateOmittedPorts();
     for (QueueDriver driver : poller.drivers()) {
       poller.schedule(driver);
       driver.tick();

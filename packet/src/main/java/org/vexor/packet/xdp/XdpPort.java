@@ -43,6 +43,7 @@ final class XdpPort implements PacketPort {
   private long deviceStateVersion = -1;
 
   private boolean canUseXdp;
+  private boolean isOmitted;
   private boolean hasTimestamps;
 
   /// The number of datagrams received since the last [#publishCounts].
@@ -145,7 +146,13 @@ final class XdpPort implements PacketPort {
 
   /// Returns whether the port may send through AF_XDP.
   boolean canUseXdp() {
-    return canUseXdp;
+    return canUseXdp && !isOmitted;
+  }
+
+  /// A port that the XDP program omits sends through its socket, so that the firewall's connection
+  /// tracking admits the replies.
+  void setOmitted(boolean omitted) {
+    isOmitted = omitted;
   }
 
   /// Returns whether the port's address family is IPv4 if `ipv4` is true, or IPv6 if it is false.

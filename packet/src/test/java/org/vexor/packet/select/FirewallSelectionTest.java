@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +168,35 @@ final class FirewallSelectionTest {
       awaitBackend(engine, false);
       closed.close();
       awaitBackend(engine, true);
+    }
+  }
+
+  @Test
+  void aRefusedFamilyOfADualStackPortLeavesTheOtherOnAfXdp() {
+    load("accept", "meta nfproto ipv6 udp dport 9004 drop");
+    try (PacketEngine engine = PacketEngines.open(AUTOMATIC)) {
+      open(engine, 9004);
+      PacketPort ipv6 = engine.open(PortOptions.bind(Endpoint.parse("[::]:9004")), (_, _) -> {});
+      hosts.right().run("bash", "-c", "echo hello >/dev/udp/" + hosts.left().ipv6() + "/9004");
+      awaitDatagram(engine, 9004);
+      var report = engine.report();
+      assertEquals(Backend.AF_XDP, report.backend());
+      assertEquals(0, report.kernelCounters().get("socket_received"));
+      assertEquals(0, ipv6.counters().received());
+      assertTrue(
+          report.toText().contains(ipv6.localEndpoint() + " uses its kernel socket"),
+          report::toText);
+
+      // The output hook sees only the datagrams that the kernel sends.
+      hosts
+          .left()
+          .run(
+              "nft",
+              "add chain inet f o { type filter hook output priority 0; }; add rule inet f o udp sport 9004 counter");
+      var peer = Endpoint.parse("[" + hosts.right().ipv6() + "]:9");
+      assertTrue(ipv6.send(MemorySegment.ofArray(new byte[1]), 0, 1, peer));
+      drive(engine, () -> ipv6.counters().sent() == 1);
+      assertTrue(hosts.left().run("nft", "list chain inet f o").contains("packets 1 "));
     }
   }
 

@@ -4,9 +4,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.linux.xdp.program.SourceRange;
 import org.vexor.linux.xdp.program.XdpFilter;
@@ -70,6 +72,10 @@ final class RedirectRules {
 
   private volatile Optional<PortException> firewallRefusal = Optional.empty();
 
+  /// The wildcard ports that the firewall refuses while it admits the same port in the other
+  /// address family. They have no rules, and the other ports stay on AF_XDP.
+  private volatile Set<Endpoint> omitted = Set.of();
+
   private volatile Map<Endpoint, Note> portNotes = Map.of();
 
   /// Creates an empty set of rules without a filter.
@@ -93,7 +99,8 @@ final class RedirectRules {
     sync();
   }
 
-  /// Redirects nothing while these firewall rules can drop datagrams to one of the ports.
+  /// Redirects nothing while these firewall rules can drop datagrams to one of the ports, unless
+  /// that port is [#omitted].
   synchronized void obey(Firewall rules) {
     firewall = Optional.of(rules);
     sync();
@@ -112,6 +119,10 @@ final class RedirectRules {
   /// Returns why the firewall prevents redirection, if it does.
   Optional<PortException> firewallRefusal() {
     return firewallRefusal;
+  }
+
+  boolean isOmitted(Endpoint local) {
+    return omitted.contains(local);
   }
 
   /// Returns why a port gets datagrams through its kernel socket, for each port that does.
@@ -206,16 +217,9 @@ final class RedirectRules {
   /// Brings the maps of the filter, if there is one, up to date.
   synchronized void sync() {
     DeviceState state = deviceState.get();
-    firewallRefusal =
-        firewall.flatMap(
-            rules ->
-                refCounts.keySet().stream()
-                    .map(Rule::local)
-                    .distinct()
-                    .flatMap(local -> rules.refusal(state.network(), state.link(), local).stream())
-                    .findFirst());
     Map<Endpoint, Note> notes = portsWithoutAllQueues();
     boolean needsPerQueue = !notes.isEmpty();
+    checkFirewall(state, notes);
     portNotes = Map.copyOf(notes);
     if (filter.isPresent()) {
       if (needsPerQueue != perQueue) {
@@ -225,6 +229,34 @@ final class RedirectRules {
       }
       install(filter.get(), firewallRefusal.isEmpty() ? desiredRules(state) : Set.of());
     }
+  }
+
+  /// Updates [#firewallRefusal] and [#omitted], and adds a note for each omitted port.
+  private void checkFirewall(DeviceState state, Map<Endpoint, Note> notes) {
+    List<Endpoint> ports = refCounts.keySet().stream().map(Rule::local).distinct().toList();
+    Map<Endpoint, PortException> refusals = new HashMap<>();
+    for (Endpoint local : ports) {
+      firewall
+          .flatMap(rules -> rules.refusal(state.network(), state.link(), local))
+          .ifPresent(refusal -> refusals.put(local, refusal));
+    }
+    Set<Integer> admittedWildcards =
+        ports.stream()
+            .filter(local -> local.isAnyLocal() && !refusals.containsKey(local))
+            .map(Endpoint::port)
+            .collect(Collectors.toSet());
+    omitted =
+        refusals.keySet().stream()
+            .filter(local -> local.isAnyLocal() && admittedWildcards.contains(local.port()))
+            .collect(Collectors.toUnmodifiableSet());
+    for (Endpoint local : omitted) {
+      PortException refusal = Objects.requireNonNull(refusals.remove(local));
+      notes.put(
+          local,
+          new Note(
+              "port " + local + " uses its kernel socket: " + refusal.outcome(), refusal.remedy()));
+    }
+    firewallRefusal = refusals.values().stream().findFirst();
   }
 
   /// Returns a note for each port that is open on only some of the interface's engines.
@@ -253,6 +285,9 @@ final class RedirectRules {
       boolean onInterface = state.isPartOf(localAddress.interfaceIndex());
       if (onInterface || state.isServiceAddress(localAddress)) {
         for (Rule rule : refCounts.keySet()) {
+          if (omitted.contains(rule.local)) {
+            continue;
+          }
           var endpoint = new Endpoint(localAddress.high(), localAddress.low(), rule.local.port());
           boolean wildcardMatches =
               onInterface && rule.local.isAnyLocal() && rule.local.isIpv4() == endpoint.isIpv4();
