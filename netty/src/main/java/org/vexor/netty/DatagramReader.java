@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
@@ -19,10 +20,12 @@ import org.vexor.packet.PacketPort;
 /// and while auto-read is off, datagrams are queued until `read()` is called. Confined to the event
 /// loop, except for the drop counters.
 final class DatagramReader implements DatagramHandler {
-  /// The maximum number of datagrams queued while auto-read is off; further ones are dropped. Each
-  /// queued datagram can hold one of the engine's receive buffers, so the limit is a quarter of
-  /// their default number, which leaves the rest for the event loop's other channels.
-  static final int MAX_QUEUED = 1024;
+  /// The number of queued datagrams that may hold a receive buffer of the engine; further ones are
+  /// copied. It is a quarter of the default buffers, which leaves the rest for other channels.
+  private static final int MAX_QUEUED_FRAMES = 1024;
+
+  /// What a queued datagram counts against SO_RCVBUF besides its payload.
+  static final int QUEUED_OVERHEAD_BYTES = 128;
 
   private final PacketDatagramChannel channel;
   private final ArrayDeque<DatagramPacket> queued = new ArrayDeque<>();
@@ -37,6 +40,7 @@ final class DatagramReader implements DatagramHandler {
   private long lastRecipientLow;
   private boolean alwaysReportBoundAddress;
   private Optional<Endpoint> peer = Optional.empty();
+  private long queuedBytes;
   private boolean inReadLoop;
   private boolean readPending;
   private boolean drainScheduled;
@@ -86,10 +90,12 @@ final class DatagramReader implements DatagramHandler {
       drain();
     }
     if (queued.isEmpty() && isReading()) {
-      deliver(message(datagram));
-    } else if (queued.size() < MAX_QUEUED) {
-      queued.add(message(datagram));
+      deliver(message(datagram, true));
+    } else if (queuedBytes < channel.config().getReceiveBufferSize()) {
+      queuedBytes += datagram.length() + QUEUED_OVERHEAD_BYTES;
+      queued.add(message(datagram, queued.size() < MAX_QUEUED_FRAMES));
     } else {
+      port.counters().dropped(DropReason.RECEIVE_BUFFER_FULL, 1);
       droppedUnread++;
     }
   }
@@ -133,13 +139,13 @@ final class DatagramReader implements DatagramHandler {
         && peer.high() == datagram.sourceHigh();
   }
 
-  /// Wraps a datagram's buffer in a packet, or copies the payload if the engine is too short of
-  /// buffers to lend this one.
-  private DatagramPacket message(Datagram datagram) {
+  /// Wraps a datagram's buffer in a packet. Copies the payload if `mayRetain` is false, or the
+  /// engine is too short of buffers to lend this one.
+  private DatagramPacket message(Datagram datagram, boolean mayRetain) {
     PacketLoop loop = channel.loop();
     InetSocketAddress sender =
         loop.peers().address(datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
-    long frame = datagram.retain();
+    long frame = mayRetain ? datagram.retain() : Datagram.NOT_RETAINED;
     if (frame != Datagram.NOT_RETAINED) {
       return loop.framePool().borrow(datagram, frame, recipient(datagram), sender);
     }
@@ -183,7 +189,9 @@ final class DatagramReader implements DatagramHandler {
   private void drain() {
     drainScheduled = false;
     while (!queued.isEmpty() && isReading()) {
-      deliver(queued.remove());
+      DatagramPacket message = queued.remove();
+      queuedBytes -= message.content().readableBytes() + QUEUED_OVERHEAD_BYTES;
+      deliver(message);
     }
     completeRead();
   }

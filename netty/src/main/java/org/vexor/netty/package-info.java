@@ -13,8 +13,8 @@
 /// **Receiving.** A message wraps a frame, one of the engine's receive buffers, without copying it.
 /// The message's last release returns the frame to the engine, exactly once. If the engine is short
 /// of frames, the payload is copied into a buffer from the channel's allocator. With auto-read off,
-/// up to [DatagramReader#MAX_QUEUED] datagrams are queued for `read()`; further ones are dropped
-/// and counted.
+/// up to SO_RCVBUF bytes are queued for `read()`. The port counts further datagrams as received,
+/// and as dropped with `RECEIVE_BUFFER_FULL`.
 ///
 /// **Sending.** The payload is copied once, into the port's send buffer. A write succeeds when the
 /// engine accepts the datagram; later drops appear in the port's counters. A port whose send queue

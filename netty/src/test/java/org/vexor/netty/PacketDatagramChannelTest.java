@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.Backend;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 
 @ExtendWith(LeakCheck.Extension.class)
@@ -112,17 +113,25 @@ final class PacketDatagramChannelTest {
 
   @Test
   void unreadDatagramsAreBoundedAndCounted() {
+    int capacity = 1500;
+    int bufferBytes = capacity * (Integer.BYTES + DatagramReader.QUEUED_OVERHEAD_BYTES);
     PacketDatagramChannel receiver =
-        TestLoops.bind(loops.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
+        TestLoops.bind(
+            loops
+                .bootstrap(inbox)
+                .option(ChannelOption.AUTO_READ, false)
+                .option(ChannelOption.SO_RCVBUF, bufferBytes));
     PacketDatagramChannel sender = sender();
-    int sent = DatagramReader.MAX_QUEUED + 5;
+    int sent = capacity + 5;
     for (int i = 0; i < sent; i++) {
       Object _ = sender.write(TestLoops.packet(i, TestLoops.addressOf(receiver)));
     }
     sender.flush();
     TestLoops.await(() -> receiver.droppedUnread() == 5);
+    assertEquals(
+        5, receiver.port().orElseThrow().counters().dropped(DropReason.RECEIVE_BUFFER_FULL));
     receiver.config().setAutoRead(true);
-    for (int i = 0; i < DatagramReader.MAX_QUEUED; i++) {
+    for (int i = 0; i < capacity; i++) {
       assertEquals(i, inbox.takeInt());
     }
   }
