@@ -31,6 +31,7 @@ final class DatagramWriter {
   private static final Endpoint ANY_SOURCE = new Endpoint(0, 0, 0);
 
   private final PacketDatagramChannel channel;
+  private final LinkLocalCheck linkLocalCheck = new LinkLocalCheck();
   private Optional<Endpoint> peer = Optional.empty();
 
   private final ReservationByteBuf sendBuffer = new ReservationByteBuf();
@@ -124,6 +125,7 @@ final class DatagramWriter {
               + to
               + ": the destination needs a nonzero port and the same address family");
     }
+    linkLocalCheck.check(to);
     int length = content.readableBytes();
     do {
       int bytes = Math.min(segmentBytes, length - writtenBytes);

@@ -1,10 +1,14 @@
 package org.vexor.netty.suite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -124,6 +128,32 @@ final class XdpSuiteTest extends DatagramSuite {
                 .syncUninterruptibly()
                 .channel();
     assertEquals(Backend.AF_XDP, channel.report().orElseThrow().backend());
+  }
+
+  @Test
+  void theWriteToALinkLocalPeerFailsIfItsInterfaceIsAmbiguous() {
+    assertNull(writeToLinkLocalPeer());
+    hosts.left().run("ip", "link", "add", "second", "type", "veth", "peer", "name", "third");
+    try {
+      hosts.left().run("ip", "address", "add", "fe80::7/64", "dev", "second");
+      hosts.left().run("ip", "address", "add", "fe80::8/64", "dev", "third");
+      String failure = String.valueOf(writeToLinkLocalPeer());
+      assertTrue(failure.contains("scope ID"), failure);
+    } finally {
+      hosts.left().run("ip", "link", "delete", "second");
+    }
+  }
+
+  private Throwable writeToLinkLocalPeer() {
+    var channel =
+        serverBootstrap()
+            .handler(new ChannelInboundHandlerAdapter())
+            .bind(new InetSocketAddress("::", 0))
+            .syncUninterruptibly()
+            .channel();
+    var packet =
+        new DatagramPacket(Unpooled.buffer().writeByte(1), new InetSocketAddress("fe80::1", 9));
+    return channel.writeAndFlush(packet).awaitUninterruptibly().cause();
   }
 
   @Test
