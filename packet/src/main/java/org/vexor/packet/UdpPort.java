@@ -16,7 +16,8 @@ import org.vexor.packet.select.Selection;
 /// }
 /// ```
 ///
-/// It sends and receives datagrams of any size, in the address family of its address.
+/// It sends and receives datagrams of any size, in the address family of its address. On `[::]` it
+/// also uses IPv4, through a second port of its [#engine].
 ///
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
 /// [#stop], [#close] and [#report].
@@ -27,6 +28,7 @@ public final class UdpPort implements AutoCloseable {
   private static final long MAX_WAIT_NS = 100_000_000;
 
   private final PacketEngine engine;
+  private final DualStackPorts ports;
   private final PacketPort port;
   private volatile boolean stopped;
   private volatile boolean closed;
@@ -34,9 +36,10 @@ public final class UdpPort implements AutoCloseable {
   /// Held during [#run] and [#poll], so that [#close] can wait for them.
   private final ReentrantLock polling = new ReentrantLock();
 
-  private UdpPort(PacketEngine engine, PacketPort port) {
+  private UdpPort(PacketEngine engine, DualStackPorts ports) {
     this.engine = engine;
-    this.port = port;
+    this.ports = ports;
+    port = ports.first().orElseThrow();
   }
 
   /// Binds a port.
@@ -63,7 +66,10 @@ public final class UdpPort implements AutoCloseable {
   public static UdpPort open(Selection selection, DatagramHandler handler) {
     PacketEngine engine = PacketEngines.open(selection);
     try {
-      return new UdpPort(engine, engine.open(PortOptions.bind(selection.bind()), handler));
+      var ports = new DualStackPorts();
+      ports.isDualStack = !selection.bind().isIpv4();
+      Endpoint _ = ports.open(engine, PortOptions.bind(selection.bind()), handler);
+      return new UdpPort(engine, ports);
     } catch (RuntimeException e) {
       engine.close();
       throw e;
@@ -75,7 +81,8 @@ public final class UdpPort implements AutoCloseable {
   ///
   /// @return false if the send queue is full, the payload is too large or the port is closed
   public boolean send(byte[] payload, Endpoint to) {
-    return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
+    return port.isOpen()
+        && ports.to(to).send(MemorySegment.ofArray(payload), 0, payload.length, to);
   }
 
   /// Receives and sends datagrams until [#stop] or [#close] is called, or the thread is
@@ -138,7 +145,7 @@ public final class UdpPort implements AutoCloseable {
     return engine.report();
   }
 
-  /// The underlying port, for sending without a copy and for its counters.
+  /// The port of the bound address, for sending without a copy and for its counters.
   public PacketPort port() {
     return port;
   }
@@ -155,7 +162,7 @@ public final class UdpPort implements AutoCloseable {
     stop();
     if (polling.isHeldByCurrentThread()) {
       // The handler is the caller, so the engine is in use until it returns.
-      port.close();
+      ports.close();
       return;
     }
     Shutdown.await(

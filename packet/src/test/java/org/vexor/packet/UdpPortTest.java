@@ -2,10 +2,12 @@ package org.vexor.packet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.base.host.Ipv6Support;
 import org.vexor.packet.frame.OversizedDatagrams;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.Selection;
@@ -49,6 +52,27 @@ final class UdpPortTest {
     udp.close();
     assertTrue(Thread.interrupted());
     new DatagramSocket(udp.port().localEndpoint().toSocketAddress()).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "::1"})
+  void theIpv6WildcardReceivesAndSendsBothFamilies(String host) throws IOException {
+    assumeTrue(Ipv6Support.isAvailable(), "needs IPv6");
+    List<Endpoint> senders = new ArrayList<>();
+    Selection selection =
+        Selection.automatic(Endpoint.parse("[::]:0")).withPreference(BackendPreference.UDP);
+    try (var udp = UdpPort.open(selection, (_, datagram) -> senders.add(datagram.source()));
+        var socket = new DatagramSocket()) {
+      socket.setSoTimeout(60_000);
+      socket.connect(new InetSocketAddress(host, udp.port().localEndpoint().port()));
+      socket.send(new DatagramPacket(new byte[1], 1));
+      Await.until(() -> udp.poll(0) == 0 && !senders.isEmpty());
+      assertTrue(udp.send(new byte[] {7}, senders.getFirst()));
+      int _ = udp.poll(0);
+      var reply = new DatagramPacket(new byte[1], 1);
+      socket.receive(reply);
+      assertEquals(7, reply.getData()[0]);
+    }
   }
 
   @ParameterizedTest

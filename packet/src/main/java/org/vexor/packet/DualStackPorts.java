@@ -1,43 +1,37 @@
-package org.vexor.netty;
+package org.vexor.packet;
 
 import java.lang.System.Logger;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.base.host.Ipv6Support;
-import org.vexor.packet.DatagramHandler;
-import org.vexor.packet.Endpoint;
-import org.vexor.packet.PacketEngine;
-import org.vexor.packet.PacketPort;
-import org.vexor.packet.PortException;
-import org.vexor.packet.PortOptions;
 
-/// The ports of a channel: that of its bound address and, if it is dual-stack, that of the other
-/// address family. Only the event loop may change them.
-final class ChannelPorts {
-  private static final Logger LOG = System.getLogger(ChannelPorts.class.getName());
+/// The ports of a socket: that of its bound address and, if it is dual-stack, that of the other
+/// address family. Only the engine's thread may change them.
+public final class DualStackPorts {
+  private static final Logger LOG = System.getLogger(DualStackPorts.class.getName());
 
   private volatile List<PacketPort> all = List.of();
   private volatile Optional<PacketPort> first = Optional.empty();
 
   /// Whether a wildcard address gets a port in each family.
-  boolean isDualStack = true;
+  public boolean isDualStack = true;
 
-  List<PacketPort> all() {
+  public List<PacketPort> all() {
     return all;
   }
 
-  Optional<PacketPort> first() {
+  public Optional<PacketPort> first() {
     return first;
   }
 
-  /// Returns the port of `peer`'s family, or else the only port.
-  PacketPort to(Endpoint peer) {
+  /// Returns the port of `peer`'s family, or else the only port. The ports must be open.
+  public PacketPort to(Endpoint peer) {
     PacketPort last = all.getLast();
     return last.localEndpoint().isIpv4() == peer.isIpv4() ? last : all.getFirst();
   }
 
   /// Opens the ports, and returns the bound address.
-  Endpoint open(PacketEngine engine, PortOptions options, DatagramHandler handler) {
+  public Endpoint open(PacketEngine engine, PortOptions options, DatagramHandler handler) {
     PacketPort port = engine.open(options, handler);
     first = Optional.of(port);
     all = List.of(port);
@@ -49,20 +43,20 @@ final class ChannelPorts {
       } catch (PortException e) {
         LOG.log(
             Logger.Level.WARNING,
-            "the channel on " + bound + " has only one address family: " + e.getMessage());
+            "UDP port " + bound + " has only one address family: " + e.getMessage());
       }
     }
     return bound;
   }
 
-  void flush() {
-    // A handler may close the channel meanwhile, and an iterator would allocate.
+  public void flush() {
+    // A handler may close the ports meanwhile, and an iterator would allocate.
     for (int i = 0; i < all.size(); i++) {
       int _ = all.get(i).flush();
     }
   }
 
-  void close() {
+  public void close() {
     // A second port that the firewall refuses would pause AF_XDP if it remained alone.
     all.reversed().forEach(PacketPort::close);
     all = List.of();
