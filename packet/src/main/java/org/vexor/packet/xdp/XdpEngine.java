@@ -44,16 +44,6 @@ public final class XdpEngine implements PacketEngine {
   /// The interval, in one-second ticks, at which the next hops in use are reported to the device.
   private static final int NEXT_HOP_REPORT_TICKS = 10;
 
-  /// The initial interval between polls of idle kernel sockets while AF_XDP is active. Polling at
-  /// this rate takes about 1% of the thread's time. The interval doubles after each empty poll.
-  private static final long MIN_SOCKET_POLL_NS = 50_000;
-
-  private static final long MAX_SOCKET_POLL_NS = 500_000;
-
-  /// After socket traffic, the sockets are polled in every call of [#doWork] for this long, because
-  /// the peer may be in a request-response exchange.
-  private static final long SOCKET_ACTIVE_NS = 1_000_000;
-
   /// The longest wait while datagrams are unsent, because no event signals TX ring progress.
   private static final long SEND_RETRY_NS = 1_000_000;
 
@@ -66,6 +56,7 @@ public final class XdpEngine implements PacketEngine {
   private final QueueDriver[] drivers;
 
   private final QueuePoller poller;
+  private final SocketPoller socketPoller;
 
   private final long[] nextHopBuffer = new long[2 * MAX_NEXT_HOPS];
   private final EngineDevice[] devices;
@@ -84,11 +75,6 @@ public final class XdpEngine implements PacketEngine {
   private final PortTable ports = new PortTable(queueDrops);
   private DeviceState deviceState;
   private long lastDeviceTick;
-  private long lastSocketPollNs = System.nanoTime() - MIN_SOCKET_POLL_NS;
-  private long socketPollIntervalNs = MIN_SOCKET_POLL_NS;
-  private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
-  private boolean hasWaitedSinceSocketPoll;
-  private boolean wereSocketsDrained;
   private volatile boolean closed;
 
   private XdpEngine(
@@ -125,6 +111,7 @@ public final class XdpEngine implements PacketEngine {
             deviceState,
             memory.frameBytes(),
             this::portNotes);
+    socketPoller = new SocketPoller(socketEngine);
     poller = new QueuePoller(socketEngine);
     poller.setDrivers(findActiveDrivers());
   }
@@ -288,7 +275,7 @@ public final class XdpEngine implements PacketEngine {
       tick();
     }
     int work = poller.receive() + send();
-    int socketWork = pollSockets();
+    int socketWork = socketPoller.poll(deviceState.carrying());
     // Send replies to socket traffic now, rather than after the next poll of the rings.
     return socketWork == 0 ? work : work + socketWork + send();
   }
@@ -317,28 +304,6 @@ public final class XdpEngine implements PacketEngine {
     return Arrays.stream(drivers).filter(QueueDriver::isActive).toList();
   }
 
-  /// Polls the kernel sockets. While AF_XDP is active, idle ones are polled at a limited rate.
-  private int pollSockets() {
-    long now = System.nanoTime();
-    if (deviceState.carrying()
-        && !hasWaitedSinceSocketPoll
-        && now - lastSocketPollNs < socketPollIntervalNs
-        && now - lastSocketWorkNs >= SOCKET_ACTIVE_NS) {
-      return 0;
-    }
-    lastSocketPollNs = now;
-    hasWaitedSinceSocketPoll = false;
-    int work = socketEngine.doWork();
-    if (work > 0) {
-      lastSocketWorkNs = now;
-      socketPollIntervalNs = MIN_SOCKET_POLL_NS;
-    } else {
-      wereSocketsDrained = true;
-      socketPollIntervalNs = Math.min(2 * socketPollIntervalNs, MAX_SOCKET_POLL_NS);
-    }
-    return work;
-  }
-
   private void tick() {
     lastDeviceTick = device.ticks();
     updateOmittedPorts();
@@ -352,14 +317,14 @@ public final class XdpEngine implements PacketEngine {
               + device.name()
               + " arrive through kernel sockets");
     }
-    wereSocketsDrained = false;
+    socketPoller.wasDrained = false;
     if (lastDeviceTick % NEXT_HOP_REPORT_TICKS == 0) {
       device.inUse(nextHopBuffer, destinations.takeUsed(nextHopBuffer));
     }
   }
 
   private OverflowBalance.Settlement settleOverflow(long socketPackets) {
-    return EngineDevice.settleOverflow(devices, socketPackets, wereSocketsDrained);
+    return EngineDevice.settleOverflow(devices, socketPackets, socketPoller.wasDrained);
   }
 
   @Override
@@ -374,8 +339,7 @@ public final class XdpEngine implements PacketEngine {
     if (poller.hasPacket()) {
       return;
     }
-    hasWaitedSinceSocketPoll = true;
-    socketEngine.await(hasUnsentDatagrams ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
+    socketPoller.await(hasUnsentDatagrams ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
   }
 
   @Override
