@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.vexor.packet.Endpoint;
@@ -15,10 +14,10 @@ import org.vexor.packet.select.Selection;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.turbine.block.AssemblerOptions;
-import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.CaptureAssembler;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
@@ -46,21 +45,8 @@ public final class Blocks {
   /// @param capture a pcap, pcapng, archive or shred list; the format is detected from the content
   /// @throws IOException if the file cannot be read or is not a shred capture
   public static List<BlockSummary> of(Path capture) throws IOException {
-    var ed25519 = new Ed25519Verifier();
-    var checks =
-        new BlockChecks(
-            true,
-            Long.MAX_VALUE,
-            Optional.of(
-                (bytes, key, signature, message, length) ->
-                    ed25519.verify(bytes, message, length, bytes, signature, bytes, key)));
     var blocks = new ArrayList<BlockSummary>();
-    var assembler =
-        new BlockAssembler(
-            AssemblerOptions.offline(checks),
-            System::nanoTime,
-            completeAndPartial(blocks::add),
-            ShredSink.NONE);
+    var assembler = new CaptureAssembler(blocks::add);
     var shred = new ShredView();
     var hasher = new MerkleHasher();
     byte[] root = new byte[Hash.LENGTH];
@@ -74,7 +60,7 @@ public final class Blocks {
                   if (!shred.isLegacy()) {
                     hasher.root(shred, root, 0);
                   }
-                  var _ = assembler.offer(shred, root, 0);
+                  var _ = assembler.offer(shred, root);
                 }
               }
 
@@ -119,20 +105,6 @@ public final class Blocks {
             System::nanoTime,
             completeOnly(complete),
             ShredSink.NONE));
-  }
-
-  private static BlockListener completeAndPartial(Consumer<BlockSummary> blocks) {
-    return new BlockListener() {
-      @Override
-      public void finished(BlockSummary block) {
-        blocks.accept(block);
-      }
-
-      @Override
-      public void abandoned(BlockSummary partial, AbandonReason reason) {
-        blocks.accept(partial);
-      }
-    };
   }
 
   private static BlockListener completeOnly(Consumer<BlockSummary> blocks) {

@@ -2,28 +2,17 @@ package org.vexor.turbine.block;
 
 import org.vexor.base.MemoryBudget;
 import org.vexor.turbine.fec.FecSets.CodeRebuild;
-import org.vexor.turbine.fec.FecSets.Geometry;
 
 /// The options of a [BlockAssembler].
 ///
-/// @param geometry which FEC set sizes are accepted
 /// @param codeRebuild when missing coding shreds are recovered
 /// @param maxSlots the maximum number of open slots; a further slot causes an eviction
 /// @param maxBytes the maximum memory for the shreds of all open slots
 /// @param maxAgeNs the time from a slot's first shred until [BlockAssembler#expire] abandons the
 ///   slot
-/// @param keepComplete if true, complete slots stay open until [BlockAssembler#finish], so that
-///   shreds that arrive later are still counted, which suits capture files. If false, a slot is
-///   finished as soon as it has all data shreds
 /// @param checks what to verify and compute for each block
 public record AssemblerOptions(
-    Geometry geometry,
-    CodeRebuild codeRebuild,
-    int maxSlots,
-    long maxBytes,
-    long maxAgeNs,
-    boolean keepComplete,
-    BlockChecks checks) {
+    CodeRebuild codeRebuild, int maxSlots, long maxBytes, long maxAgeNs, BlockChecks checks) {
   /// The lowest valid `maxBytes`. It is enough for the shreds of a few FEC sets.
   private static final long MIN_BYTES = 1 << 20;
 
@@ -41,21 +30,10 @@ public record AssemblerOptions(
   /// each), and falls to 40 MiB as the heap shrinks below 1.5 GiB.
   public static AssemblerOptions live(BlockChecks checks) {
     return new AssemblerOptions(
-        Geometry.LIVE,
         CodeRebuild.WITH_MISSING_DATA,
         128,
         MemoryBudget.ASSEMBLER.bytes(),
         60_000_000_000L,
-        false,
         checks);
-  }
-
-  /// Returns the options for capture files of any shred format. Slots stay open until
-  /// [BlockAssembler#finish] is called. The memory limit is 1 GiB or a third of the heap, whichever
-  /// is less.
-  public static AssemblerOptions offline(BlockChecks checks) {
-    long maxBytes = Math.clamp(Runtime.getRuntime().maxMemory() / 3, MIN_BYTES, 1L << 30);
-    return new AssemblerOptions(
-        Geometry.ANY, CodeRebuild.WITH_MISSING_DATA, 4_096, maxBytes, Long.MAX_VALUE, true, checks);
   }
 }

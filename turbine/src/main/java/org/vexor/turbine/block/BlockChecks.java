@@ -1,6 +1,7 @@
 package org.vexor.turbine.block;
 
 import java.util.Optional;
+import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.transaction.SignatureCheck;
 
@@ -23,6 +24,17 @@ public record BlockChecks(
   /// No optional checks.
   public static final BlockChecks NONE =
       new BlockChecks(false, 0, Optional.empty(), Optional.empty(), Optional.empty());
+
+  /// The hashes that are verified for one entry of a capture: 16 ticks of 62,500 hashes. The limit
+  /// keeps the time proportional to the size of the file.
+  private static final long MAX_HASHES_PER_ENTRY = 1_000_000;
+
+  /// Returns checks for one thread that compute the digests, and verify proof of history and the
+  /// transaction signatures.
+  public static BlockChecks all() {
+    return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
+        .withSignatures(new Ed25519Verifier());
+  }
 
   /// Rejects a negative `maxPohHashes`.
   public BlockChecks {

@@ -16,6 +16,7 @@ final class PohCheck {
   private static final int GROUP_ENTRIES = 64;
 
   private final boolean checksTower;
+  private final long maxHashes;
   private final PohVerifier verifier;
   private final EntryBatchReader reader = new EntryBatchReader();
 
@@ -32,13 +33,19 @@ final class PohCheck {
   private boolean hasInvalidEntry;
   private boolean hasUnverifiedEntry;
 
+  /// Whether no gap has followed the parent's last entry.
+  private boolean isAtStart;
+
+  private Optional<PohLink> link = Optional.empty();
+
   /// Creates a check.
   ///
   /// @param maxTowerHashes the maximum number of hashes to verify per entry of a Tower block; 0
   ///   disables verification of Tower blocks
   PohCheck(long maxTowerHashes) {
     checksTower = maxTowerHashes > 0;
-    verifier = new PohVerifier(Math.max(1, maxTowerHashes));
+    maxHashes = Math.max(1, maxTowerHashes);
+    verifier = new PohVerifier(maxHashes);
   }
 
   /// Begins a chain at the hash of the parent's last entry, if it is known.
@@ -49,12 +56,15 @@ final class PohCheck {
     endsWithTick = false;
     hasInvalidEntry = false;
     hasUnverifiedEntry = false;
+    isAtStart = true;
+    link = Optional.empty();
     parentLastHash.ifPresentOrElse(verifier::start, verifier::startUnknown);
   }
 
   /// Records that shreds are missing before the next batch.
   void gap() {
     hasUnverifiedEntry = true;
+    isAtStart = false;
     verifier.startUnknown();
   }
 
@@ -99,9 +109,24 @@ final class PohCheck {
           numHashes[i], bytes, hashOffsets[i], isTick[i], mixins, trees.rootOffset(i))) {
         case VALID -> verifiedEntries++;
         case INVALID -> hasInvalidEntry = true;
-        case UNKNOWN_START -> hasUnverifiedEntry = true;
+        case UNKNOWN_START -> {
+          if (isAtStart) {
+            link = Optional.of(link(bytes, mixins, i));
+          }
+        }
       }
     }
+  }
+
+  private PohLink link(byte[] bytes, byte[] mixins, int i) {
+    Hash hash = Hash.of(bytes, hashOffsets[i]);
+    Hash mixin = isTick[i] ? Hash.ZERO : Hash.of(mixins, trees.rootOffset(i));
+    return new PohLink(numHashes[i], hash, isTick[i], mixin, maxHashes, PohResult.UNKNOWN);
+  }
+
+  /// Returns the first entry, if only the parent's last hash is missing to verify it.
+  Optional<PohLink> link(boolean complete) {
+    return link.map(first -> first.withOtherEntries(resultWithoutLink(complete)));
   }
 
   /// Returns the number of entries that were verified against their predecessor.
@@ -113,6 +138,11 @@ final class PohCheck {
   ///
   /// @param complete whether nothing is missing after the last batch
   PohResult result(boolean complete) {
+    PohResult result = resultWithoutLink(complete);
+    return result == PohResult.VALID && link.isPresent() ? PohResult.UNKNOWN : result;
+  }
+
+  private PohResult resultWithoutLink(boolean complete) {
     boolean lacksFinalTick = isAlpenglow && complete && !(ticks == 1 && endsWithTick);
     if (hasInvalidEntry || lacksFinalTick) {
       return PohResult.INVALID;

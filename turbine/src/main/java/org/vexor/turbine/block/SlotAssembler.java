@@ -52,6 +52,7 @@ final class SlotAssembler {
 
   private int expectedSets;
 
+  private int sealedSets;
   private boolean isPinned;
   private boolean isReleased;
 
@@ -335,6 +336,18 @@ final class SlotAssembler {
     if (!isPinned) {
       setsByIndex.values().forEach(sets::releaseShreds);
     }
+  }
+
+  /// Frees the shreds for good, but goes on counting those that are offered. Returns the number of
+  /// FEC sets. The slot must not be [released][#release], because its sets cannot be reused.
+  int seal() {
+    setsByIndex.values().forEach(sets::seal);
+    sealedSets = setsByIndex.size();
+    return sealedSets;
+  }
+
+  int sealedSets() {
+    return sealedSets;
   }
 
   /// Releases all FEC sets. The object must not be used afterwards.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.block.BlockSummary.Content;
 import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.fec.FecSet;
@@ -39,7 +40,12 @@ final class Summarizer {
   BlockSummary summarize(SlotAssembler slot, ClosedSlots closed) {
     List<FecSet> sets = slot.setsInOrder();
     List<BatchSummary> summaries = new ArrayList<>();
-    Content content = decode(slot, sets, closed, summaries);
+    return summarize(slot, decode(slot, sets, closed, summaries), summaries);
+  }
+
+  /// Returns the summary of a slot whose batches are decoded. It does not read the shreds.
+  BlockSummary summarize(SlotAssembler slot, Content content, List<BatchSummary> summaries) {
+    List<FecSet> sets = slot.setsInOrder();
     BlockIdentity.Parent parent = identity.parent(slot, sets, content.components());
     boolean isComplete = slot.isComplete() && !BlockDecoder.isAborted(content.components());
     int recovered = 0;
@@ -94,12 +100,10 @@ final class Summarizer {
 
   private Content decode(
       SlotAssembler slot, List<FecSet> sets, ClosedSlots closed, List<BatchSummary> summaries) {
-    Optional<Hash> parentLastHash =
-        slot.parentOffset() > 0
-            ? closed.lastHash(slot.slot() - slot.parentOffset())
-            : Optional.empty();
     decoder.begin(
-        parentLastHash, closed, skipsEntries ? 0 : splitter.countBeforeUpdateParent(sets));
+        parentLastHash(slot, List.of(), closed),
+        closed,
+        skipsEntries ? 0 : splitter.countBeforeUpdateParent(sets));
     splitter.forEachBatch(
         sets,
         decoder::gap,
@@ -110,6 +114,22 @@ final class Summarizer {
                     : decoder.batch(index, bytes, length)),
         skipsEntries);
     return decoder.finish(slot.isComplete());
+  }
+
+  /// Returns the hash at which proof of history starts after the last marker in `components`.
+  static Optional<Hash> parentLastHash(
+      SlotAssembler slot, List<BlockComponent> components, ClosedSlots closed) {
+    for (BlockComponent component : components.reversed()) {
+      if (component instanceof BlockComponent.Header(long parent, Hash id)) {
+        return closed.lastHash(parent, id);
+      }
+      if (component instanceof BlockComponent.UpdateParent(long parent, Hash id)) {
+        return closed.lastHash(parent, id);
+      }
+    }
+    return slot.parentOffset() > 0
+        ? closed.lastHash(slot.slot() - slot.parentOffset())
+        : Optional.empty();
   }
 
   private static SetSummary summarize(FecSet set) {

@@ -1,5 +1,5 @@
 /// Reassembles blocks from shreds in bounded memory, and decodes, verifies and summarizes their
-/// entries. Start with [BlockAssembler], for both live traffic and captures.
+/// entries. Start with [BlockAssembler] for live traffic, or [CaptureAssembler] for captures.
 ///
 /// ```
 /// ShredView + root -> BlockAssembler -> SlotAssembler -> FecSets

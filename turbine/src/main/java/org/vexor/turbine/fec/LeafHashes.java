@@ -5,11 +5,16 @@ import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 /// Caches the hashes of the first 64 Merkle leaves of an FEC set. Each is truncated to 20 bytes,
 /// because the inner nodes of the tree use only those.
 final class LeafHashes {
-  private final byte[] hashes = new byte[Long.SIZE * PROOF_ENTRY_BYTES];
+  private byte[] hashes = new byte[Long.SIZE * PROOF_ENTRY_BYTES];
   private long presentMask;
 
   void clear() {
     presentMask = 0;
+  }
+
+  /// Frees the cache, which must not be used afterwards.
+  void free() {
+    hashes = FecSet.EMPTY;
   }
 
   void put(int leaf, byte[] hash, int offset) {

@@ -9,8 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
@@ -41,24 +39,21 @@ final class AbortedBlockTest {
     return assembler;
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void isAbandonedWithoutAnIdOrAVerificationError(boolean isLive) {
+  @Test
+  void isAbandonedWithoutAnIdOrAVerificationError() {
     shredder.begin(12, new Header(11, Hash.ZERO), new byte[32], output);
     shredder.entries(List.of(new EntryChain(Hash.ZERO).tick(1)), output);
     shredder.abort(output);
-    BlockAssembler assembler =
-        assemble(
-            isLive
-                ? AssemblerOptions.live(BlockChecks.NONE)
-                : AssemblerOptions.offline(BlockChecks.NONE));
+    BlockAssembler assembler = assemble(AssemblerOptions.live(BlockChecks.NONE));
     assertEquals(List.of(), recorder.finished);
     assertEquals(List.of(AbandonReason.END_OF_INPUT), recorder.reasons);
-    BlockSummary block = recorder.abandoned.getFirst();
-    assertTrue(block.aborted());
-    assertFalse(block.complete());
-    assertEquals(Optional.empty(), block.blockId());
-    assertEquals(PohResult.UNKNOWN, block.content().poh());
+    for (BlockSummary block :
+        List.of(recorder.abandoned.getFirst(), SyntheticBlock.decodeCapture(shreds).getFirst())) {
+      assertTrue(block.aborted());
+      assertFalse(block.complete());
+      assertEquals(Optional.empty(), block.blockId());
+      assertEquals(PohResult.UNKNOWN, block.content().poh());
+    }
     assertEquals(SlotProgress.State.ABANDONED, assembler.progress().slots().getFirst().state());
     assertTrue(assembler.progress().isAborted(12));
     assertEquals(0, assembler.heldBytes());

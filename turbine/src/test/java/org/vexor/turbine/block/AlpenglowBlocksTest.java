@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +32,10 @@ final class AlpenglowBlocksTest {
 
   private void decode(List<byte[]> shreds, BlockChecks checks) {
     var assembler =
-        new BlockAssembler(AssemblerOptions.offline(checks), () -> 0, recorder, ShredSink.NONE);
+        new BlockAssembler(AssemblerOptions.live(checks), () -> 0, recorder, ShredSink.NONE);
     shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assembler.finish();
+    recorder.finished.sort(Comparator.comparingLong(BlockSummary::slot));
   }
 
   private static List<JsonNode> expected(String name) {
@@ -60,8 +62,11 @@ final class AlpenglowBlocksTest {
     decode(ShredFixtures.datagrams(shreds), new BlockChecks(true, 100, Optional.empty()));
     List<JsonNode> expected = expected(json);
     assertEquals(expected.size(), recorder.finished.size());
+    List<BlockSummary> reversed =
+        SyntheticBlock.decodeCapture(ShredFixtures.datagrams(shreds).reversed());
     for (int i = 0; i < expected.size(); i++) {
       compare(expected.get(i), recorder.finished.get(i), i == 0);
+      compare(expected.get(i), reversed.get(i), i == 0);
     }
   }
 

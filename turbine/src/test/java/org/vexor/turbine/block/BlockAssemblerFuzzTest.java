@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.fec.FecSets.CodeRebuild;
-import org.vexor.turbine.fec.FecSets.Geometry;
 import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.fec.ShredSink;
 
@@ -25,15 +24,16 @@ final class BlockAssemblerFuzzTest {
   @MethodSource("shreds")
   @FuzzTest
   void neverThrowsOrLeaksOnArbitraryShreds(byte[] input) {
-    for (Geometry geometry : Geometry.values()) {
-      BlockAssembler assembler = assembler(geometry, new Recorder());
-      FuzzFeed feed = new FuzzFeed(assembler);
-      for (int offset = 0; offset < input.length; offset += 1228) {
-        feed.offer(Arrays.copyOfRange(input, offset, Math.min(input.length, offset + 1228)));
-      }
-      assembler.finish();
-      assertEquals(0, assembler.heldBytes());
+    BlockAssembler assembler = assembler(new Recorder());
+    var capture = new CaptureAssembler(() -> CHECKS, 2, 1 << 20, _ -> {});
+    FuzzFeed feed = new FuzzFeed(assembler, capture);
+    for (int offset = 0; offset < input.length; offset += 1228) {
+      feed.offer(Arrays.copyOfRange(input, offset, Math.min(input.length, offset + 1228)));
     }
+    assembler.finish();
+    assertEquals(0, assembler.heldBytes());
+    capture.finish();
+    assertEquals(0, capture.heldBytes());
   }
 
   /// The input is the payload of one batch.
@@ -49,7 +49,7 @@ final class BlockAssemblerFuzzTest {
   @Test
   void seedProducesBlock() {
     Recorder recorder = new Recorder();
-    BlockAssembler assembler = assembler(Geometry.LIVE, recorder);
+    BlockAssembler assembler = assembler(recorder);
     block().forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assertEquals(1, recorder.finished.size());
   }
@@ -81,10 +81,9 @@ final class BlockAssemblerFuzzTest {
     return new SetMaker(3, 1, 1).set(payload, true, true, true);
   }
 
-  private static BlockAssembler assembler(Geometry geometry, Recorder recorder) {
+  private static BlockAssembler assembler(Recorder recorder) {
     return new BlockAssembler(
-        new AssemblerOptions(
-            geometry, CodeRebuild.ALWAYS, 2, 1 << 20, 1, geometry == Geometry.ANY, CHECKS),
+        new AssemblerOptions(CodeRebuild.ALWAYS, 2, 1 << 20, 1, CHECKS),
         () -> 0,
         recorder,
         ShredSink.NONE);

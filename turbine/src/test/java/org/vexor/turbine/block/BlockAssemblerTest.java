@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.fec.FecSets.CodeRebuild;
-import org.vexor.turbine.fec.FecSets.Geometry;
 import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
@@ -51,13 +50,12 @@ final class BlockAssemblerTest {
   }
 
   private BlockSummary assemble(List<byte[]> shreds, boolean offline) {
+    if (offline) {
+      return SyntheticBlock.decodeCapture(shreds).getFirst();
+    }
     Recorder listener = new Recorder();
     BlockAssembler assembler =
-        new BlockAssembler(
-            offline ? AssemblerOptions.offline(CHECKS) : AssemblerOptions.live(CHECKS),
-            () -> 0,
-            listener,
-            ShredSink.NONE);
+        new BlockAssembler(AssemblerOptions.live(CHECKS), () -> 0, listener, ShredSink.NONE);
     shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assembler.finish();
     assertAllCounted(assembler, shreds.size());
@@ -237,25 +235,18 @@ final class BlockAssemblerTest {
 
   /// Corrupted shreds must not throw, leak memory or go uncounted.
   @Property(tries = 40)
-  void survivesAnyShred(
-      @ForAll long seed, @ForAll @IntRange(min = 1, max = 300) int count, @ForAll boolean offline) {
+  void survivesAnyShred(@ForAll long seed, @ForAll @IntRange(min = 1, max = 300) int count) {
     Random random = new Random(seed);
     List<byte[]> pool = new SyntheticBlock(9, Hash.ZERO, 3).shreds;
     Recorder listener = new Recorder();
     BlockAssembler assembler =
         new BlockAssembler(
-            new AssemblerOptions(
-                offline ? Geometry.ANY : Geometry.LIVE,
-                CodeRebuild.ALWAYS,
-                3,
-                2 << 20,
-                1_000,
-                offline,
-                CHECKS),
+            new AssemblerOptions(CodeRebuild.ALWAYS, 3, 2 << 20, 1_000, CHECKS),
             () -> 0,
             listener,
             ShredSink.NONE);
-    FuzzFeed feed = new FuzzFeed(assembler);
+    var capture = new CaptureAssembler(() -> CHECKS, 3, 2 << 20, _ -> {});
+    FuzzFeed feed = new FuzzFeed(assembler, capture);
     for (int i = 0; i < count; i++) {
       byte[] shred = pool.get(random.nextInt(pool.size())).clone();
       for (int change = random.nextInt(3); change > 0; change--) {
@@ -264,6 +255,8 @@ final class BlockAssemblerTest {
       feed.offer(shred);
     }
     assembler.finish();
+    capture.finish();
+    assertEquals(0, capture.heldBytes());
     assertAllCounted(assembler, feed.offered());
     assertEquals(0, assembler.heldBytes());
   }
@@ -271,14 +264,7 @@ final class BlockAssemblerTest {
   private BlockAssembler liveAssembler(int maxSlots, long maxBytes) {
     AssemblerOptions options = AssemblerOptions.live(CHECKS);
     return new BlockAssembler(
-        new AssemblerOptions(
-            options.geometry(),
-            options.codeRebuild(),
-            maxSlots,
-            maxBytes,
-            options.maxAgeNs(),
-            options.keepComplete(),
-            CHECKS),
+        new AssemblerOptions(options.codeRebuild(), maxSlots, maxBytes, options.maxAgeNs(), CHECKS),
         () -> nowNs,
         recorder,
         ShredSink.NONE);

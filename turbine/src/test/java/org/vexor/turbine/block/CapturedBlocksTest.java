@@ -11,29 +11,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
-import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.fec.Captures;
 import org.vexor.turbine.fec.Roots;
 import org.vexor.turbine.fec.ShredFate;
-import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 /// Compares captured blocks, field by field, with the output of independent decoders.
 final class CapturedBlocksTest {
-  private final Ed25519Verifier verifier = new Ed25519Verifier();
-  private final BlockChecks allChecks =
-      new BlockChecks(
-          true,
-          1_000_000,
-          Optional.of(
-              (bytes, key, signature, message, length) ->
-                  verifier.verify(bytes, message, length, bytes, signature, bytes, key)));
   private final Recorder recorder = new Recorder();
 
   @Test
@@ -87,11 +76,12 @@ final class CapturedBlocksTest {
 
   private void decode(List<byte[]> shreds) {
     var assembler =
-        new BlockAssembler(AssemblerOptions.offline(allChecks), () -> 0, recorder, ShredSink.NONE);
+        new CaptureAssembler(
+            block -> (block.complete() ? recorder.finished : recorder.abandoned).add(block));
     ShredView view = new ShredView();
     for (byte[] shred : shreds) {
       assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
-      assertEquals(ShredFate.KEPT, assembler.offer(view, Roots.of(view), 0));
+      assertEquals(ShredFate.KEPT, assembler.offer(view, Roots.of(view)));
     }
     assembler.finish();
     assertEquals(0, assembler.heldBytes());

@@ -13,7 +13,6 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.ShredFixtures;
 import org.vexor.turbine.fec.FecSets;
-import org.vexor.turbine.fec.FecSets.Geometry;
 import org.vexor.turbine.fec.ShredSink;
 
 final class DecodeQueueTest {
@@ -25,8 +24,7 @@ final class DecodeQueueTest {
 
   private static BlockAssembler assembler(BlockListener listener, long maxBytes) {
     var options =
-        new AssemblerOptions(
-            Geometry.LIVE, FecSets.CodeRebuild.WITH_MISSING_DATA, 128, maxBytes, 1, false, CHECKS);
+        new AssemblerOptions(FecSets.CodeRebuild.WITH_MISSING_DATA, 128, maxBytes, 1, CHECKS);
     return new BlockAssembler(options, () -> 0, listener, ShredSink.NONE);
   }
 

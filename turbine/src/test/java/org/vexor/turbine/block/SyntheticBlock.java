@@ -60,4 +60,18 @@ final class SyntheticBlock {
     view.parse(shred, 0, shred.length);
     return assembler.offer(view, Roots.of(view), 0);
   }
+
+  static ShredFate offer(CaptureAssembler assembler, byte[] shred) {
+    ShredView view = new ShredView();
+    view.parse(shred, 0, shred.length);
+    return assembler.offer(view, Roots.of(view));
+  }
+
+  static List<BlockSummary> decodeCapture(List<byte[]> shreds) {
+    List<BlockSummary> blocks = new ArrayList<>();
+    var assembler = new CaptureAssembler(blocks::add);
+    shreds.forEach(shred -> offer(assembler, shred));
+    assembler.finish();
+    return blocks;
+  }
 }

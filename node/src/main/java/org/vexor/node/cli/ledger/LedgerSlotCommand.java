@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.shreds.BlockText;
 import org.vexor.node.cli.shreds.CaptureDecoder;
-import org.vexor.node.cli.shreds.DecodeCommand;
 import org.vexor.node.cli.shreds.DecodedBlock;
+import org.vexor.node.cli.shreds.DecodedCapture;
 import org.vexor.node.log.Timestamps;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.store.StoreContent;
@@ -47,7 +47,8 @@ final class LedgerSlotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ConfigException {
     StoreContent content = LedgerCommand.open(directory);
-    var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
+    List<DecodedBlock> blocks = new ArrayList<>();
+    var decoder = new CaptureDecoder(Optional.empty(), blocks::add);
     try {
       var slots = content.shredCounts(slotRange.first(), slotRange.last()).keySet();
       if (slots.isEmpty()) {
@@ -57,17 +58,18 @@ final class LedgerSlotCommand implements Callable<Integer> {
       for (long slot : slots) {
         content.currentShreds(slot).forEach(decoder::add);
       }
-      List<DecodedBlock> blocks = new ArrayList<>();
-      for (DecodedBlock decoded : decoder.finish().blocks()) {
+      DecodedCapture _ = decoder.finish();
+      var output = new BlockText(spec.commandLine().getOut(), json);
+      for (DecodedBlock decoded : blocks) {
         var timesNs = new LongSummaryStatistics();
         int _ = content.read(decoded.block().slot(), (timeNs, _) -> timesNs.accept(timeNs));
         var stored =
             new DecodedBlock.Stored(
                 Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMin())),
                 Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMax())));
-        blocks.add(new DecodedBlock(decoded.block(), Optional.empty(), 0, Optional.of(stored)));
+        output.print(new DecodedBlock(decoded.block(), Optional.empty(), 0, Optional.of(stored)));
       }
-      BlockText.print(spec.commandLine().getOut(), blocks, json);
+      output.finish();
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
     }

@@ -1,10 +1,7 @@
 package org.vexor.node.cli.shreds;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.Footer;
@@ -12,27 +9,40 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.BlockSummary.Content;
 import org.vexor.turbine.block.SetSummary;
 
-/// Formats decoded blocks for the terminal.
+/// Prints decoded blocks one at a time, as text or as a JSON array.
 public final class BlockText {
   /// The number of leading characters of a Merkle root that are printed.
   private static final int ROOT_PREFIX_LENGTH = 8;
 
-  private BlockText() {}
+  private final PrintWriter out;
+  private final boolean json;
+  private boolean isFirst = true;
 
-  /// Prints blocks, as text or as a JSON array.
-  public static void print(PrintWriter out, List<DecodedBlock> blocks, boolean json) {
+  /// @param json whether to print a JSON array instead of text
+  public BlockText(PrintWriter out, boolean json) {
+    this.out = out;
+    this.json = json;
+  }
+
+  /// Prints the next block.
+  public void print(DecodedBlock block) {
     if (json) {
-      ArrayNode array = JsonNodeFactory.instance.arrayNode();
-      blocks.forEach(block -> array.add(block.toJson()));
-      out.println(array.toPrettyString());
+      out.print((isFirst ? "[ " : ", ") + block.toJson().toPrettyString());
     } else {
-      blocks.forEach(block -> print(out, block));
+      print(out, block);
+    }
+    isFirst = false;
+  }
+
+  /// Ends the output.
+  public void finish() {
+    if (json) {
+      out.println(isFirst ? "[ ]" : " ]");
     }
     out.flush();
   }
 
-  /// Prints one block as text.
-  public static void print(PrintWriter out, DecodedBlock decodedBlock) {
+  private static void print(PrintWriter out, DecodedBlock decodedBlock) {
     BlockSummary block = decodedBlock.block();
     Content content = block.content();
     out.printf(

@@ -2,7 +2,6 @@ package org.vexor.node.cli.shreds;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,8 +12,6 @@ import java.util.stream.Stream;
 import org.vexor.node.cli.errors.ErrorLine;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.crypto.Ed25519Verifier;
-import org.vexor.turbine.block.BlockChecks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -32,10 +29,6 @@ import picocli.CommandLine.Spec;
       "The format is detected from the content: pcap, pcapng, ar, shreds with a length prefix of 2, 4 or 8 bytes, JSON byte arrays, or a single shred; optionally compressed with gzip or xz."
     })
 public final class DecodeCommand implements Callable<Integer> {
-  /// The maximum number of proof-of-history hashes that are verified for one entry: 16 ticks of
-  /// 62,500 hashes. The limit keeps verification time proportional to the file size.
-  private static final long MAX_HASHES_PER_ENTRY = 1_000_000;
-
   @Spec private CommandSpec spec;
 
   @Parameters(
@@ -58,20 +51,21 @@ public final class DecodeCommand implements Callable<Integer> {
   public Integer call() {
     Optional<Pubkey> leaderKey = leader.map(this::parseLeader);
     PrintWriter err = spec.commandLine().getErr();
-    var blocks = new ArrayList<DecodedBlock>();
+    var output = new BlockText(spec.commandLine().getOut(), json);
     boolean anyFileFailed = false;
     for (Path file : files) {
       try {
-        DecodedCapture decoded = decode(file, leaderKey, err);
+        var decoder = new CaptureDecoder(leaderKey.map(LeaderCheck::new), output::print);
+        CaptureFiles.read(file, file, decoder::add, err);
+        DecodedCapture decoded = decoder.finish();
         reportRejected(file, decoded, err);
-        anyFileFailed |= decoded.blocks().isEmpty();
-        blocks.addAll(decoded.blocks());
+        anyFileFailed |= decoded.blockCount() == 0;
       } catch (ConfigException e) {
         ErrorLine.print(err, e.getMessage());
         anyFileFailed = true;
       }
     }
-    BlockText.print(spec.commandLine().getOut(), blocks, json);
+    output.finish();
     err.flush();
     return anyFileFailed ? 2 : 0;
   }
@@ -83,20 +77,6 @@ public final class DecodeCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--leader " + text + ": " + e.getMessage(), e);
     }
-  }
-
-  private static DecodedCapture decode(Path file, Optional<Pubkey> leader, PrintWriter err)
-      throws ConfigException {
-    var decoder = new CaptureDecoder(checks(), leader.map(LeaderCheck::new));
-    CaptureFiles.read(file, file, decoder::add, err);
-    return decoder.finish();
-  }
-
-  /// Returns the block checks of this command: computing SHA-256 digests, and verifying the proof
-  /// of history and the transaction signatures.
-  public static BlockChecks checks() {
-    return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
-        .withSignatures(new Ed25519Verifier());
   }
 
   /// Prints the counts, by reason, of the rejected datagrams that are not included in any block's
