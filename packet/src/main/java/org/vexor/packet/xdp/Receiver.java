@@ -2,6 +2,7 @@ package org.vexor.packet.xdp;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.jspecify.annotations.Nullable;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.TrafficCounters;
@@ -40,6 +41,12 @@ final class Receiver implements QueueRings.Arrival {
 
   /// The position of the next packet in the current batch.
   private int nextIndex;
+
+  /// The rings of the current batch.
+  private @Nullable QueueRings rings;
+
+  /// The position in the current batch up to which the payloads have been prefetched.
+  private int prefetchedIndex;
 
   private int interfaceIndex;
   private boolean acceptsIncompleteChecksums;
@@ -85,6 +92,7 @@ final class Receiver implements QueueRings.Arrival {
     // Return the previous cycle's frames to the fill ring only now, so that this work does not
     // delay the replies of that cycle. The fill ring has enough entries for many cycles.
     rings.refill();
+    this.rings = rings;
     int work = 0;
     while (work < MAX_PER_CYCLE && rings.available(1) > 0) {
       receivedNs = System.nanoTime();
@@ -103,6 +111,7 @@ final class Receiver implements QueueRings.Arrival {
   public void onBatch(long[] addresses, int[] lengths, int count) {
     common.parse(frames, addresses, lengths, count);
     nextIndex = 0;
+    prefetchedIndex = 0;
   }
 
   @Override
@@ -167,6 +176,12 @@ final class Receiver implements QueueRings.Arrival {
   }
 
   private boolean hasValidChecksum() {
+    // Not earlier, so that a batch which the filter drops does not pay for it.
+    if (nextIndex > prefetchedIndex
+        && datagram.length() > QueueRings.PREFETCHED_BYTES
+        && rings != null) {
+      prefetchedIndex = rings.prefetchPayloads(nextIndex - 1);
+    }
     long addressSum =
         InternetChecksum.ofAddress(datagram.sourceHigh(), datagram.sourceLow())
             + InternetChecksum.ofAddress(datagram.targetHigh(), datagram.targetLow());

@@ -40,6 +40,11 @@ public final class QueueRings {
 
   private static final int CACHE_LINE_BYTES = 64;
 
+  /// How much of each packet is in the cache when it is passed to an [Arrival].
+  public static final int PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
+
+  private static final int PREFETCHED_PAYLOADS = 8;
+
   /// The offsets in the packet memory (UMEM) of the packets of the current receive batch.
   private final long[] addresses = new long[MAX_BATCH];
 
@@ -60,6 +65,7 @@ public final class QueueRings {
   /// The number of receive frames that the kernel holds.
   private int filledCount;
 
+  private int batchCount;
   private int inFlightCount;
   private long completedCount;
 
@@ -132,6 +138,7 @@ public final class QueueRings {
   public int receive(int limit, Arrival arrival) {
     int count = receiveRing.available(Math.min(limit, MAX_BATCH));
     receiveRing.read(addresses, lengths, count);
+    batchCount = count;
     prefetch(count);
     arrival.onBatch(addresses, lengths, count);
     int delivered = 0;
@@ -168,6 +175,24 @@ public final class QueueRings {
       }
     }
     prefetchSink = sum;
+  }
+
+  /// Loads the remaining cache lines of a few packets of the current batch, up to the length of
+  /// packet `first`, and returns the index of the next packet. Loads from different frames overlap
+  /// better than those from one.
+  public int prefetchPayloads(int first) {
+    MemorySegment frames = memory.segment();
+    int end = Math.min(batchCount, first + PREFETCHED_PAYLOADS);
+    int sum = 0;
+    for (int at = PREFETCHED_BYTES;
+        at < lengths[first] + CACHE_LINE_BYTES;
+        at += CACHE_LINE_BYTES) {
+      for (int i = first; i < end; i++) {
+        sum += frames.get(ValueLayout.JAVA_BYTE, addresses[i] + Math.min(at, lengths[i] - 1));
+      }
+    }
+    prefetchSink = sum;
+    return end;
   }
 
   /// Adds free frames to the fill ring until the kernel holds the target number, the ring is full,
