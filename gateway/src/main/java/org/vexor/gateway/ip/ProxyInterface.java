@@ -51,7 +51,7 @@ public final class ProxyInterface implements IpPort {
                         pool.proxyAddresses().get(i).low(),
                         pool.networks().get(i).prefixBits()))
             .toList();
-    TunDevice device = TunDevice.create(IpGateway.PREFIX + "%d");
+    TunDevice device = TunDevice.createWithOffloads(IpGateway.PREFIX + "%d");
     port = new TunPort(device);
     resources.push(port::close);
     try {
@@ -115,6 +115,16 @@ public final class ProxyInterface implements IpPort {
   @Override
   public void send(ByteBuf packet) {
     port.send(packet);
+  }
+
+  @Override
+  public void write(ByteBuf packet) {
+    port.write(packet);
+  }
+
+  @Override
+  public void flush() {
+    port.flush();
   }
 
   @Override

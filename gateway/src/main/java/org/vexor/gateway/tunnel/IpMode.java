@@ -39,7 +39,7 @@ public final class IpMode implements TunnelMode {
       Optional<KillSwitch> killSwitch) {
     TunDevice device;
     try {
-      device = TunDevice.create(name);
+      device = TunDevice.createWithOffloads(name);
     } catch (KernelException | IllegalArgumentException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }

@@ -71,10 +71,25 @@ final class ObservedPort implements IpPort {
 
   @Override
   public void send(ByteBuf packet) {
+    observeResponse(packet);
+    port.send(packet);
+  }
+
+  @Override
+  public void write(ByteBuf packet) {
+    observeResponse(packet);
+    port.write(packet);
+  }
+
+  @Override
+  public void flush() {
+    port.flush();
+  }
+
+  private void observeResponse(ByteBuf packet) {
     if (!hasResponse && isUnicastData(packet, new IpHeader())) {
       hasResponse = true;
     }
-    port.send(packet);
   }
 
   private static boolean isUnicastData(ByteBuf packet, IpHeader header) {

@@ -17,7 +17,13 @@ import org.vexor.linux.Syscall;
 ///
 /// One thread may read while another writes. Neither allocates.
 public final class TunDevice implements AutoCloseable {
+  /// The size of `struct virtio_net_hdr`, which precedes each packet if [#hasOffloads].
+  public static final int OFFLOAD_HEADER_BYTES = 10;
+
   private static final long TUNSETIFF = 0x400454caL;
+  private static final long TUNSETOFFLOAD = 0x400454d0L;
+  private static final int TUN_F_CSUM_TSO4_TSO6 = 1 | 2 | 4;
+  private static final int IFF_VNET_HDR = 0x4000;
   private static final int IFF_TUN = 0x0001;
   private static final int IFF_TUN_EXCL = 0x8000;
 
@@ -33,8 +39,10 @@ public final class TunDevice implements AutoCloseable {
 
   private final FileDescriptor file;
   private final String name;
+  private final boolean hasOffloads;
 
-  private TunDevice(FileDescriptor file, String name) {
+  private TunDevice(FileDescriptor file, String name, boolean hasOffloads) {
+    this.hasOffloads = hasOffloads;
     this.file = file;
     this.name = name;
   }
@@ -54,7 +62,18 @@ public final class TunDevice implements AutoCloseable {
     return open(namePattern, IFF_TUN_EXCL);
   }
 
+  /// Like [#create], but takes over checksums and TCP segmentation from the kernel, if it allows.
+  public static TunDevice createWithOffloads(String namePattern) {
+    try {
+      return open(namePattern, IFF_TUN_EXCL | IFF_VNET_HDR);
+    } catch (KernelException _) {
+      // Any cause other than the offloads recurs, and is reported.
+      return create(namePattern);
+    }
+  }
+
   private static TunDevice open(String namePattern, int flags) {
+    boolean hasOffloads = (flags & IFF_VNET_HDR) != 0;
     byte[] bytes = namePattern.getBytes(StandardCharsets.US_ASCII);
     if (bytes.length == 0 || bytes.length >= NAME_BYTES) {
       throw new IllegalArgumentException(
@@ -79,11 +98,15 @@ public final class TunDevice implements AutoCloseable {
       try {
         long attached = Syscall.IOCTL.call(file.number(), TUNSETIFF, request.address());
         long _ = Syscall.IOCTL.check(attached, what, remedy(attached));
+        if (hasOffloads) {
+          long enabled = Syscall.IOCTL.call(file.number(), TUNSETOFFLOAD, TUN_F_CSUM_TSO4_TSO6);
+          long _ = Syscall.IOCTL.check(enabled, what, "");
+        }
       } catch (KernelException e) {
         file.close();
         throw e;
       }
-      return new TunDevice(file, request.getString(0, StandardCharsets.US_ASCII));
+      return new TunDevice(file, request.getString(0, StandardCharsets.US_ASCII), hasOffloads);
     }
   }
 
@@ -98,6 +121,11 @@ public final class TunDevice implements AutoCloseable {
   /// Returns the interface name.
   public String name() {
     return name;
+  }
+
+  /// Returns whether each read and write begins with a header, and may hold many TCP segments.
+  public boolean hasOffloads() {
+    return hasOffloads;
   }
 
   /// Returns the descriptor to poll for POLLIN, which remains owned by this object.

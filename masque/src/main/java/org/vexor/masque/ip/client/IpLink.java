@@ -239,7 +239,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
     if (rules.admits(header)) {
       tunnel.packetsIn.increment();
-      port.send(packet);
+      port.write(packet);
     } else if (LinkEcho.isRequest(packet, header)) {
       rules.sources().stream()
           .filter(each -> !Endpoint.isIpv4(each.high(), each.low()))
@@ -248,6 +248,11 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     } else {
       tunnel.dropped.increment();
     }
+  }
+
+  @Override
+  public void payloadsRead() {
+    port.flush();
   }
 
   private void sendEchoReply(ByteBuf packet, Network localAddress) {
@@ -326,6 +331,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   @Override
   public void ended(FlowEnd end) {
+    port.flush();
     outboundQueue.ifPresent(PacketQueue::close);
     outboundQueue = Optional.empty();
     String reason = end.clientReason();

@@ -27,6 +27,15 @@ public interface IpPort extends AutoCloseable {
   /// @param packet the packet, which this method neither releases nor modifies
   void send(ByteBuf packet);
 
+  /// Like [#send] for a packet with valid lengths, which the port may hold until this thread calls
+  /// [#flush].
+  default void write(ByteBuf packet) {
+    send(packet);
+  }
+
+  /// Sends the packets that this thread has written. Tunnels call it after each batch.
+  default void flush() {}
+
   /// Closes the port, discarding packets in flight.
   @Override
   void close();

@@ -142,7 +142,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     connectIpHandler.counters().fromClients.increment();
     connectIpHandler.counters().fromClientsBytes.add(packet.readableBytes());
     if (connectIpHandler.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
-      connectIpHandler.service().port().send(packet); // The kernel decrements the hop limit.
+      connectIpHandler.service().port().write(packet); // The kernel decrements the hop limit.
     } else if (header.hopLimit() <= 1) {
       dropWithIcmpError(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {

@@ -215,6 +215,7 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void payloadsRead() {
+    connectIpHandler.service().port().flush();
     flow.packets().flush();
   }
 
@@ -231,6 +232,7 @@ final class IpSession implements IpFlowHandler {
   @Override
   public void ended(FlowEnd end) {
     isClosed = true;
+    connectIpHandler.service().port().flush();
     queueToClient.close();
     lease.ifPresent(
         currentLease -> {
