@@ -11,12 +11,11 @@ public record Http2Options(boolean extendedConnect, int streams, int connectionW
   /// The maximum size of a header section.
   static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// The receive window of a UDP or IP tunnel, which takes no memory because such a tunnel never
-  /// stops reading. Netty refills a window when half is used, so it allows 110 Mbit/s at a
-  /// round-trip time of 300 ms.
-  static final int DATAGRAM_WINDOW_BYTES = 8 << 20;
+  /// The largest receive window of a stream. Netty refills a window when half is used, so it allows
+  /// 110 Mbit/s at a round-trip time of 300 ms.
+  static final int MAX_WINDOW_BYTES = 8 << 20;
 
-  /// The receive window of a stream: the most that a TCP tunnel with a slow receiver holds.
+  /// The initial receive window of a stream.
   static final int STREAM_WINDOW_BYTES = 1 << 20;
 
   /// The client's defaults.
@@ -28,10 +27,10 @@ public record Http2Options(boolean extendedConnect, int streams, int connectionW
   public static final Http2Options SERVER =
       new Http2Options(true, 100, connectionWindow(MemoryBudget.HEAP_BYTES / 8));
 
-  /// As large as memory allows, so that paused streams do not block the others. Netty refills a
-  /// window when half is consumed, which leaves the other half for up to 1,000 paused streams.
+  /// As large as memory allows, so that up to 1,000 paused streams do not block the others. See
+  /// [ReceiveWindows].
   private static int connectionWindow(long maxBytes) {
-    return Math.clamp(maxBytes, 2 * DATAGRAM_WINDOW_BYTES, 2_000 * STREAM_WINDOW_BYTES);
+    return Math.clamp(maxBytes, 2 * MAX_WINDOW_BYTES, 2_000 * STREAM_WINDOW_BYTES);
   }
 
   /// Returns a copy with a different limit on concurrent streams.

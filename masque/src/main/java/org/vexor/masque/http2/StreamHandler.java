@@ -24,13 +24,15 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   private final Http2Connection connection;
   private final Http2StreamChannel channel;
+  private final ReceiveWindows.Window window;
   private final Http2Stream stream;
   private boolean isInputClosed;
 
   private StreamHandler(Http2Connection connection, Http2StreamChannel channel) {
     this.connection = connection;
     this.channel = channel;
-    this.stream = new Http2Stream(channel);
+    window = connection.windows().new Window(channel.stream()::id);
+    stream = new Http2Stream(channel, window);
   }
 
   /// Creates the handler for a stream that a client opened, which passes on the client's request.
@@ -126,6 +128,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     try {
       switch (frame) {
         case Http2DataFrame data -> {
+          window.onRead(data.initialFlowControlledBytes());
           stream.listener().ifPresent(listener -> listener.data(data.content()));
           if (data.isEndStream()) {
             onInputClosed();
@@ -218,6 +221,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    window.close();
+    stream.writePending();
     connection.streamClosed(this);
     stream
         .listener()
