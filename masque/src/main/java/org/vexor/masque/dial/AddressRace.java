@@ -73,6 +73,7 @@ public final class AddressRace<A, T> {
   private void startNextAttempt() {
     A address;
     int attemptNumber;
+    boolean isLast;
     synchronized (this) {
       address = untriedAddresses.poll();
       if (address == null || result.isDone()) {
@@ -81,10 +82,13 @@ public final class AddressRace<A, T> {
       pendingCount++;
       startedCount++;
       attemptNumber = startedCount;
+      isLast = untriedAddresses.isEmpty();
     }
     var _ = attempt.apply(address).whenComplete(this::onAttemptComplete);
-    CompletableFuture.delayedExecutor(ATTEMPT_DELAY_MS, TimeUnit.MILLISECONDS)
-        .execute(() -> onAttemptDelayElapsed(attemptNumber));
+    if (!isLast) {
+      CompletableFuture.delayedExecutor(ATTEMPT_DELAY_MS, TimeUnit.MILLISECONDS)
+          .execute(() -> onAttemptDelayElapsed(attemptNumber));
+    }
   }
 
   /// Starts the next attempt, unless another has already started since attempt number
