@@ -15,6 +15,7 @@ import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.linux.LibcMessages;
 import org.vexor.node.cli.StandardOutput;
 import org.vexor.node.cli.VexorCommand;
+import org.vexor.node.process.NativeGcm;
 import org.vexor.node.process.SystemTrust;
 import org.vexor.node.process.Systemd;
 import org.vexor.node.status.FailedStarts;
@@ -78,6 +79,7 @@ public final class Main {
     // JDKs after 25 silently ignore a larger value.
     setIfAbsent("jdk.httpclient.bufsize", "65536");
     SystemTrust.install();
+    NativeGcm.install();
     Connector.install(new OutboundRouter(Environment.PROCESS));
     // systemd ends a start that hangs with SIGTERM, which otherwise is an orderly exit.
     FailedStarts.install(() -> hasFailed || Systemd.isStarting());
