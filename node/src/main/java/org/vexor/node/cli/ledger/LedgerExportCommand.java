@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.zip.GZIPOutputStream;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
@@ -37,6 +40,8 @@ final class LedgerExportCommand implements Callable<Integer> {
   /// addresses, so the export uses the default TVU port, on which a node receives shreds.
   private static final int TVU_PORT = 9004;
 
+  private static final int BUFFER_BYTES = 1 << 20;
+
   @Spec private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
@@ -61,7 +66,7 @@ final class LedgerExportCommand implements Callable<Integer> {
   private long omittedCount;
 
   @Override
-  public Integer call() throws ConfigException {
+  public Integer call() throws ConfigException, InterruptedException {
     if (Files.exists(file)) {
       throw new ConfigException(file + ": already exists; choose another name");
     }
@@ -76,6 +81,10 @@ final class LedgerExportCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
     }
+    // Reads skip corrupt records, so the slots are verified too, on a second core.
+    var check =
+        new FutureTask<>(() -> content.verify(slotRange.first(), slotRange.last(), _ -> {}));
+    Thread.ofPlatform().name("ledger-verify").daemon().start(check);
     try (CaptureWriter writer = openWriter();
         var progress = Progress.of("slots exported", slotCount)) {
       // Visit the stored slots in ascending order; -1 means that there is no further slot.
@@ -98,16 +107,20 @@ final class LedgerExportCommand implements Callable<Integer> {
         .getOut()
         .printf("%,d shreds of %,d slots written to %s%s%n", writtenCount, slotCount, file, omitted)
         .flush();
-    return reportDamage(content);
+    return reportDamage(check);
   }
 
-  /// Verifies the exported slots, because reads skip corrupt records. Returns the exit code.
-  private int reportDamage(StoreContent content) throws ConfigException {
+  /// Returns the exit code.
+  private int reportDamage(Future<StoreContent.Check> check)
+      throws ConfigException, InterruptedException {
     List<String> faults;
-    try (var progress = Progress.of("bytes verified", 0)) {
-      faults = content.verify(slotRange.first(), slotRange.last(), progress::add).faults();
-    } catch (IOException e) {
-      throw LedgerCommand.ioFailure(directory, e);
+    try {
+      faults = check.get().faults();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw LedgerCommand.ioFailure(directory, failure);
+      }
+      throw new IllegalStateException("cannot verify " + directory, e);
     }
     if (faults.isEmpty()) {
       return 0;
@@ -124,7 +137,7 @@ final class LedgerExportCommand implements Callable<Integer> {
 
   private CaptureWriter openWriter() throws IOException {
     String name = file.getFileName().toString();
-    OutputStream fileStream = new BufferedOutputStream(Files.newOutputStream(file));
+    OutputStream fileStream = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES);
     OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(fileStream) : fileStream;
     return name.contains(".pcap")
         ? CaptureWriter.pcap(output, TVU_PORT, TVU_PORT)
@@ -140,10 +153,12 @@ final class LedgerExportCommand implements Callable<Integer> {
             slot, (timeNs, bytes) -> shreds.add(new Stored(timeNs, ByteBuffer.wrap(bytes))));
     var roots = new SignedRoots();
     // If the current shreds disagree, it is unknown which are altered; reportDamage names the slot.
-    boolean areRootsKnown = roots.addAll(content.currentShreds(slot));
+    boolean omitsAltered =
+        !SignedRoots.areConsistent(shreds.stream().map(each -> each.bytes().array()).toList())
+            && roots.addAll(content.currentShreds(slot));
     for (Stored shred : shreds) {
       byte[] bytes = shred.bytes().array();
-      if (areRootsKnown && !roots.add(bytes)) {
+      if (omitsAltered && !roots.add(bytes)) {
         omittedCount++;
       } else {
         writer.write(shred.timeNs(), bytes, 0, bytes.length);
