@@ -125,7 +125,8 @@ final class ArchitectureTest {
           // Servers that connect on behalf of their clients.
           "org.vexor.masque.proxy.outbound.TcpDialer",
           "org.vexor.gossip.bootstrap.IpEchoServer",
-          // Connects only to a Unix socket.
+          // These connect only to a Unix socket.
+          "org.vexor.base.net.UnixSocketFile",
           "org.vexor.node.status.StatusClient");
 
   private static JavaClasses vexorClasses;

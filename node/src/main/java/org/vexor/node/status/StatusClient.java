@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -123,18 +122,6 @@ public final class StatusClient {
       return query(socket);
     } catch (StatusException _) {
       return MissingNode.getInstance();
-    }
-  }
-
-  /// Whether a process listens on a Unix socket.
-  static boolean hasListener(Path socket) throws IOException {
-    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      // A blocking connect would wait indefinitely if the listener's backlog is full.
-      probe.configureBlocking(false);
-      probe.connect(UnixDomainSocketAddress.of(socket));
-      return true;
-    } catch (ConnectException _) {
-      return false;
     }
   }
 

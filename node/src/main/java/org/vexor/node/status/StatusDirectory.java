@@ -5,7 +5,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -104,33 +103,10 @@ final class StatusDirectory {
     try {
       Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
-      requirePrivate(directory, /* checksOwner= */ true);
+      StatusServer.requirePrivateDirectory(socket(0), /* checksOwner= */ true);
     } catch (IOException | UnsupportedOperationException e) {
       throw new StatusException(
           "cannot create the status socket directory " + directory + ": " + e, e);
-    }
-  }
-
-  /// Checks that only this user can access `directory`.
-  ///
-  /// @param checksOwner false to accept any owner
-  /// @throws StatusException if it is not a directory, is a symbolic link, has another owner or a
-  ///   mode other than 0700, or its attributes cannot be read
-  static void requirePrivate(Path directory, boolean checksOwner) throws StatusException {
-    try {
-      PosixFileAttributes attributes =
-          Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      boolean isOwnedByThisUser = attributes.owner().equals(Files.getOwner(Path.of("/proc/self")));
-      if (!attributes.isDirectory()
-          || (checksOwner && !isOwnedByThisUser)
-          || !attributes.permissions().equals(OWNER_ONLY)) {
-        throw new StatusException(
-            "the status socket directory %s must be owned by this user, have mode 0700 and not be a symbolic link; if you own it, run chmod 700 %s, or else choose another path with --status-socket"
-                .formatted(directory, directory));
-      }
-    } catch (IOException | UnsupportedOperationException e) {
-      throw new StatusException(
-          "cannot check the permissions of the status socket directory " + directory + ": " + e, e);
     }
   }
 

@@ -9,15 +9,14 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 import org.vexor.base.Shutdown;
 import org.vexor.base.host.FileDescriptors;
+import org.vexor.base.net.UnixSocketFile;
 
 /// Serves the status socket: writes the status document to each client of a Unix socket, and closes
 /// the connection. Only this process's user and root are served. A single thread serves one client
@@ -28,11 +27,6 @@ public final class StatusServer implements AutoCloseable {
 
   private static final long WRITE_TIMEOUT_NS = 1_000_000_000L;
   private static final long WRITE_RETRY_NS = 1_000_000L;
-
-  /// The file type bits of a file's mode, and their value for a socket (inode(7)).
-  private static final int S_IFMT = 0xf000;
-
-  private static final int S_IFSOCK = 0xc000;
 
   private final Path socket;
   private final ServerSocketChannel serverChannel;
@@ -71,13 +65,12 @@ public final class StatusServer implements AutoCloseable {
   /// @throws StatusException if the socket's directory is not private, the path is in use, or
   ///   binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
-    requirePrivateDirectory(socket, /* checksOwner= */ true);
     try {
-      removeIfStale(socket);
+      file(socket).prepare();
       ServerSocketChannel serverChannel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       try {
         serverChannel.bind(UnixDomainSocketAddress.of(socket), /* backlog= */ 4);
-        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
+        file(socket).restrict();
       } catch (IOException | RuntimeException e) {
         serverChannel.close();
         throw e;
@@ -86,7 +79,8 @@ public final class StatusServer implements AutoCloseable {
       statusServer.thread.start();
       return statusServer;
     } catch (IOException | RuntimeException e) {
-      throw new StatusException("cannot bind the status socket " + socket + ": " + e, e);
+      throw new StatusException(
+          "cannot bind the status socket " + socket + ": " + e.getMessage(), e);
     }
   }
 
@@ -96,27 +90,15 @@ public final class StatusServer implements AutoCloseable {
   /// @throws StatusException if the directory is missing or not private
   public static void requirePrivateDirectory(Path socket, boolean checksOwner)
       throws StatusException {
-    Path directory = socket.toAbsolutePath().getParent();
-    StatusDirectory.requirePrivate(directory == null ? Path.of("/") : directory, checksOwner);
+    try {
+      file(socket).requirePrivateDirectory(checksOwner);
+    } catch (IOException e) {
+      throw new StatusException(String.valueOf(e.getMessage()), e);
+    }
   }
 
-  /// Deletes a socket on which no process listens.
-  ///
-  /// @throws StatusException if the path is a socket in use, or another type of file
-  private static void removeIfStale(Path socket) throws IOException, StatusException {
-    if (!Files.exists(socket, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    int mode = (int) Files.getAttribute(socket, "unix:mode", LinkOption.NOFOLLOW_LINKS);
-    if ((mode & S_IFMT) != S_IFSOCK) {
-      throw new StatusException(
-          socket + " exists and is not a socket; choose another path with --status-socket");
-    }
-    if (StatusClient.hasListener(socket)) {
-      throw new StatusException(
-          socket + " is in use by another process; choose another path with --status-socket");
-    }
-    Files.deleteIfExists(socket);
+  private static UnixSocketFile file(Path socket) {
+    return new UnixSocketFile(socket, "--status-socket");
   }
 
   /// The path of the socket.
@@ -174,10 +156,10 @@ public final class StatusServer implements AutoCloseable {
   public void close() {
     try {
       serverChannel.close();
-      Files.deleteIfExists(socket);
+      file(socket).delete();
       Shutdown.join(thread);
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "cannot remove the status socket " + socket + ": " + e);
+      LOG.log(System.Logger.Level.WARNING, "cannot close the status socket " + socket + ": " + e);
     }
   }
 }

@@ -2,6 +2,7 @@ package org.vexor.serve.stream;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -56,13 +57,18 @@ public final class StreamService implements JobService {
                 node.log().named("streams").info("  events        http://" + address + "/entries"));
     newStreams
         .grpcAddress()
-        .map(Endpoint::of)
-        .ifPresent(
+        .map(
             address ->
-                node.log().named("streams").info("  gRPC          " + scheme + "://" + address));
+                address instanceof InetSocketAddress tcp
+                    ? scheme + "://" + Endpoint.of(tcp)
+                    : "unix:" + address)
+        .ifPresent(url -> node.log().named("streams").info("  gRPC          " + url));
     if (config.tokens().isEmpty()
         && Stream.concat(newStreams.grpcAddress().stream(), newStreams.sseAddress().stream())
-            .anyMatch(address -> !address.getAddress().isLoopbackAddress())) {
+            .anyMatch(
+                address ->
+                    address instanceof InetSocketAddress tcp
+                        && !tcp.getAddress().isLoopbackAddress())) {
       node.log()
           .named("streams")
           .warn("streams accept remote clients without authentication; set --stream-tokens");
@@ -132,7 +138,7 @@ public final class StreamService implements JobService {
   }
 
   /// The bound gRPC address; empty before [#prepare] or if gRPC is disabled.
-  public Optional<InetSocketAddress> grpcAddress() {
+  public Optional<SocketAddress> grpcAddress() {
     return streams.flatMap(Streams::grpcAddress);
   }
 

@@ -7,6 +7,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -225,7 +226,7 @@ final class Streams implements ComponentSource, AutoCloseable {
     return certificateProblem().or(outputs::readinessProblem);
   }
 
-  Optional<InetSocketAddress> grpcAddress() {
+  Optional<SocketAddress> grpcAddress() {
     return grpc.map(GrpcServer::address);
   }
 

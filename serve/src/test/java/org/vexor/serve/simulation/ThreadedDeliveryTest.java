@@ -143,7 +143,9 @@ final class ThreadedDeliveryTest {
                   });
       try (VexorNode node = VexorNode.start(config.build());
           var transport =
-              new SocketTransport(streams.grpcAddress().orElseThrow(), eventsUri.getNow(null))) {
+              new SocketTransport(
+                  (InetSocketAddress) streams.grpcAddress().orElseThrow(),
+                  eventsUri.getNow(null))) {
         while (cluster.slot() < endSlot) {
           long slotEndNs = System.nanoTime() + minSlotTime.toNanos();
           do {

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -182,11 +183,11 @@ public final class StreamRig implements AutoCloseable {
     assembler =
         new BlockAssembler(
             AssemblerOptions.live(BlockChecks.NONE), () -> 0, streams.outputs.blocks(), sink);
-    client = new GrpcClient(address());
+    client = new GrpcClient(streams.grpcAddress().orElseThrow());
   }
 
   InetSocketAddress address() {
-    return streams.grpcAddress().orElseThrow();
+    return (InetSocketAddress) streams.grpcAddress().orElseThrow();
   }
 
   /// Feeds shreds to the block assembler, the streams and the ledger, as if they had arrived from
@@ -330,7 +331,7 @@ public final class StreamRig implements AutoCloseable {
   }
 
   /// Returns plaintext gRPC settings, with compression and without the `meta` field.
-  public static GrpcConfig grpcConfig(InetSocketAddress address) {
+  public static GrpcConfig grpcConfig(SocketAddress address) {
     return new GrpcConfig(
         address, Optional.empty(), (int) MemoryBudget.GRPC_REQUEST.bytes(), false, true, false);
   }

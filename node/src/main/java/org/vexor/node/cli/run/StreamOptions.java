@@ -3,10 +3,12 @@ package org.vexor.node.cli.run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.MemoryBudget;
@@ -41,8 +43,8 @@ final class StreamOptions implements Validated {
       names = "--grpc",
       paramLabel = "[ADDR:]PORT",
       description =
-          "TCP address on which to serve the Yellowstone and Jito ShredStream gRPC APIs;"
-              + " ADDR defaults to loopback (default: none)")
+          "TCP address on which to serve the Yellowstone and Jito ShredStream gRPC APIs, or unix:PATH"
+              + " for a Unix socket; ADDR defaults to loopback (default: none)")
   private @Nullable String grpcAddress;
 
   @Option(
@@ -250,7 +252,7 @@ final class StreamOptions implements Validated {
     node.service(
         new StreamService(
             new StreamConfig(
-                parseListenAddress("--grpc", grpcAddress)
+                grpcAddress()
                     .map(
                         listenAddress ->
                             new GrpcConfig(
@@ -267,6 +269,12 @@ final class StreamOptions implements Validated {
                 limits,
                 lookupTables.maxBytes(memory),
                 natsUrls == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
+  }
+
+  private Optional<? extends SocketAddress> grpcAddress() throws ConfigException {
+    Optional<SocketAddress> unix =
+        ListenAddress.unixAddress("--grpc", Objects.requireNonNullElse(grpcAddress, ""));
+    return unix.isPresent() ? unix : parseListenAddress("--grpc", grpcAddress);
   }
 
   private static Optional<InetSocketAddress> parseListenAddress(

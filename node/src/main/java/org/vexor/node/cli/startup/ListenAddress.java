@@ -6,6 +6,8 @@ import java.net.BindException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
@@ -17,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.vexor.base.net.UnixSocketFile;
+import org.vexor.node.cli.files.PathConverter;
 import org.vexor.node.settings.Settings;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
@@ -72,6 +76,7 @@ public record ListenAddress(String option, InetAddress address) {
     return valuesOf(command).entrySet().stream()
         .filter(option -> option.getKey().stream().anyMatch(ListenAddress::isListenOption))
         .flatMap(option -> option.getValue().stream())
+        .filter(value -> UnixSocketFile.pathOf(value).isEmpty())
         .anyMatch(WITH_HOST_NAME.asMatchPredicate());
   }
 
@@ -103,6 +108,9 @@ public record ListenAddress(String option, InetAddress address) {
 
   /// Returns the local address in `value`, if the option with these names sets one.
   static Optional<InetAddress> parse(List<String> names, String value) {
+    if (UnixSocketFile.pathOf(value).isPresent()) {
+      return Optional.empty();
+    }
     try {
       if (names.stream().anyMatch(WITH_PORT::contains) && value.contains(":")) {
         return Optional.of(ListenAddress.socketAddress(value).getAddress());
@@ -156,5 +164,14 @@ public record ListenAddress(String option, InetAddress address) {
   /// Like [#socketAddress(String)], but reports a malformed address as a usage error of `option`.
   public static InetSocketAddress socketAddress(String option, String text) throws ConfigException {
     return ConfigException.parse(option + " " + text, () -> socketAddress(text));
+  }
+
+  /// Parses `unix:PATH`; returns empty for any other address.
+  public static Optional<SocketAddress> unixAddress(String option, String text)
+      throws ConfigException {
+    Optional<String> path = UnixSocketFile.pathOf(text);
+    return path.isEmpty()
+        ? Optional.empty()
+        : Optional.of(UnixDomainSocketAddress.of(PathConverter.convert(option, path.get())));
   }
 }

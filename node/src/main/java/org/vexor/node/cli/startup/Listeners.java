@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.vexor.base.net.UnixSocketFile;
 import org.vexor.netty.BindErrors;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
@@ -91,7 +92,8 @@ public final class Listeners {
       throws ConfigException {
     List<Listener> listeners = new ArrayList<>();
     for (String option : options) {
-      if (command.findOption(option).getValue() instanceof String text) {
+      if (command.findOption(option).getValue() instanceof String text
+          && !(option.equals("--grpc") && UnixSocketFile.pathOf(text).isPresent())) {
         InetSocketAddress address = ListenAddress.socketAddress(option, text);
         if (address.getPort() != 0) {
           listeners.add(new Listener(option, address));

@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,6 +33,7 @@ import org.vexor.node.cli.files.InputFile;
 import org.vexor.node.cli.files.SecretFileConverter;
 import org.vexor.node.cli.options.ReportOptions;
 import org.vexor.node.cli.options.Validated;
+import org.vexor.node.cli.startup.ListenAddress;
 import org.vexor.node.log.Timestamps;
 import org.vexor.node.settings.Secret;
 import org.vexor.proto.GeyserGrpc;
@@ -71,7 +74,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
 
   @Parameters(
       paramLabel = "URL",
-      description = "gRPC endpoint: http://HOST:PORT or https://HOST[:PORT]")
+      description = "gRPC endpoint: http://HOST:PORT, https://HOST[:PORT] or unix:PATH")
   private String url = "";
 
   @Option(
@@ -137,13 +140,17 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     }
   }
 
+  /// The JDK has no specific exception for a Unix socket that does not exist.
   private static boolean isUnreachable(Status status) {
-    return status.getCause() instanceof ConnectException;
+    return status.getCause() instanceof ConnectException
+        || (status.getCause() instanceof SocketException e
+            && String.valueOf(e.getMessage()).startsWith("No such file or directory"));
   }
 
   /// Reads the files once, since they may be pipes.
   private Supplier<GrpcClient> clients() throws ConfigException {
-    InetSocketAddress server = serverAddress();
+    Optional<SocketAddress> unix = ListenAddress.unixAddress("URL", url);
+    SocketAddress server = unix.isPresent() ? unix.get() : serverAddress();
     Optional<String> token = readToken();
     boolean isTls = url.startsWith("https:");
     if (!isTls && caFile != null) {

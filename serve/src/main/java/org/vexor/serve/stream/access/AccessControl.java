@@ -353,7 +353,9 @@ public final class AccessControl {
       return new SubscriberInfo(
           client.name(),
           protocol,
-          address instanceof InetSocketAddress inet ? Endpoint.of(inet).toString() : "",
+          address instanceof InetSocketAddress inet
+              ? Endpoint.of(inet).toString()
+              : Objects.toString(address, ""),
           Duration.ofNanos(System.nanoTime() - startNs),
           lagSlots,
           queuedBytes);

@@ -19,10 +19,13 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,20 +51,17 @@ public final class GrpcClient implements AutoCloseable {
   private final ManagedChannel channel;
 
   /// Creates a plaintext channel that sends no token.
-  public GrpcClient(InetSocketAddress server) {
+  public GrpcClient(SocketAddress server) {
     this(server, InsecureChannelCredentials.create(), Optional.empty());
   }
 
   /// Creates a channel.
   ///
-  /// @param server the server's address, whose host name is resolved when the channel connects
+  /// @param server a [UnixDomainSocketAddress], or a TCP address whose host name is resolved when
+  ///   the channel connects
   /// @param token sent in the `x-token` header of each call
-  public GrpcClient(
-      InetSocketAddress server, ChannelCredentials credentials, Optional<String> token) {
-    var target = new Target(server.getHostString(), server.getPort(), Target.Kind.STREAM);
-    NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
-            .proxyDetector(_ -> selectProxy(target));
+  public GrpcClient(SocketAddress server, ChannelCredentials credentials, Optional<String> token) {
+    NettyChannelBuilder builder = newBuilder(server, credentials);
     token.ifPresent(value -> builder.intercept(headerInterceptor("x-token", value)));
     eventLoop =
         new MultiThreadIoEventLoopGroup(
@@ -69,7 +69,6 @@ public final class GrpcClient implements AutoCloseable {
     channel =
         builder
             .eventLoopGroup(eventLoop)
-            .channelType(NioSocketChannel.class)
             .directExecutor()
             .disableRetry()
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
@@ -78,6 +77,20 @@ public final class GrpcClient implements AutoCloseable {
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .keepAliveTime(KEEPALIVE_MINUTES, TimeUnit.MINUTES)
             .build();
+  }
+
+  private static NettyChannelBuilder newBuilder(
+      SocketAddress server, ChannelCredentials credentials) {
+    if (server instanceof InetSocketAddress tcp) {
+      var target = new Target(tcp.getHostString(), tcp.getPort(), Target.Kind.STREAM);
+      return NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
+          .channelType(NioSocketChannel.class)
+          .proxyDetector(_ -> selectProxy(target));
+    }
+    return NettyChannelBuilder.forAddress(server, credentials)
+        .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+        .withOption(ChannelOption.SO_KEEPALIVE, null)
+        .overrideAuthority("localhost");
   }
 
   /// The HTTP proxy that [Connector#SYSTEM] selects for the target, or null to connect directly.

@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -29,8 +31,9 @@ final class GrpcConnections extends ServerStreamTracer.Factory {
   }
 
   /// Creates a listening channel that enforces the limit.
-  NioServerSocketChannel newServerChannel() {
-    var serverChannel = new NioServerSocketChannel();
+  ServerChannel newServerChannel(boolean isUnix) {
+    ServerChannel serverChannel =
+        isUnix ? new NioServerDomainSocketChannel() : new NioServerSocketChannel();
     serverChannel.pipeline().addLast(new AcceptErrorHandler(), new Acceptor());
     return serverChannel;
   }
@@ -51,7 +54,8 @@ final class GrpcConnections extends ServerStreamTracer.Factory {
         connection.unsafe().closeForcibly();
         return;
       }
-      var addresses = new Addresses(connection.localAddress(), connection.remoteAddress());
+      var addresses =
+          new Addresses(connection.localAddress(), UnixPeer.distinct(connection.remoteAddress()));
       connections.put(addresses, connection);
       var _ = connection.closeFuture().addListener(_ -> connections.remove(addresses, connection));
       context.fireChannelRead(connection);

@@ -21,6 +21,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.Shutdown;
+import org.vexor.base.net.UnixSocketFile;
 import org.vexor.netty.BindErrors;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.health.Problem;
@@ -60,7 +62,6 @@ public final class GrpcServer implements AutoCloseable {
   private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
   private final Refusals refusals = new Refusals();
   private final Server server;
-  private final InetSocketAddress address;
   private volatile List<X509Certificate> certificates = List.of();
   private final CertificateExpiry expiry =
       new CertificateExpiry(() -> certificates, "renew --grpc-cert");
@@ -85,7 +86,7 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder.forAddress(config.address(), credentials)
             .bossEventLoopGroup(eventLoops)
             .workerEventLoopGroup(eventLoops)
-            .channelFactory(connections::newServerChannel)
+            .channelFactory(() -> connections.newServerChannel(config.socketFile().isPresent()))
             .addStreamTracerFactory(connections)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .executor(task -> handlerThreads.newThread(task).start())
@@ -120,15 +121,43 @@ public final class GrpcServer implements AutoCloseable {
     builder.addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), setup));
     builder.addService(ServerInterceptors.intercept(reflectionV1alpha(), setup));
     setReady(_ -> false);
+    server =
+        config.address() instanceof InetSocketAddress tcp
+            ? startTcp(builder, tcp)
+            : startUnix(builder);
+  }
+
+  private static Server startTcp(NettyServerBuilder builder, InetSocketAddress address)
+      throws IOException {
     try {
-      server = builder.build().start();
+      return builder.build().start();
     } catch (IOException e) {
       throw new IOException(
-          "--grpc: "
-              + BindErrors.describe(config.address(), Objects.requireNonNullElse(e.getCause(), e)),
+          "--grpc: " + BindErrors.describe(address, Objects.requireNonNullElse(e.getCause(), e)),
           e);
     }
-    address = new InetSocketAddress(config.address().getAddress(), server.getPort());
+  }
+
+  private Server startUnix(NettyServerBuilder builder) throws IOException {
+    UnixSocketFile file = config.socketFile().orElseThrow();
+    file.prepare();
+    // Netty would warn about the unknown option for each connection.
+    Server unix =
+        builder
+            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
+            .addTransportFilter(UnixPeer.FILTER)
+            .build();
+    try {
+      unix.start();
+      file.restrict();
+      return unix;
+    } catch (IOException e) {
+      unix.shutdownNow();
+      throw new IOException(
+          "--grpc: cannot bind %s: %s"
+              .formatted(file.path(), Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+          e);
+    }
   }
 
   /// The deprecated v1alpha reflection service, the only one that Python's grpcio-reflection
@@ -185,8 +214,10 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /// The bound address.
-  public InetSocketAddress address() {
-    return address;
+  public SocketAddress address() {
+    return config.address() instanceof InetSocketAddress tcp
+        ? new InetSocketAddress(tcp.getAddress(), server.getPort())
+        : config.address();
   }
 
   /// The connections that were refused or evicted.
@@ -198,6 +229,7 @@ public final class GrpcServer implements AutoCloseable {
   @Override
   public void close() {
     health.enterTerminalState();
+    config.socketFile().ifPresent(UnixSocketFile::delete);
     if (!Shutdown.await(SHUTDOWN_TIMEOUT, server.shutdown()::awaitTermination)) {
       boolean _ = Shutdown.await(SHUTDOWN_TIMEOUT, server.shutdownNow()::awaitTermination);
     }
