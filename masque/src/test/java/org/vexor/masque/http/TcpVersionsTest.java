@@ -156,10 +156,9 @@ final class TcpVersionsTest {
     assertEquals(version, tunnel.flow.join().stream().version());
   }
 
-  /// A stream that stayed open would keep its unread frames, and its tunnel's target connection. On
-  /// a lost connection, the server's first attempt to echo one discards the others.
+  /// A stream that stayed open would keep its unread frames, and its tunnel's target connection.
   @ParameterizedTest
-  @CsvSource({"the peer's reset, 3", "a lost connection, 2", "its own reset, 1"})
+  @CsvSource({"the peer's reset, 3", "a lost connection, 3", "its own reset, 1"})
   void aPausedHttp2StreamClosesAfter(String ending, int expectedPayloads) throws Exception {
     Http2Connection client = connectHttp2(listen(HttpVersion.HTTP_2));
     var paused = new RecordedTunnel();
