@@ -18,8 +18,7 @@ final class HistoryEntry {
   /// entry.
   private static final int MAX_RECIPIENTS = 8;
 
-  /// A leader that has not been judged yet, and the slot in which it first acknowledged the
-  /// transaction.
+  /// A leader, and the slot in which it first acknowledged the transaction.
   record Recipient(Pubkey leader, long slot) {}
 
   private final Signature signature;
@@ -27,6 +26,7 @@ final class HistoryEntry {
   private final List<Attempt> attempts = new ArrayList<>(2);
   private final List<Recipient> recipients = new ArrayList<>(2);
   private Stage stage;
+  private boolean isCredited;
 
   /// The furthest stage that sending has reached, ignoring inclusion and expiry. `stage` reverts to
   /// it if the fork that included the transaction is dropped.
@@ -151,11 +151,15 @@ final class HistoryEntry {
     return isFirst;
   }
 
-  /// Removes and returns the recipients, so that each is judged once.
-  List<Recipient> takeRecipients() {
-    List<Recipient> taken = List.copyOf(recipients);
-    recipients.clear();
+  /// Returns the inclusion, unless an earlier call has.
+  Optional<Sighting> takeInclusion() {
+    Optional<Sighting> taken = isCredited ? Optional.empty() : inclusion;
+    isCredited |= taken.isPresent();
     return taken;
+  }
+
+  List<Recipient> recipients() {
+    return recipients;
   }
 
   boolean wasSentTo(Pubkey leader) {

@@ -93,6 +93,7 @@ final class TransactionHistoryTest {
     assertEquals(100, attempt.slot());
     assertEquals(2 * NS_PER_MS, attempt.sentNs().orElseThrow());
     assertEquals(5 * NS_PER_MS, attempt.acknowledgedNs().orElseThrow());
+    history.settled(story);
     LeaderStatistics leader = history.leaders().getFirst();
     assertEquals(1, leader.sent());
     assertEquals(1, leader.acknowledged());
@@ -109,6 +110,7 @@ final class TransactionHistoryTest {
     history.queued(signature, FIRST_LEADER);
     history.sent(signature, FIRST_LEADER, 0);
     history.seen(signature, sighting(104, NS_PER_MS));
+    history.creditLeaders(signature);
     assertEquals(0, history.leaders().getFirst().landed());
     assertEquals(Stage.SEEN, story(1).stage());
   }
@@ -143,7 +145,21 @@ final class TransactionHistoryTest {
     send(1, sentSlot);
     send(1, sentSlot + 1);
     history.seen(signature(1), sighting(landedSlot, NS_PER_MS));
+    history.creditLeaders(signature(1));
     assertEquals(expected, landedAndMissed());
+  }
+
+  @Test
+  void aSkippedBlockIsAMissOfItsLeader() {
+    send(1, 100);
+    history.seen(signature(1), sighting(102, NS_PER_MS));
+    history.dropped(signature(1), "skipped");
+    history.seen(signature(1), sighting(104, NS_PER_MS));
+    assertEquals("0/0 0/0", landedAndMissed());
+    history.recordCommitment(signature(1), "confirmed");
+    assertEquals("0/1 1/0", landedAndMissed());
+    history.settled(story(1));
+    assertEquals("0/1 1/0", landedAndMissed());
   }
 
   @Test
@@ -168,6 +184,7 @@ final class TransactionHistoryTest {
       history.acknowledged(signature(1), FIRST_LEADER, 0);
     }
     history.seen(signature(1), sighting(104, NS_PER_MS));
+    history.creditLeaders(signature(1));
     assertEquals(expected, landedAndMissed());
   }
 
@@ -177,6 +194,7 @@ final class TransactionHistoryTest {
     history.queued(signature(1), FIRST_LEADER);
     send(1, 104);
     history.seen(signature(1), sighting(105, NS_PER_MS));
+    history.creditLeaders(signature(1));
     assertEquals("0/0 1/0", landedAndMissed());
   }
 

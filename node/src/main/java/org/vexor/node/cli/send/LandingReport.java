@@ -228,6 +228,7 @@ public final class LandingReport {
         });
     LandingLatency.formatHistogram(signatures.stream().distinct().map(history::find).toList())
         .ifPresent(out::println);
+    signatures.forEach(history::creditLeaders);
     for (LeaderStatistics leader : history.leaders()) {
       out.printf(
           Locale.ROOT,
