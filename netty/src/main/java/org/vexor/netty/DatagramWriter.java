@@ -13,6 +13,7 @@ import java.nio.channels.NotYetConnectedException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.LinkLocalCheck;
 import org.vexor.packet.PacketPort;
 
 /// Copies a channel's flushed messages to its port. Confined to the event loop.
@@ -125,7 +126,12 @@ final class DatagramWriter {
               + to
               + ": the destination needs a nonzero port and the same address family");
     }
-    linkLocalCheck.check(to);
+    if (linkLocalCheck.isAmbiguous(to.high())) {
+      throw new SocketException(
+          "cannot send to "
+              + to
+              + ": several interfaces have a link-local address, and this channel has no scope ID to select one; use a global address, or NioDatagramChannel");
+    }
     int length = content.readableBytes();
     do {
       int bytes = Math.min(segmentBytes, length - writtenBytes);

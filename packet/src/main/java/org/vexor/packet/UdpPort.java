@@ -20,7 +20,7 @@ import org.vexor.packet.select.Selection;
 /// also uses IPv4, through a second port of its [#engine].
 ///
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
-/// [#stop], [#close] and [#report].
+/// [#stop], [#close], [#report] and [#counters].
 @API(status = API.Status.STABLE)
 public final class UdpPort implements AutoCloseable {
   /// The maximum time that [#run] blocks at once, so that the engine's periodic work runs even
@@ -30,6 +30,7 @@ public final class UdpPort implements AutoCloseable {
   private final PacketEngine engine;
   private final DualStackPorts ports;
   private final PacketPort port;
+  private final TrafficCounters counters;
   private volatile boolean stopped;
   private volatile boolean closed;
 
@@ -40,6 +41,7 @@ public final class UdpPort implements AutoCloseable {
     this.engine = engine;
     this.ports = ports;
     port = ports.first().orElseThrow();
+    counters = TrafficCounters.sumOf(ports.all().stream().map(PacketPort::counters).toList());
   }
 
   /// Binds a port.
@@ -145,7 +147,12 @@ public final class UdpPort implements AutoCloseable {
     return engine.report();
   }
 
-  /// The port of the bound address, for sending without a copy and for its counters.
+  /// The counters of both address families. Thread-safe.
+  public TrafficCounters counters() {
+    return counters;
+  }
+
+  /// The port of the bound address and its family, for sending without a copy.
   public PacketPort port() {
     return port;
   }

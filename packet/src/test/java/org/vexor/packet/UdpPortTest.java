@@ -72,6 +72,8 @@ final class UdpPortTest {
       var reply = new DatagramPacket(new byte[1], 1);
       socket.receive(reply);
       assertEquals(7, reply.getData()[0]);
+      assertEquals(1, udp.counters().received());
+      assertEquals(1, udp.counters().sent());
     }
   }
 

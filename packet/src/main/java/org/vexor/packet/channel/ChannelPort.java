@@ -13,6 +13,7 @@ import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.LinkLocalCheck;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
@@ -39,6 +40,7 @@ final class ChannelPort extends RingPort {
   private final ChannelEngine engine;
   private final PortChannels channels;
   private final Endpoint local;
+  private final LinkLocalCheck linkLocalCheck = new LinkLocalCheck();
 
   /// The local address that each peer last sent to, which is the source address for replies.
   private final LocalAddressCache replyAddresses;
@@ -243,7 +245,7 @@ final class ChannelPort extends RingPort {
     int offset = Math.toIntExact(ring.offset(slot));
     sendBuffer.limit(offset + length).position(offset);
     boolean sameFamily = local.isIpv4() == Endpoint.isIpv4(ring.high(slot), ring.low(slot));
-    if (!sameFamily || ring.port(slot) == 0) {
+    if (!sameFamily || ring.port(slot) == 0 || linkLocalCheck.isAmbiguous(ring.high(slot))) {
       counters().dropped(DropReason.SEND_UNREACHABLE, 1);
       return Outcome.DROPPED;
     }

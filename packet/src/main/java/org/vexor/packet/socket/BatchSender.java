@@ -6,6 +6,7 @@ import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SendBatch;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.LinkLocalCheck;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.SendRing;
 
@@ -45,6 +46,7 @@ public final class BatchSender {
   private final SendRing ring;
   private final TrafficCounters counters;
   private final SendBatch batch;
+  private final LinkLocalCheck linkLocalCheck = new LinkLocalCheck();
 
   /// The number of datagrams in each message of the current batch.
   private final int[] segmentCounts = new int[BATCH_SIZE];
@@ -152,9 +154,12 @@ public final class BatchSender {
     return messageCount;
   }
 
-  /// Returns whether the destination has a non-zero port and the socket's address family.
+  /// Returns whether the destination has a non-zero port, the socket's address family and an
+  /// unambiguous interface.
   private boolean isSendable(int slot) {
-    return ring.port(slot) != 0 && Endpoint.isIpv4(ring.high(slot), ring.low(slot)) == ipv4;
+    return ring.port(slot) != 0
+        && Endpoint.isIpv4(ring.high(slot), ring.low(slot)) == ipv4
+        && !linkLocalCheck.isAmbiguous(ring.high(slot));
   }
 
   /// Returns how many consecutive datagrams, starting at position `index` in the ring and ending

@@ -7,9 +7,12 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.BackendReport.Note;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.Await;
+import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;
 
 /// Tests AF_XDP with destination addresses that belong to an interface other than the receiving
@@ -39,6 +42,26 @@ final class XdpAddressesTest {
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
       // Sending uses AF_XDP too: warmUp fails unless a datagram is sent that way.
       lab.warmUp(xdpPort, lab.endpointOf("10.77.0.2", peerPort));
+    }
+  }
+
+  @Test
+  void countsADatagramToAnAmbiguousLinkLocalAddressAsUnreachable() {
+    try (XdpLab lab =
+            new XdpLab(
+                DeviceMode.NATIVE,
+                host -> {
+                  host.ip("link", "add", "second", "type", "veth", "peer", "name", "third");
+                  host.ip("addr", "add", "fe80::7/64", "dev", "second");
+                  host.ip("addr", "add", "fe80::8/64", "dev", "third");
+                });
+        var _ = NetworkNamespace.enter(lab.hosts().left().path())) {
+      PacketPort port = lab.openXdpPort("[::]", 0);
+      assertTrue(
+          port.send(MemorySegment.ofArray(new byte[1]), 0, 1, Endpoint.parse("[fe80::1]:9")));
+      Await.until(
+          () -> port.flush() == 0 && port.counters().dropped(DropReason.SEND_UNREACHABLE) == 1);
+      assertEquals(0, port.counters().sent());
     }
   }
 

@@ -71,7 +71,7 @@ final class UdpFeed implements ShredFeed, Agent {
     }
   }
 
-  /// The receive buffer equals that of the TVU port, so that a pause affects all sources alike.
+  /// The receive buffer is that of the TVU port's socket, so that a source outlasts a pause too.
   static PortOptions portOptions(Endpoint bindAddress) {
     return PortOptions.bind(bindAddress)
         .withReceiveBufferBytes(PortOptions.SHRED_RECEIVE_BUFFER_BYTES);

@@ -4,6 +4,7 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.linux.netlink.Route;
 import org.vexor.linux.netlink.RouteKind;
+import org.vexor.packet.LinkLocalCheck;
 import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
@@ -19,8 +20,8 @@ public final class Destination {
   private long sourceLow;
   private int generation;
 
-  /// Whether AF_XDP can send to this destination: it has a unicast route through the AF_XDP
-  /// interface, the source address is local, and both MAC addresses are known.
+  /// Whether AF_XDP can send to this destination: it is not link-local, it has a unicast route
+  /// through the AF_XDP interface, the source address is local, and both MAC addresses are known.
   private boolean canUseXdp;
 
   private int maxPayloadBytes;
@@ -71,6 +72,7 @@ public final class Destination {
     boolean hasExplicitSource = (sourceHigh | sourceLow) != 0;
     canUseXdp =
         route.kind() == RouteKind.UNICAST
+            && !LinkLocalCheck.isLinkLocal(destinationHigh)
             && route.interfaceIndex() == egressLink.index()
             && (!hasExplicitSource || network.isOwn(sourceHigh, sourceLow));
     if (!canUseXdp) {

@@ -1,26 +1,24 @@
-package org.vexor.netty;
+package org.vexor.packet;
 
-import java.net.SocketException;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.host.HostFiles;
-import org.vexor.packet.Endpoint;
 
-/// Refuses an IPv6 link-local destination whose interface is ambiguous, because an [Endpoint] has
-/// no scope ID. Confined to the event loop.
-final class LinkLocalCheck {
+/// Detects an IPv6 link-local destination whose interface is ambiguous, because an [Endpoint] has
+/// no scope ID. Not thread-safe.
+public final class LinkLocalCheck {
   private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
 
   private long readAtNs = System.nanoTime() - REFRESH_NS;
   private long interfaceCount;
 
-  void check(Endpoint to) throws SocketException {
-    boolean isLinkLocal = (to.high() >>> 54) == (0xfe80 >>> 6);
-    if (isLinkLocal && interfaceCount() > 1) {
-      throw new SocketException(
-          "cannot send to "
-              + to
-              + ": several interfaces have a link-local address, and this channel has no scope ID to select one; use a global address, or NioDatagramChannel");
-    }
+  /// Returns whether an address, given by its upper 64 bits, is in fe80::/10.
+  public static boolean isLinkLocal(long high) {
+    return (high >>> 54) == (0xfe80 >>> 6);
+  }
+
+  /// Returns whether a datagram to the address could leave through the wrong interface.
+  public boolean isAmbiguous(long high) {
+    return isLinkLocal(high) && interfaceCount() > 1;
   }
 
   /// Returns the number of interfaces with a link-local address.
