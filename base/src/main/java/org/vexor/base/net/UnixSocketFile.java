@@ -43,7 +43,7 @@ public record UnixSocketFile(Path path, String option) {
           Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     } catch (NoSuchFileException e) {
       throw new IOException(
-          "the directory of %s does not exist; create it with mkdir -m 700 %s"
+          "the directory of %s does not exist; create it with install -d -m 700 -o USER %s"
               .formatted(option, directory),
           e);
     } catch (IOException | UnsupportedOperationException e) {
@@ -56,7 +56,7 @@ public record UnixSocketFile(Path path, String option) {
         || (checksOwner && !attributes.owner().equals(Files.getOwner(Path.of("/proc/self"))))
         || !attributes.permissions().equals(PosixFilePermissions.fromString("rwx------"))) {
       throw new IOException(
-          "the socket directory %s must be owned by this user, have mode 0700 and not be a symbolic link; if you own it, run chmod 700 %s, or else choose another path with %s"
+          "the socket directory %s must be owned by the user that Vexor runs as, have mode 0700 and not be a symbolic link; if you own it, run chmod 700 %s, or else choose another path with %s"
               .formatted(directory, directory, option));
     }
   }

@@ -159,4 +159,17 @@ final class ServiceFileTest {
     assertTrue(CliRun.of("config", "check", file).err().contains("chmod 700 " + sockets));
     assertEquals("", check(toml).err(), "the units override the socket");
   }
+
+  @Test
+  void configCheckRefusesAGrpcSocketInASharedDirectory() throws IOException {
+    Path sockets = Files.createDirectory(root.resolve("sockets"));
+    String toml = "[run]\nshred_version=1\nrpc='localhost'\ngrpc='unix:" + sockets + "/g'";
+    String file = Files.writeString(root.resolve("v.toml"), toml).toString();
+    Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwx------"));
+    assertEquals(0, CliRun.of("config", "check", file).exitCode());
+    Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwxr-xr-x"));
+    CliRun refused = CliRun.of("config", "check", file);
+    assertEquals(2, refused.exitCode());
+    assertTrue(refused.err().contains("chmod 700 " + sockets), refused.err());
+  }
 }

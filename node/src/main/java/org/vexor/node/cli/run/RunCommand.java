@@ -174,6 +174,7 @@ public final class RunCommand
         .checkUdpPorts(config.build(), tvu.bind(), cluster.gossip(tvu.bind()));
     var outputs = new OutputPaths(spec);
     outputs.requireFile("--events");
+    outputs.requireSocket("--grpc");
     Optional<Path> ledger = nodeOptions.ledger.directory();
     if (ledger.isPresent()) {
       outputs.requireDirectory("--ledger", ledger.get());

@@ -8,6 +8,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.vexor.base.net.UnixSocketFile;
 import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.settings.ServiceLayout;
@@ -42,12 +43,7 @@ public final class OutputPaths {
       return;
     }
     try {
-      Path file =
-          service
-              .map(ServiceLayout::paths)
-              .orElse(PathResolver.PROCESS)
-              .resolve(text)
-              .toAbsolutePath();
+      Path file = resolve(text);
       if (Files.isDirectory(file)) {
         throw new FileSystemException(text, null, "Is a directory");
       } else if (Files.exists(file)) {
@@ -61,6 +57,36 @@ public final class OutputPaths {
       throw new ConfigException(
           option + " " + text + " cannot be written: " + UserFile.reason(e), e);
     }
+  }
+
+  /// Checks the directory of the Unix socket that `option` names, if it names one.
+  public void requireSocket(String option) throws ConfigException {
+    Optional<String> text =
+        Optional.ofNullable(command.findOption(option).<String>getValue())
+            .flatMap(UnixSocketFile::pathOf);
+    if (text.isEmpty()) {
+      return;
+    }
+    try {
+      Path socket = resolve(text.get());
+      if (!isCreatedBySystemd(parent(socket))) {
+        boolean isThisUser =
+            service.isEmpty() && command.findOption("--user").stringValues().isEmpty();
+        new UnixSocketFile(socket, option).requirePrivateDirectory(isThisUser);
+      }
+    } catch (InvalidPathException e) {
+      throw new ConfigException(option + " unix:" + text.get() + ": " + e.getReason(), e);
+    } catch (IOException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private Path resolve(String text) {
+    return service
+        .map(ServiceLayout::paths)
+        .orElse(PathResolver.PROCESS)
+        .resolve(text)
+        .toAbsolutePath();
   }
 
   /// Checks a directory that will be created with its parents if it is missing.
