@@ -68,6 +68,7 @@ public final class CaptureAssembler {
     this.maxSlots = maxSlots;
     this.maxBytes = maxBytes;
     this.blocks = blocks;
+    closed.retainFrom(0); // so that a repeated part of the capture is not reported again
   }
 
   /// Adds a parsed shred, which is not retained, and returns the outcome.

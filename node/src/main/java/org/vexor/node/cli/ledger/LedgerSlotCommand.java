@@ -3,9 +3,9 @@ package org.vexor.node.cli.ledger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.shreds.BlockText;
@@ -13,6 +13,7 @@ import org.vexor.node.cli.shreds.CaptureDecoder;
 import org.vexor.node.cli.shreds.DecodedBlock;
 import org.vexor.node.cli.shreds.DecodedCapture;
 import org.vexor.node.log.Timestamps;
+import org.vexor.node.process.Progress;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
@@ -47,28 +48,38 @@ final class LedgerSlotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ConfigException {
     StoreContent content = LedgerCommand.open(directory);
-    List<DecodedBlock> blocks = new ArrayList<>();
-    var decoder = new CaptureDecoder(Optional.empty(), blocks::add);
+    var output = new BlockText(spec.commandLine().getOut(), json);
+    Map<Long, DecodedBlock.Stored> times = new HashMap<>();
+    var decoder =
+        new CaptureDecoder(
+            Optional.empty(),
+            decoded ->
+                output.print(
+                    new DecodedBlock(
+                        decoded.block(),
+                        Optional.empty(),
+                        0,
+                        Optional.ofNullable(times.remove(decoded.block().slot())))));
     try {
       var slots = content.shredCounts(slotRange.first(), slotRange.last()).keySet();
       if (slots.isEmpty()) {
         throw new ConfigException(
             directory + ": no such slot; `vexor ledger info` shows the range");
       }
-      for (long slot : slots) {
-        content.currentShreds(slot).forEach(decoder::add);
+      try (var progress = Progress.of("slots read", slots.size())) {
+        for (long slot : slots) {
+          var timesNs = new LongSummaryStatistics();
+          int _ = content.read(slot, (timeNs, _) -> timesNs.accept(timeNs));
+          times.put(
+              slot,
+              new DecodedBlock.Stored(
+                  Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMin())),
+                  Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMax()))));
+          content.currentShreds(slot).forEach(decoder::add);
+          progress.add(1);
+        }
       }
       DecodedCapture _ = decoder.finish();
-      var output = new BlockText(spec.commandLine().getOut(), json);
-      for (DecodedBlock decoded : blocks) {
-        var timesNs = new LongSummaryStatistics();
-        int _ = content.read(decoded.block().slot(), (timeNs, _) -> timesNs.accept(timeNs));
-        var stored =
-            new DecodedBlock.Stored(
-                Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMin())),
-                Timestamps.of(Instant.EPOCH.plusNanos(timesNs.getMax())));
-        output.print(new DecodedBlock(decoded.block(), Optional.empty(), 0, Optional.of(stored)));
-      }
       output.finish();
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
