@@ -44,7 +44,7 @@ final class ReceiveWindowsTest {
 
     Tunnel() throws Http2Exception {
       var remote = codec.connection().remote();
-      stream = remote.createStream(remote.lastStreamCreated() + 1 | 1, false);
+      stream = remote.createStream((remote.lastStreamCreated() + 1) | 1, false);
       window = windows.new Window(stream::id);
     }
 

@@ -60,7 +60,7 @@ final class OffloadsTest {
     List<ByteBuf> segments = new ArrayList<>();
     for (int at = 0; at < data.length; at += size) {
       ByteBuf tcp = Unpooled.buffer().writeInt(0x1f90_c000).writeInt(at - 3_000).writeInt(77);
-      tcp.writeByte(TCP_BYTES / 4 << 4).writeByte(at + size < data.length ? 0x10 : lastFlags);
+      tcp.writeByte((TCP_BYTES / 4) << 4).writeByte(at + size < data.length ? 0x10 : lastFlags);
       tcp.writeShort(500).writeInt(0).writeInt(0x0101_080a).writeLong(123_456_789);
       tcp.writeBytes(data, at, Math.min(size, data.length - at));
       ByteBuf packet = packet(ipv4, 6, ByteBufUtil.getBytes(tcp));
@@ -143,10 +143,10 @@ final class OffloadsTest {
         case 0 -> packets.remove(index);
         case 1 -> Collections.swap(packets, index, index + 1);
         case 2 -> packets.add(index, packet.copy());
-        case 3 -> packet.setByte(offset, packet.getByte(offset) ^ 1 << random.nextInt(8));
+        case 3 -> packet.setByte(offset, packet.getByte(offset) ^ (1 << random.nextInt(8)));
         default ->
             withChecksums(
-                packet.setByte(offset, packet.getByte(offset) ^ 1 << random.nextInt(8)), ipv4);
+                packet.setByte(offset, packet.getByte(offset) ^ (1 << random.nextInt(8))), ipv4);
       }
     }
     packets.removeIf(packet -> !new IpHeader().read(packet));
