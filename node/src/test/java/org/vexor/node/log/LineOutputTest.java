@@ -101,7 +101,7 @@ final class LineOutputTest {
               .toString(UTF_8)
               .lines()
               .collect(Collectors.groupingBy(line -> line, Collectors.counting())));
-      assertEquals(5, output.status().metrics().get("dropped").longValue());
+      assertEquals(5, output.status().metrics().getOrDefault("dropped", 0).longValue());
     }
   }
 
