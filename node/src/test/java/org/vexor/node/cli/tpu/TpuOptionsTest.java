@@ -21,6 +21,7 @@ import org.vexor.node.cli.RunningCommand;
 import org.vexor.node.cli.proxy.RunningProxy;
 import org.vexor.node.cli.send.StubCluster;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.QueueChoice;
 import org.vexor.packet.select.Selection;
@@ -150,6 +151,7 @@ final class TpuOptionsTest {
     Endpoint address = Endpoint.loopback(0);
     Selection expected =
         Selection.automatic(address)
+            .withEngine(EngineOptions.ETHERNET)
             .withPreference(BackendPreference.AF_XDP)
             .withInterface("eth7")
             .withXdpMode(DeviceMode.NATIVE)
