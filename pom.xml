@@ -4,7 +4,7 @@
 
   <groupId>org.vexor</groupId>
   <artifactId>vexor</artifactId>
-  <version>0.7.1</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Vexor</name>
   <description>The networking stack of a Solana node in Java, as separate libraries.</description>

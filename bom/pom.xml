@@ -5,7 +5,7 @@
   <!-- No parent: importers would inherit its entries for test and benchmark libraries. -->
   <groupId>org.vexor</groupId>
   <artifactId>vexor-bom</artifactId>
-  <version>0.7.1</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Vexor bom</name>
   <description>The versions of Vexor's libraries and of the Netty that they are tested with.</description>

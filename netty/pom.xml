@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.vexor</groupId>
     <artifactId>vexor</artifactId>
-    <version>0.7.1</version>
+    <version>0.8.0</version>
   </parent>
 
   <artifactId>vexor-netty</artifactId>

@@ -15,7 +15,7 @@ public record ClientVersion(
     int major, int minor, int patch, int commit, int featureSet, int client) {
   /// The version that Vexor advertises. Vexor has no assigned client id, so it uses 0x5658 (ASCII
   /// "VX"), which no other client uses.
-  public static final ClientVersion VEXOR = new ClientVersion(0, 7, 1, 0, 0, 0x5658);
+  public static final ClientVersion VEXOR = new ClientVersion(0, 8, 0, 0, 0, 0x5658);
 
   /// Display names, indexed by client id.
   private static final String[] CLIENTS = {

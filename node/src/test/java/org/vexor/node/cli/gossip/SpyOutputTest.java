@@ -69,7 +69,7 @@ final class SpyOutputTest {
     var text = new StringWriter();
     ContactTable.print(rows, 1, new PrintWriter(text));
     assertTrue(text.toString().contains("and 1 more"), text.toString());
-    assertTrue(text.toString().contains("2 nodes: 1 Agave 4.2.2, 1 Vexor 0.7.1"), text.toString());
+    assertTrue(text.toString().contains("2 nodes: 1 Agave 4.2.2, 1 Vexor 0.8.0"), text.toString());
   }
 
   @Test
