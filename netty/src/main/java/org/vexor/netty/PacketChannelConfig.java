@@ -31,7 +31,7 @@ import org.vexor.packet.PortSetting;
 /// change at any time. An option that the backend does not support throws, either when it is set
 /// or, on an unbound channel, at `bind`.
 ///
-/// `RCVBUF_ALLOCATOR` only limits the messages per read loop. Receive buffers are the engine's
+/// `RECVBUF_ALLOCATOR` only limits the messages per read loop. Receive buffers are the engine's
 /// frames, so the engine determines their size.
 @API(status = API.Status.STABLE)
 public final class PacketChannelConfig extends DefaultChannelConfig
