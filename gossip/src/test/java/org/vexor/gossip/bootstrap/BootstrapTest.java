@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -26,9 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.gossip.TestIdentities;
+import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.GossipRefusal;
 import org.vexor.gossip.crds.IpAddress;
+import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.testkit.Await;
 
@@ -153,6 +156,26 @@ final class BootstrapTest {
     var withoutVersion = new EchoAnswer(IpAddress.of(Endpoint.loopback(0)), OptionalInt.empty());
     assertEquals(Optional.of(withoutVersion), IpEcho.readResponse(IpEcho.response(withoutVersion)));
     assertTrue(IpEcho.readRequest(IpEcho.request()).isPresent());
+  }
+
+  @Test
+  void readsAContactFileOfTheFirstRelease() throws IOException {
+    Path file = directory.resolve("contact-info.bin");
+    try (InputStream sample = getClass().getResourceAsStream("contacts-66c5a34.dat")) {
+      Files.copy(sample, file);
+    }
+    List<CrdsValue> values =
+        assertInstanceOf(ContactFile.Reading.Read.class, ContactFile.read(file)).values();
+    assertEquals(2, values.size());
+    for (int number = 1; number <= 2; number++) {
+      ContactInfo contact = assertInstanceOf(ContactInfo.class, values.get(number - 1).data());
+      Endpoint gossip = TestIdentities.address(number);
+      assertEquals(TestIdentities.key(number), contact.owner());
+      assertEquals(1_700_000_000_000L, contact.wallclockMs());
+      assertEquals(4242, contact.shredVersion());
+      assertEquals(Optional.of(gossip), contact.socket(SocketKey.GOSSIP));
+      assertEquals(Optional.of(gossip.withPort(8002)), contact.socket(SocketKey.TVU));
+    }
   }
 
   @Test

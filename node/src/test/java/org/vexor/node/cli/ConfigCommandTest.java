@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
@@ -59,6 +60,22 @@ final class ConfigCommandTest {
     assertEquals(2, run(Map.of(), "config", "check", file).exitCode());
     CliRun check = run(Map.of("VEXOR_MASQUE_PROXY_HOST", "127.0.0.1"), "config", "check", file);
     assertEquals(0, check.exitCode(), check.err());
+  }
+
+  /// The sample is the output of `config init`. It has every table, and every key as a comment.
+  @Test
+  void acceptsTheFileOfTheFirstRelease() throws Exception {
+    Path file = directory.resolve("vexor.toml");
+    try (InputStream sample = getClass().getResourceAsStream("vexor-c46e6e7.toml")) {
+      Files.copy(sample, file);
+    }
+    CliRun check = run(Map.of(), "config", "check", file.toString());
+    assertEquals(0, check.exitCode(), check.err());
+    assertEquals("", check.err());
+
+    Files.writeString(file, Files.readString(file).replace("#nodes = 5", "nodes = 7"));
+    CliRun show = run(Map.of(), "config", "show", "--config", file.toString(), "localnet");
+    assertTrue(show.out().contains("nodes = 7"), show.toString());
   }
 
   @Test

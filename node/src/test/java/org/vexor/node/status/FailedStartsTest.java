@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.PortException;
@@ -56,5 +58,17 @@ final class FailedStartsTest {
     for (int i = 0; i < 5; i++) {
       assertDoesNotThrow(this::start).clear();
     }
+  }
+
+  /// Release 0.6.0 wrote the samples for a faulty link that it had reset twice.
+  @Test
+  void readsTheFilesOfTheirFirstRelease() throws IOException {
+    for (String name : List.of("eth0.resets", "eth0.down")) {
+      try (InputStream sample = getClass().getResourceAsStream("links-88194d89/" + name)) {
+        Files.copy(sample, directory.resolve(name));
+      }
+    }
+    assertTrue(start().isFaulty("eth0"));
+    assertThrows(PortException.class, this::start);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.FileAlreadyExistsException;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests creating, renewing, saving and loading a local CA and its server certificate.
 final class LocalAuthorityTest {
@@ -112,6 +115,35 @@ final class LocalAuthorityTest {
           "rw-------",
           PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(key))));
     }
+  }
+
+  /// The samples are `--self-signed` directories of release 0.1.0, whose first commit saved no CA
+  /// key. Times are relative to the certificate, so its expiry does not affect the test.
+  @ParameterizedTest
+  @CsvSource({"66c5a34, false", "c46e6e7, true"})
+  void loadsAndReplacesTheFilesOfTheFirstRelease(String commit, boolean hasCaKey) throws Exception {
+    for (String name :
+        List.of("ca.pem", "cert.pem", "key.pem", "ca-key.pem").subList(0, hasCaKey ? 4 : 3)) {
+      try (InputStream sample =
+          getClass().getResourceAsStream("self-signed-" + commit + "/" + name)) {
+        Files.copy(sample, directory.resolve(name));
+      }
+    }
+    LocalAuthority loaded = LocalAuthority.load(directory).orElseThrow();
+    X509Certificate server = loaded.server().certificates().getFirst();
+    server.verify(loaded.authority().getPublicKey());
+    Instant issued = server.getNotBefore().toInstant();
+    assertTrue(
+        loaded.isGoodFor(
+            List.of("localhost"), List.of(InetAddress.ofLiteral("127.0.0.1")), issued));
+
+    Optional<LocalAuthority> renewed =
+        loaded.renewed(List.of("b"), List.of(), issued, new SecureRandom());
+    assertEquals(hasCaKey, renewed.isPresent());
+    renewed.orElse(loaded).save(directory);
+    LocalAuthority saved = LocalAuthority.load(directory).orElseThrow();
+    assertEquals(loaded.authority(), saved.authority());
+    saved.server().certificates().getFirst().verify(loaded.authority().getPublicKey());
   }
 
   private static LocalAuthority authority() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -31,6 +32,17 @@ final class KeypairFileTest {
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     assertTrue(Files.readString(file).matches("\\[(\\d+,){63}\\d+]"));
     assertOnlyFile(directory, file);
+  }
+
+  @Test
+  void readsAFileOfTheFirstRelease(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("id.json");
+    try (InputStream sample = getClass().getResourceAsStream("keypair-66c5a34.json")) {
+      Files.copy(sample, file);
+    }
+    assertEquals(
+        "wG3B9gu1hGgG9cpoV2Vvh9cBiTipfBLXptDXJ62Rhmw",
+        KeypairFile.read(file).publicKey().toString());
   }
 
   @Test

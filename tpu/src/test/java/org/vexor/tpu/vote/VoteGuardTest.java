@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,5 +156,18 @@ final class VoteGuardTest {
     assertTrue(
         String.valueOf(openFailure.getMessage()).contains("corrupt"), openFailure.toString());
     assertNotNull(Files.readString(file), "the corrupt file must not be deleted");
+  }
+
+  /// The sample has a vote for slot 6 in one cell, and a vote for slot 7 in the other.
+  @Test
+  void opensAFileOfTheFirstRelease() throws IOException {
+    try (InputStream sample = getClass().getResourceAsStream("vote-guard-66c5a34.dat")) {
+      Files.copy(sample, directory.resolve(ACCOUNT + ".vote-guard"));
+    }
+    try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
+      assertEquals(Optional.of(LastVote.of(tower(3, 6, 7))), guard.last());
+      assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(3, 7)));
+      assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(3, 7, 8)));
+    }
   }
 }

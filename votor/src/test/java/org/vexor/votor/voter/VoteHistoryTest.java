@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -43,8 +44,8 @@ final class VoteHistoryTest {
     assertEquals(expected, history.admit(vote), vote::toString);
   }
 
-  /// The hex dump of a history file in format version 1, with a notarize vote for slot 10 and a
-  /// skip vote for slot 11.
+  /// The hex dump of a history file that release 0.1.0 wrote, with a notarize vote for slot 10 and
+  /// a skip vote for slot 11.
   private static final String VERSION_1_FILE =
       "5658564f54523031ffffffffffffffff070707070707070707070707070707070707070707070707"
           + "0707070707070707187d4939350fb469f61fcec3b6af9baa01000000000000000a00000000000000"
@@ -60,6 +61,26 @@ final class VoteHistoryTest {
           Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 10, OTHER_BLOCK));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 11, BLOCK));
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 12, BLOCK));
+    }
+  }
+
+  /// The sample was compacted at root 600, and then received the votes for slots 601 and 602.
+  @Test
+  void opensACompactedFileOfTheFirstRelease() throws IOException {
+    try (InputStream sample = getClass().getResourceAsStream("vote-history-c46e6e7.dat")) {
+      Files.copy(sample, file());
+    }
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
+      assertEquals(600, history.root());
+      assertEquals(
+          List.of(
+              Vote.of(VoteKind.NOTARIZE, 600, BLOCK),
+              Vote.of(VoteKind.FINALIZE, 600),
+              Vote.of(VoteKind.SKIP, 601),
+              Vote.of(VoteKind.NOTARIZE_FALLBACK, 601, BLOCK),
+              Vote.of(VoteKind.NOTARIZE, 602, BLOCK),
+              Vote.of(VoteKind.SKIP_FALLBACK, 602)),
+          history.votes());
     }
   }
 

@@ -32,6 +32,7 @@ final class NatsFilesTest {
         credentials.sign(new byte[3]));
   }
 
+  /// The line is the file that release 0.2.0 wrote.
   @Test
   void readsVersion1OfTheCheckpointFile() throws IOException {
     Files.writeString(directory.resolve("nats.checkpoint"), "1 vexor 1234\n");
