@@ -59,6 +59,8 @@ final class TransactionMetricsTest {
         signature(3), new Sighting(5, Sighting.Via.TURBINE, nowNs.get(), Optional.empty()));
     history.seen(
         signature(2), new Sighting(8, Sighting.Via.TURBINE, nowNs.get(), Optional.empty()));
+    history.creditLeaders(signature(3));
+    history.creditLeaders(signature(2));
     List<String> lines = Exposition.of(new TransactionMetrics(history)).lines().toList();
     String leaderLabel = "leader=\"" + leader.identity() + "\"";
     for (String line :
