@@ -99,7 +99,8 @@ final class SendOptionsTest {
     CliRun run =
         RunningCommand.runSuccessfully(
             arguments(command), List.of(RunningCommand.flatten(options)));
-    return Set.copyOf(new ObjectMapper().readTree(run.out()).findValuesAsText("leader"));
+    return Set.copyOf(
+        new ObjectMapper().readTree(run.out()).path("attempts").findValuesAsText("leader"));
   }
 
   @ParameterizedTest
