@@ -77,6 +77,7 @@ CACHE = "--cache target/bench/blocks"
 LOAD = "bench/tvu --warm-up {6|1} --seconds"
 STREAMS = "bench/streams --warm-up {50|2} --seconds {12|1} " + ROUNDS
 PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/frame-tx c/udp-echo c/uring-rx c/ping"
+LONG_PATH = "--rtt 80 --seconds {6|1}"
 TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
@@ -95,12 +96,17 @@ BENCHMARKS = {
     "many-queues": Benchmark(3, "root ip ethtool", [Run("bench/queues " + ROUNDS)]),
     "first-to-tell": Benchmark(7, "--proxy", [Run("bench/first-to-tell --warm-up {60|3} --seconds {10|1} " + ROUNDS)]),
     "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
+    "captures": Benchmark(8, "", [Run("bench/captures --megabytes {4600|50} " + ROUNDS)]),
+    "unix-socket": Benchmark(4, "curl", [Run("bench/streams --unix --warm-up {25|2} --seconds {8|1} " + ROUNDS)]),
     "drain": Benchmark(5, PACKETS, [Run("bench/packets --only drain,checksum,node --payloads 22 " + ROUNDS)]),
     "receive": Benchmark(6, PACKETS, [Run("bench/packets --only receive --backends af_xdp,io_uring " + ROUNDS)]),
     "send-echo": Benchmark(2, PACKETS, [Run("bench/packets --only send,echo --seconds 1 " + ROUNDS)]),
     "masque": Benchmark(3, "go/masque-proxy go/masque-echo go/udp-echo go/h3-origin go/h3-fetch", [Run("bench/masque " + ROUNDS)]),
     "masque-paths": Benchmark(10, "root ip c/wan go/masque-proxy", [Run("bench/masque --only paths " + ROUNDS)]),
-    "ip-tunnels": Benchmark(2, "root ip iperf3 ping go/connect-ip-proxy go/connect-ip-client", [Run("bench/ip-tunnels " + ROUNDS)]),
+    "ip-tunnels": Benchmark(6, "root ip iperf3 ping wg go/wireguard c/wan", [
+        Run("bench/tunnels ip " + ROUNDS, label="veth"), Run(f"bench/tunnels ip {LONG_PATH} {ROUNDS}", label="80 ms")]),
+    "socks": Benchmark(6, "root ip ssh sshd c/wan", [
+        Run("bench/tunnels socks " + ROUNDS, label="veth"), Run(f"bench/tunnels socks {LONG_PATH} {ROUNDS}", label="80 ms")]),
     "quic": Benchmark(2, "rust/quinn-rates", [Run("bench/quic " + ROUNDS)]),
     "tpu-delivery": Benchmark(4, TPU, [Run("bench/tpu --only burst,paced " + ROUNDS)]),
     "tpu": Benchmark(5, TPU, [Run("bench/tpu --only server,connections,handshakes,client " + ROUNDS)]),
@@ -110,11 +116,12 @@ BENCHMARKS = {
 }
 
 # Columns that get a ratio.
-REFERENCES = ["C", "masque-go", "connect-ip-go", "quinn", "Agave", "nginx"]
+REFERENCES = ["C", "masque-go", "wireguard-go", "ssh -D", "quinn", "Agave", "nginx"]
 
 # The manual's first table: {first cell: (benchmark, row, the best peer's column, whether a higher value is better)}.
 SUMMARY = {
-    "Receiving over AF_XDP, packets/s": ("drain", "AF_XDP drain, 22 B: million packets/s", "C", True),
+    "Receiving 64-byte frames over AF_XDP, packets/s": ("drain", "AF_XDP drain with UDP checksums, 22 B: million packets/s", "C", True),
+    "Receiving shreds over AF_XDP, packets/s": ("drain", "AF_XDP drain with UDP checksums, 1228 B: million packets/s", "C", True),
     "Receiving over io_uring, packets/s": ("drain", "io_uring drain, 22 B: million packets/s", "C", True),
     "Sending over AF_XDP, packets/s": ("send-echo", "AF_XDP send, 1228 B: kpps", "C", True),
     "Retransmitting shreds, packets/s": ("retransmit", "AF_XDP: packets/s", "C", True),
@@ -123,7 +130,9 @@ SUMMARY = {
     "Relaying shreds at 0.5 % loss, delivered/s": ("masque-paths", "80 ms, 0.5 % loss: arrived, %", "masque-go", True),
     "Relaying through a bottleneck, added delay": (
         "masque-paths", "80 ms, falls to 20 Mbit/s, queue of 100 ms: added delay, median ms", "masque-go", False),
-    "TCP through an IP tunnel, Mbit/s": ("ip-tunnels", "TCP download: Mbit/s", "connect-ip-go", True),
+    "TCP through an IP tunnel, Mbit/s": ("ip-tunnels", "veth: TCP download: Mbit/s", "wireguard-go", True),
+    "TCP through SOCKS, Mbit/s": ("socks", "veth: Download: Mbit/s", "ssh -D", True),
+    "TCP through SOCKS at 80 ms, Mbit/s": ("socks", "80 ms: Download: Mbit/s", "ssh -D", True),
     "A QUIC stream, MB/s": ("quic", "One stream: MB/s", "quinn", True),
     "Sending one transaction, latency": ("tpu-delivery", "Submission to wire at 50/s: p50 µs", "Agave", False),
     "TPU client, transactions/s": ("tpu", "Client: tx/s", "Agave", True),
@@ -142,6 +151,8 @@ HEADLINES = {
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
     "Highest rate at which one core completes every block": (
         "tvu", "{Highest rate at which every block completes, shreds/s@Vexor} shreds/s"),
-    "AF_XDP receive capacity per core, without the driver or UDP checksums": ("drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s"),
-    "The same with io_uring": ("drain", "{io_uring drain, 22 B: million packets/s@Vexor} million packets/s"),
+    "AF_XDP receive capacity per core, with UDP checksums but without the driver": (
+        "drain", "{AF_XDP drain with UDP checksums, 22 B: million packets/s@Vexor} million 64-byte frames/s;"
+                 " {AF_XDP drain with UDP checksums, 1228 B: million packets/s@Vexor} million shreds/s"),
+    "The same with io_uring": ("drain", "{io_uring drain, 22 B: million packets/s@Vexor} million 64-byte frames/s"),
 }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import org.vexor.bench.mainnet.TransactionMix;
 import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.solana.Hash;
@@ -36,21 +37,28 @@ final class MixedBlocks {
   private final SplittableRandom random = new SplittableRandom(1);
   private Hash parentId = Hash.ZERO;
   private final boolean hasLongBatches;
+  private final UnaryOperator<Transaction> signer;
   private long slot = SyntheticSlots.FIRST_SLOT;
 
-  private MixedBlocks(boolean hasLongBatches) {
+  private MixedBlocks(boolean hasLongBatches, UnaryOperator<Transaction> signer) {
+    this.signer = signer;
     this.hasLongBatches = hasLongBatches;
   }
 
   /// Blocks with one FEC set per batch.
   static MixedBlocks withShortBatches() {
-    return new MixedBlocks(false);
+    return new MixedBlocks(false, UnaryOperator.identity());
   }
 
   /// Blocks in which a third of the batches have two FEC sets, as on mainnet. They have no version
   /// 1 transactions, which Jito's ShredStream proxy cannot parse.
   static MixedBlocks withLongBatches() {
-    return new MixedBlocks(true);
+    return new MixedBlocks(true, UnaryOperator.identity());
+  }
+
+  /// Like [#withShortBatches], but `signer` replaces each transaction.
+  static MixedBlocks signedBy(UnaryOperator<Transaction> signer) {
+    return new MixedBlocks(false, signer);
   }
 
   /// Adds blocks with at least `count` shreds in total, and returns the next slot.
@@ -61,7 +69,7 @@ final class MixedBlocks {
       List<Entry> batch = new ArrayList<>();
       int room = nextBatchBytes();
       for (int index = 0; index < TRANSACTIONS; index++) {
-        Transaction transaction = nextTransaction(index);
+        Transaction transaction = signer.apply(nextTransaction(index));
         if (ENTRY_BYTES + transaction.lengthBytes() > room) {
           shredder.entries(batch, this::keep);
           batch.clear();

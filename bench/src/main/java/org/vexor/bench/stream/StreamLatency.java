@@ -4,6 +4,7 @@ import com.google.common.collect.Range;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.vexor.base.net.UnixSocketFile;
 import org.vexor.bench.process.MachineStalls;
 import org.vexor.bench.process.MeasuredProcess;
 import org.vexor.bench.process.Pause;
@@ -81,11 +84,14 @@ public final class StreamLatency {
 
   /// Runs once.
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    Optional<String> socket = UnixSocketFile.pathOf(arguments[1]);
+    arguments[1] = socket.isPresent() ? "0" : arguments[1];
     int[] given = Stream.of(arguments).mapToInt(Integer::parseInt).toArray();
     var bench = new StreamLatency(given[3], given[4], given[5], given[11]);
     InetSocketAddress grpc = Endpoint.loopback(given[1]).toSocketAddress();
     List<GrpcClient> others = new ArrayList<>();
-    try (var client = new GrpcClient(grpc);
+    try (var client =
+            new GrpcClient(socket.isPresent() ? UnixDomainSocketAddress.of(socket.get()) : grpc);
         // Bound and never read, so that forwarded shreds cause no ICMP errors.
         var _ = DatagramChannel.open().bind(Endpoint.loopback(FORWARD_PORT).toSocketAddress());
         var raw = new RawSubscribers(grpc, given[9], given[10]);
