@@ -41,6 +41,8 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.Shredder;
+import org.vexor.turbine.source.ShredSource;
+import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -53,18 +55,7 @@ final class TvuMonitorTest {
   private final PacketPort sender =
       senders.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
 
-  private final TvuReceiver receiver =
-      new TvuReceiver(
-          new TvuReceiver.Wiring(
-              network.engine(EngineOptions.DEFAULT),
-              PortOptions.bind(Endpoint.parse("10.0.0.2:9004")),
-              1,
-              SlotLeaders.always(Pubkey.of(new byte[Pubkey.LENGTH])),
-              (_, _, _, _, _, _, _) -> true,
-              AssemblerOptions.live(BlockChecks.NONE),
-              () -> nowNs[0],
-              new NodeListener() {},
-              ShredSink.NONE));
+  private final TvuReceiver receiver = newReceiver("10.0.0.2:9004", ShredSources.none());
   private final StringWriter log = new StringWriter();
   private final List<BackendReport> changes = new ArrayList<>();
   private final boolean[] isConsequence = {false};
@@ -75,6 +66,24 @@ final class TvuMonitorTest {
           NodeLog.to(new PrintWriter(log)),
           changes::add,
           _ -> isConsequence[0]);
+
+  private TvuReceiver newReceiver(String address, ShredSources sources) {
+    return new TvuReceiver(
+        new TvuReceiver.Wiring(
+            network.engine(EngineOptions.DEFAULT),
+            PortOptions.bind(Endpoint.parse(address)),
+            1,
+            SlotLeaders.always(Pubkey.of(new byte[Pubkey.LENGTH])),
+            (_, _, _, _, _, _, _) -> true,
+            AssemblerOptions.live(BlockChecks.NONE),
+            () -> nowNs[0],
+            new NodeListener() {},
+            ShredSink.NONE,
+            ShredSink.NONE,
+            Optional.empty(),
+            ShredSink.NONE,
+            sources));
+  }
 
   @AfterEach
   void close() {
@@ -183,6 +192,24 @@ final class TvuMonitorTest {
             .orElseThrow()
             .reason()
             .contains("node Twin advertises the same"));
+  }
+
+  @Test
+  void blamesTheSourcesOfANodeWithoutGossip() {
+    var sources =
+        new ShredSources(List.of(new ShredSource("feed", false)), ShredSink.NONE, ShredSink.NONE);
+    TvuReceiver fed = newReceiver("10.0.0.3:9004", sources);
+    try {
+      ReceiveHealth health =
+          new TvuMonitor(fed, () -> nowNs[0], (_, _) -> {}, _ -> {}, _ -> false).receiveHealth();
+      assertEquals(
+          "no shreds received: every --source is silent, and the TVU port is not advertised in"
+              + " gossip",
+          health.diagnoseSilence().reason());
+      assertFalse(monitor.receiveHealth().diagnoseSilence().reason().contains("--source"));
+    } finally {
+      fed.onClose();
+    }
   }
 
   @ParameterizedTest
