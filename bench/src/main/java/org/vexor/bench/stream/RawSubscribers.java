@@ -3,7 +3,7 @@ package org.vexor.bench.stream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -51,18 +51,18 @@ final class RawSubscribers implements AutoCloseable {
 
   /// @param gzip subscribers that request compression and read everything
   /// @param stalled subscribers whose flow control window stays closed
-  RawSubscribers(InetSocketAddress server, int gzip, int stalled) throws IOException {
+  RawSubscribers(SocketAddress server, int gzip, int stalled) throws IOException {
     this(server, gzip, stalled, Optional.empty());
   }
 
   /// Creates uncompressed subscribers that replay as fast as the node allows. At intervals, each
   /// jumps to a slot from `slots`, so that none catches up.
-  RawSubscribers(InetSocketAddress server, int count, LongSupplier slots) throws IOException {
+  RawSubscribers(SocketAddress server, int count, LongSupplier slots) throws IOException {
     this(server, count, 0, Optional.of(slots));
   }
 
   private RawSubscribers(
-      InetSocketAddress server, int reading, int stalled, Optional<LongSupplier> replaySlots)
+      SocketAddress server, int reading, int stalled, Optional<LongSupplier> replaySlots)
       throws IOException {
     this.replaySlots = replaySlots;
     for (int i = 0; i < reading + stalled; i++) {

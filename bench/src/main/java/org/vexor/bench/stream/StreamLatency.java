@@ -3,7 +3,7 @@ package org.vexor.bench.stream;
 import com.google.common.collect.Range;
 import io.grpc.Status;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +38,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
-/// Sends blocks to a node and reads them from its streams: `TVU-PORT GRPC-PORT PID RATE WARM-UP
+/// Sends blocks to a node and reads them from its streams: `GRPC-ADDRESS TVU-PORT PID RATE WARM-UP
 /// SECONDS SUBSCRIBERS FILTERS ACCOUNTS GZIP STALLED REPLAYS`. Prints a JSON line with the latency
 /// from the shred that makes a batch recoverable to the subscriber, the node's CPU use and peak
 /// memory, and the speed of replaying everything with `from_slot`. With replays, it measures a
@@ -84,23 +83,23 @@ public final class StreamLatency {
 
   /// Runs once.
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Optional<String> socket = UnixSocketFile.pathOf(arguments[1]);
-    arguments[1] = socket.isPresent() ? "0" : arguments[1];
-    int[] given = Stream.of(arguments).mapToInt(Integer::parseInt).toArray();
-    var bench = new StreamLatency(given[3], given[4], given[5], given[11]);
-    InetSocketAddress grpc = Endpoint.loopback(given[1]).toSocketAddress();
+    SocketAddress grpc =
+        UnixSocketFile.pathOf(arguments[0])
+            .<SocketAddress>map(UnixDomainSocketAddress::of)
+            .orElseGet(() -> Endpoint.loopback(Integer.parseInt(arguments[0])).toSocketAddress());
+    int[] given = Stream.of(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
+    var bench = new StreamLatency(given[2], given[3], given[4], given[10]);
     List<GrpcClient> others = new ArrayList<>();
-    try (var client =
-            new GrpcClient(socket.isPresent() ? UnixDomainSocketAddress.of(socket.get()) : grpc);
+    try (var client = new GrpcClient(grpc);
         // Bound and never read, so that forwarded shreds cause no ICMP errors.
         var _ = DatagramChannel.open().bind(Endpoint.loopback(FORWARD_PORT).toSocketAddress());
-        var raw = new RawSubscribers(grpc, given[9], given[10]);
+        var raw = new RawSubscribers(grpc, given[8], given[9]);
         var tvu = DatagramChannel.open().connect(Endpoint.loopback(given[0]).toSocketAddress())) {
-      for (int i = 0; i < given[6]; i++) {
+      for (int i = 0; i < given[5]; i++) {
         others.add(new GrpcClient(grpc));
-        bench.subscribe(others.getLast(), i, given[6], given[7], given[8]);
+        bench.subscribe(others.getLast(), i, given[5], given[6], given[7]);
       }
-      bench.run(grpc, client, tvu, raw, given[2]);
+      bench.run(grpc, client, tvu, raw, given[1]);
     } finally {
       others.forEach(GrpcClient::close);
       bench.machine.close();
@@ -142,7 +141,7 @@ public final class StreamLatency {
   }
 
   private void run(
-      InetSocketAddress grpc, GrpcClient client, DatagramChannel tvu, RawSubscribers raw, int pid)
+      SocketAddress grpc, GrpcClient client, DatagramChannel tvu, RawSubscribers raw, int pid)
       throws IOException, InterruptedException {
     var node = new MeasuredProcess(pid);
     var request =
@@ -200,7 +199,7 @@ public final class StreamLatency {
 
   /// Sends the second period while subscribers replay from random slots in the first half of the
   /// warm-up, which are only in the ledger. Returns the bytes that they received.
-  private long sendBesideReplays(InetSocketAddress grpc, DatagramChannel tvu) throws IOException {
+  private long sendBesideReplays(SocketAddress grpc, DatagramChannel tvu) throws IOException {
     var random = new SplittableRandom(3);
     long endSlot = (SyntheticSlots.FIRST_SLOT + firstMeasuredSlot + 1) / 2;
     try (var replaying =
