@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 public final class InternetChecksum {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final int BLOCK_BYTES = 64;
 
   private InternetChecksum() {}
 
@@ -22,9 +23,16 @@ public final class InternetChecksum {
   public static long of(MemorySegment memory, long offset, int length) {
     long lowSum = 0;
     long highSum = 0;
-    int wholeLongBytes = length & -Long.BYTES;
-    for (int i = 0; i < wholeLongBytes; i += Long.BYTES) {
+    // The JIT compiler vectorizes this loop, whose setup would cost more than a short sum.
+    int blockBytes = length & -BLOCK_BYTES;
+    for (int i = 0; i < blockBytes; i += Long.BYTES) {
       long chunk = memory.get(LONG, offset + i);
+      lowSum += chunk & Wire.INT_MASK;
+      highSum += chunk >>> 32;
+    }
+    int wholeLongBytes = length & -Long.BYTES;
+    for (long at = offset + blockBytes; at < offset + wholeLongBytes; at += Long.BYTES) {
+      long chunk = memory.get(LONG, at);
       lowSum += chunk & Wire.INT_MASK;
       highSum += chunk >>> 32;
     }
