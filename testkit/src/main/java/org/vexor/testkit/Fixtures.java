@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Captured data and test vectors. Those that this project generated are in `testkit/fixtures`.
@@ -41,6 +43,13 @@ public final class Fixtures {
       return Files.readAllBytes(solana(name));
     } catch (IOException e) {
       throw new UncheckedIOException("fixture " + name, e);
+    }
+  }
+
+  /// Copies a resource in the package of `owner` to a new file.
+  public static void copyResource(Class<?> owner, String name, Path target) throws IOException {
+    try (InputStream resource = owner.getResourceAsStream(name)) {
+      Files.copy(Objects.requireNonNull(resource, name), target);
     }
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,6 +33,7 @@ import org.vexor.gossip.crds.IpAddress;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.testkit.Await;
+import org.vexor.testkit.Fixtures;
 
 final class BootstrapTest {
   private static final int TIMEOUT_MS = 5_000;
@@ -161,9 +161,7 @@ final class BootstrapTest {
   @Test
   void readsAContactFileOfTheFirstRelease() throws IOException {
     Path file = directory.resolve("contact-info.bin");
-    try (InputStream sample = getClass().getResourceAsStream("contacts-66c5a34.dat")) {
-      Files.copy(sample, file);
-    }
+    Fixtures.copyResource(getClass(), "contacts-66c5a34.dat", file);
     List<CrdsValue> values =
         assertInstanceOf(ContactFile.Reading.Read.class, ContactFile.read(file)).values();
     assertEquals(2, values.size());

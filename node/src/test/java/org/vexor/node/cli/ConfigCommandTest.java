@@ -3,7 +3,6 @@ package org.vexor.node.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
@@ -25,6 +24,7 @@ import org.vexor.gateway.config.ConfigKey;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.StartupKeys;
 import org.vexor.node.settings.VexorToml;
+import org.vexor.testkit.Fixtures;
 
 final class ConfigCommandTest {
   @TempDir private Path directory;
@@ -66,9 +66,7 @@ final class ConfigCommandTest {
   @Test
   void acceptsTheFileOfTheFirstRelease() throws Exception {
     Path file = directory.resolve("vexor.toml");
-    try (InputStream sample = getClass().getResourceAsStream("vexor-c46e6e7.toml")) {
-      Files.copy(sample, file);
-    }
+    Fixtures.copyResource(getClass(), "vexor-c46e6e7.toml", file);
     CliRun check = run(Map.of(), "config", "check", file.toString());
     assertEquals(0, check.exitCode(), check.err());
     assertEquals("", check.err());

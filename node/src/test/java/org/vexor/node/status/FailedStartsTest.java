@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -16,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.PortException;
+import org.vexor.testkit.Fixtures;
 
 final class FailedStartsTest {
   @TempDir private Path directory;
@@ -64,9 +64,7 @@ final class FailedStartsTest {
   @Test
   void readsTheFilesOfTheirFirstRelease() throws IOException {
     for (String name : List.of("eth0.resets", "eth0.down")) {
-      try (InputStream sample = getClass().getResourceAsStream("links-88194d89/" + name)) {
-        Files.copy(sample, directory.resolve(name));
-      }
+      Fixtures.copyResource(getClass(), "links-88194d89/" + name, directory.resolve(name));
     }
     assertTrue(start().isFaulty("eth0"));
     assertThrows(PortException.class, this::start);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.FileAlreadyExistsException;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.testkit.Fixtures;
 
 /// Tests creating, renewing, saving and loading a local CA and its server certificate.
 final class LocalAuthorityTest {
@@ -124,10 +124,8 @@ final class LocalAuthorityTest {
   void loadsAndReplacesTheFilesOfTheFirstRelease(String commit, boolean hasCaKey) throws Exception {
     for (String name :
         List.of("ca.pem", "cert.pem", "key.pem", "ca-key.pem").subList(0, hasCaKey ? 4 : 3)) {
-      try (InputStream sample =
-          getClass().getResourceAsStream("self-signed-" + commit + "/" + name)) {
-        Files.copy(sample, directory.resolve(name));
-      }
+      Fixtures.copyResource(
+          getClass(), "self-signed-" + commit + "/" + name, directory.resolve(name));
     }
     LocalAuthority loaded = LocalAuthority.load(directory).orElseThrow();
     X509Certificate server = loaded.server().certificates().getFirst();

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Fixtures;
 
 /// Tests that [TvuRecord] can still read the file that release 0.3.0 wrote.
 final class TvuRecordFormatTest {
@@ -20,9 +19,7 @@ final class TvuRecordFormatTest {
 
   @Test
   void readsVersion1(@TempDir Path directory) throws IOException {
-    try (InputStream sample = getClass().getResourceAsStream("contacts-6f1be7d5.tvu")) {
-      Files.copy(sample, directory.resolve("contacts.tvu"));
-    }
+    Fixtures.copyResource(getClass(), "contacts-6f1be7d5.tvu", directory.resolve("contacts.tvu"));
     Endpoint address = Endpoint.loopback(8001);
     var plan =
         new JoinPlan(

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Pubkey;
+import org.vexor.testkit.Fixtures;
 
 final class KeypairFileTest {
   @Test
@@ -37,9 +37,7 @@ final class KeypairFileTest {
   @Test
   void readsAFileOfTheFirstRelease(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("id.json");
-    try (InputStream sample = getClass().getResourceAsStream("keypair-66c5a34.json")) {
-      Files.copy(sample, file);
-    }
+    Fixtures.copyResource(getClass(), "keypair-66c5a34.json", file);
     assertEquals(
         "wG3B9gu1hGgG9cpoV2Vvh9cBiTipfBLXptDXJ62Rhmw",
         KeypairFile.read(file).publicKey().toString());

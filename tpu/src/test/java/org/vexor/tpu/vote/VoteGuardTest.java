@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.vote.Lockout;
 import org.vexor.solana.vote.TowerSync;
+import org.vexor.testkit.Fixtures;
 
 final class VoteGuardTest {
   private static final Pubkey ACCOUNT = Pubkey.of(new byte[Pubkey.LENGTH]);
@@ -161,9 +161,8 @@ final class VoteGuardTest {
   /// The sample has a vote for slot 6 in one cell, and a vote for slot 7 in the other.
   @Test
   void opensAFileOfTheFirstRelease() throws IOException {
-    try (InputStream sample = getClass().getResourceAsStream("vote-guard-66c5a34.dat")) {
-      Files.copy(sample, directory.resolve(ACCOUNT + ".vote-guard"));
-    }
+    Fixtures.copyResource(
+        getClass(), "vote-guard-66c5a34.dat", directory.resolve(ACCOUNT + ".vote-guard"));
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(Optional.of(LastVote.of(tower(3, 6, 7))), guard.last());
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(3, 7)));

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.testkit.Fixtures;
 
 /// Tests the on-disk indexes of a ledger with many slots, by comparing query results with those of
 /// a simple in-memory model.
@@ -228,9 +228,10 @@ final class LongLedgerTest {
   @Test
   void opensAnIndexFileOfVersion1() throws IOException {
     log().append(chain(1, 30));
-    try (InputStream sample = LongLedgerTest.class.getResourceAsStream("checkpoint-v1.dat")) {
-      Files.copy(sample, Files.createDirectory(directory.resolve("index")).resolve("checkpoint"));
-    }
+    Fixtures.copyResource(
+        getClass(),
+        "checkpoint-v1.dat",
+        Files.createDirectory(directory.resolve("index")).resolve("checkpoint"));
     StoreContent content = StoreContent.open(directory);
     assertEquals(21, content.finality().read(0).orElseThrow().firstSlot());
     assertEquals(77, content.checkpoint().unverifiedSlot());

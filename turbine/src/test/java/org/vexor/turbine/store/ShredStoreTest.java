@@ -6,18 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.fec.SetMaker;
 
 final class ShredStoreTest {
@@ -79,10 +78,8 @@ final class ShredStoreTest {
   /// The sample holds three shreds of slot 100, as written by the first release of the format.
   @Test
   void opensAFileOfVersion1() throws IOException {
-    try (InputStream version1 = ShredStoreTest.class.getResourceAsStream("version-1.shreds")) {
-      Files.copy(
-          Objects.requireNonNull(version1), directory.resolve("segment-0000000000000001.shreds"));
-    }
+    Fixtures.copyResource(
+        getClass(), "version-1.shreds", directory.resolve("segment-0000000000000001.shreds"));
     assertShredsEqual(slot(100).subList(0, 3), read(StoreContent.open(directory), 100));
     try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(101));

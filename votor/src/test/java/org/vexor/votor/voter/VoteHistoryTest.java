@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -21,6 +20,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.CastVotes;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
+import org.vexor.testkit.Fixtures;
 
 final class VoteHistoryTest {
   private static final Pubkey ACCOUNT = Pubkey.of(filled(7));
@@ -67,9 +67,7 @@ final class VoteHistoryTest {
   /// The sample was compacted at root 600, and then received the votes for slots 601 and 602.
   @Test
   void opensACompactedFileOfTheFirstRelease() throws IOException {
-    try (InputStream sample = getClass().getResourceAsStream("vote-history-c46e6e7.dat")) {
-      Files.copy(sample, file());
-    }
+    Fixtures.copyResource(getClass(), "vote-history-c46e6e7.dat", file());
     try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertEquals(600, history.root());
       assertEquals(

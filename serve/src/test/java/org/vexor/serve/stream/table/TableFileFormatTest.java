@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -15,16 +13,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.testkit.Fixtures;
 
 /// Tests that a stored sample of each version of the lookup table cache file can still be loaded.
 final class TableFileFormatTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void loadsVersion(int version, @TempDir Path directory) throws IOException {
-    try (InputStream sample =
-        getClass().getResourceAsStream("lookup-tables-v" + version + ".cache")) {
-      Files.copy(sample, directory.resolve("lookup-tables.cache"));
-    }
+    Fixtures.copyResource(
+        getClass(),
+        "lookup-tables-v" + version + ".cache",
+        directory.resolve("lookup-tables.cache"));
     var tables = TestResolvers.fetchingFrom((_, _, _) -> new ClusterRpc.Tables(0, List.of()));
     new TableFile(directory, 1234, tables).load();
 
