@@ -11,11 +11,16 @@ import org.vexor.base.text.PathResolver;
 /// @param file the configuration file
 /// @param stateDirectory the working directory, and the home of the services' user
 /// @param logDirectory the other directory to which the services can write
-public record ServiceLayout(Path file, Path stateDirectory, Path logDirectory) {
+/// @param runtimeDirectory the node's private directory, which exists only while the node runs
+public record ServiceLayout(
+    Path file, Path stateDirectory, Path logDirectory, Path runtimeDirectory) {
   /// The layout of the Debian package.
   public static final ServiceLayout PACKAGED =
       new ServiceLayout(
-          Path.of("/etc/vexor/vexor.toml"), Path.of("/var/lib/vexor"), Path.of("/var/log/vexor"));
+          Path.of("/etc/vexor/vexor.toml"),
+          Path.of("/var/lib/vexor"),
+          Path.of("/var/log/vexor"),
+          Path.of("/run/vexor"));
 
   /// Whether `path` is the services' configuration file.
   public boolean isFile(Path path) {

@@ -21,7 +21,7 @@ final class DefaultFileTest {
     var err = new StringWriter();
     int exitCode =
         ((ConfiguredCommandLine) VexorCommand.commandLine(Map.of(), "config", "check"))
-            .withService(new ServiceLayout(file, root, root))
+            .withService(new ServiceLayout(file, root, root, root))
             .setErr(new PrintWriter(err, true))
             .execute("config", "check");
     assertEquals(2, exitCode);

@@ -38,7 +38,7 @@ final class ServiceFileTest {
     var err = new StringWriter();
     int exitCode =
         ((ConfiguredCommandLine) VexorCommand.commandLine(Map.of(), arguments))
-            .withService(new ServiceLayout(file, state, root.resolve("log")))
+            .withService(new ServiceLayout(file, state, root.resolve("log"), root.resolve("run")))
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(arguments);
@@ -171,5 +171,19 @@ final class ServiceFileTest {
     CliRun refused = CliRun.of("config", "check", file);
     assertEquals(2, refused.exitCode());
     assertTrue(refused.err().contains("chmod 700 " + sockets), refused.err());
+  }
+
+  @Test
+  void aGrpcSocketMayBeInTheRuntimeDirectoryOfAStoppedService() throws IOException {
+    String unit = Files.readString(Path.of("../packaging/vexor.service"));
+    assertEquals(Path.of("/run/vexor"), ServiceLayout.PACKAGED.runtimeDirectory());
+    assertTrue(unit.contains("RuntimeDirectory=vexor\nRuntimeDirectoryMode=0700\n"));
+
+    String toml = "[run];shred_version=1;rpc='localhost';grpc='unix:%s/g'";
+    CliRun accepted = check(toml.formatted(root.resolve("run")));
+    assertEquals(0, accepted.exitCode(), accepted.err());
+    CliRun refused = check(toml.formatted(state));
+    assertEquals(2, refused.exitCode());
+    assertTrue(refused.err().contains("install -d -m 700 -o USER " + state), refused.err());
   }
 }

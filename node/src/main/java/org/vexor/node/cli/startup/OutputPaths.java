@@ -69,7 +69,8 @@ public final class OutputPaths {
     }
     try {
       Path socket = resolve(text.get());
-      if (!isCreatedBySystemd(parent(socket))) {
+      // systemd gives only the runtime directory the mode that a socket needs.
+      if (service.filter(layout -> layout.runtimeDirectory().equals(parent(socket))).isEmpty()) {
         boolean isThisUser =
             service.isEmpty() && command.findOption("--user").stringValues().isEmpty();
         new UnixSocketFile(socket, option).requirePrivateDirectory(isThisUser);
