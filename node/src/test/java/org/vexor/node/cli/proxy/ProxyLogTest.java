@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
+import org.vexor.testkit.Await;
 
 /// Tests the `--log` option of `vexor proxy` and `vexor tunnel`. The commands run as separate
 /// processes, because only the `main` method sets up logging.
@@ -23,7 +24,10 @@ final class ProxyLogTest {
 
   @Test
   void theProxyLogsItsStatusLines() throws Exception {
-    assertEquals(List.of(), run("proxy", "--self-signed=" + directory));
+    try (var proxy = start("proxy", "--self-signed=" + directory, "--seconds=3")) {
+      assertEquals(0, proxy.awaitExit(), proxy.err()::toString);
+      assertEquals(List.of(), proxy.out());
+    }
     assertTrue(readLog().contains(" info    proxy on 127.0.0.1:"), readLog());
     assertTrue(readLog().contains("tunnels_udp"), readLog());
   }
@@ -42,33 +46,26 @@ final class ProxyLogTest {
     assertTrue(readLog().contains(" info    127.0.0.1:"), readLog());
   }
 
-  /// Runs `vexor tunnel socks` with a proxy port that is bound but not listening, and returns the
-  /// lines of its standard output.
+  /// Runs `vexor tunnel socks` until it reports that its proxy, a port that is bound but not
+  /// listening, is unreachable. Returns the lines of its standard output.
   private List<String> tunnelToAClosedPort(String option) throws Exception {
     try (var reserved = new Socket()) {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      return run(
-          "tunnel",
-          "socks",
-          "--http-versions=1.1",
-          "--proxy=127.0.0.1:" + reserved.getLocalPort(),
-          option);
+      String proxy = "--proxy=127.0.0.1:" + reserved.getLocalPort();
+      try (var tunnel = start("tunnel", "socks", "--http-versions=1.1", proxy, option)) {
+        Await.until(() -> (tunnel.out() + readLog()).contains("unreachable"));
+        assertEquals(0, tunnel.terminate(), tunnel.err()::toString);
+        return tunnel.out();
+      }
     }
   }
 
-  /// Runs a command for three seconds with `--log`, and returns the lines of its standard output.
-  private List<String> run(String... command) throws Exception {
+  /// Starts a command with `--log`.
+  private VexorProcess start(String... command) throws IOException {
+    Path log = Files.createFile(directory.resolve("log"));
     var arguments = new ArrayList<>(List.of(command));
-    arguments.addAll(
-        List.of(
-            "--listen=127.0.0.1:0",
-            "--seconds=3",
-            "--status-socket=none",
-            "--log=" + directory.resolve("log")));
-    try (var process = VexorProcess.start(arguments.toArray(String[]::new))) {
-      assertEquals(0, process.awaitExit(), process.err()::toString);
-      return process.out();
-    }
+    arguments.addAll(List.of("--listen=127.0.0.1:0", "--status-socket=none", "--log=" + log));
+    return VexorProcess.start(arguments.toArray(String[]::new));
   }
 
   private String readLog() throws IOException {
