@@ -53,6 +53,7 @@ final class ProxyLogTest {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String proxy = "--proxy=127.0.0.1:" + reserved.getLocalPort();
       try (var tunnel = start("tunnel", "socks", "--http-versions=1.1", proxy, option)) {
+        Await.until(() -> Files.exists(directory.resolve("log")));
         Await.until(() -> (tunnel.out() + readLog()).contains("unreachable"));
         assertEquals(0, tunnel.terminate(), tunnel.err()::toString);
         return tunnel.out();
@@ -62,7 +63,7 @@ final class ProxyLogTest {
 
   /// Starts a command with `--log`.
   private VexorProcess start(String... command) throws IOException {
-    Path log = Files.createFile(directory.resolve("log"));
+    Path log = directory.resolve("log");
     var arguments = new ArrayList<>(List.of(command));
     arguments.addAll(List.of("--listen=127.0.0.1:0", "--status-socket=none", "--log=" + log));
     return VexorProcess.start(arguments.toArray(String[]::new));
