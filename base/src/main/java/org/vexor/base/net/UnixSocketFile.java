@@ -41,11 +41,11 @@ public record UnixSocketFile(Path path, String option) {
     try {
       attributes =
           Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    } catch (NoSuchFileException _) {
-      // With this cause, the text for users would replace the trailing path with "no such file".
+    } catch (NoSuchFileException e) {
       throw new IOException(
           "the directory of %s does not exist; create it with install -d -m 700 -o USER %s"
-              .formatted(option, directory));
+              .formatted(option, directory),
+          e);
     } catch (IOException | UnsupportedOperationException e) {
       throw new IOException(
           "cannot check the permissions of the directory %s of %s: %s"
