@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.Optional;
+import org.vexor.base.text.UserFile;
 
 /// The file of a server's Unix socket, which only this user and root can reach. Messages are meant
 /// for the user. Thread-safe.
@@ -46,18 +47,18 @@ public record UnixSocketFile(Path path, String option) {
           "the directory of %s does not exist; create it with install -d -m 700 -o USER %s"
               .formatted(option, directory),
           e);
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException e) {
       throw new IOException(
           "cannot check the permissions of the directory %s of %s: %s"
-              .formatted(directory, option, e),
+              .formatted(directory, option, UserFile.reason(e)),
           e);
     }
     if (!attributes.isDirectory()
         || (checksOwner && !attributes.owner().equals(Files.getOwner(Path.of("/proc/self"))))
         || !attributes.permissions().equals(PosixFilePermissions.fromString("rwx------"))) {
       throw new IOException(
-          "the socket directory %s must be owned by the user that Vexor runs as, have mode 0700 and not be a symbolic link; if you own it, run chmod 700 %s, or else choose another path with %s"
-              .formatted(directory, directory, option));
+          "the socket directory %s must be owned by the user that Vexor runs as, have mode 0700 and not be a symbolic link; create a directory for the socket with install -d -m 700 -o USER DIR, and set %s to a path in it"
+              .formatted(directory, option));
     }
   }
 

@@ -32,8 +32,13 @@ public record ServiceLayout(
     return new PathResolver(stateDirectory, stateDirectory.toString());
   }
 
+  /// Whether systemd creates `directory`, and gives it mode 0755 at every start.
+  public boolean isShared(Path directory) {
+    return List.of(stateDirectory, logDirectory).contains(directory);
+  }
+
   /// Whether `directory` is missing only until systemd creates it, at the first start.
   public boolean creates(Path directory) {
-    return List.of(stateDirectory, logDirectory).contains(directory) && Files.notExists(directory);
+    return isShared(directory) && Files.notExists(directory);
   }
 }

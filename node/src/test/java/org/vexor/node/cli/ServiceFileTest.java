@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -156,7 +157,7 @@ final class ServiceFileTest {
     Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwx------"));
     assertEquals("", CliRun.of("config", "check", file).err());
     Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwxr-xr-x"));
-    assertTrue(CliRun.of("config", "check", file).err().contains("chmod 700 " + sockets));
+    assertTrue(CliRun.of("config", "check", file).err().contains(sockets + " must be owned"));
     assertEquals("", check(toml).err(), "the units override the socket");
   }
 
@@ -170,7 +171,7 @@ final class ServiceFileTest {
     Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwxr-xr-x"));
     CliRun refused = CliRun.of("config", "check", file);
     assertEquals(2, refused.exitCode());
-    assertTrue(refused.err().contains("chmod 700 " + sockets), refused.err());
+    assertTrue(refused.err().contains(sockets + " must be owned"), refused.err());
   }
 
   @Test
@@ -182,8 +183,29 @@ final class ServiceFileTest {
     String toml = "[run];shred_version=1;rpc='localhost';grpc='unix:%s/g'";
     CliRun accepted = check(toml.formatted(root.resolve("run")));
     assertEquals(0, accepted.exitCode(), accepted.err());
-    CliRun refused = check(toml.formatted(state));
+    Path missing = root.resolve("missing");
+    CliRun refused = check(toml.formatted(missing));
     assertEquals(2, refused.exitCode());
-    assertTrue(refused.err().contains("install -d -m 700 -o USER " + state), refused.err());
+    assertTrue(refused.err().contains("install -d -m 700 -o USER " + missing), refused.err());
+  }
+
+  @Test
+  void aGrpcSocketMayNotBeInADirectoryWhoseModeSystemdResets() throws IOException {
+    Files.createDirectory(state);
+    Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwx------"));
+    CliRun refused = check("[run];shred_version=1;rpc='localhost';grpc='unix:./g'");
+    assertEquals(2, refused.exitCode());
+    assertTrue(refused.err().contains("use unix:" + root.resolve("run/grpc")), refused.err());
+  }
+
+  @Test
+  void aGrpcSocketMayNotBeInThePrivateDirectoryOfAnotherUser() throws IOException {
+    CliRun run = check("[run];shred_version=1;rpc='localhost';grpc='unix:/root/g'");
+    assumingThat(
+        !Files.isWritable(Path.of("/root")),
+        () -> {
+          assertEquals(2, run.exitCode());
+          assertTrue(run.err().contains(" /root"), run.err());
+        });
   }
 }

@@ -86,7 +86,7 @@ final class StatusServerTest {
         assertThrows(
             StatusException.class,
             () -> StatusServer.start(directory.resolve("1.sock"), () -> "{}"));
-    assertTrue(String.valueOf(error.getMessage()).contains("chmod 700"), error::getMessage);
+    assertTrue(String.valueOf(error.getMessage()).contains("have mode 0700"), error::getMessage);
     assertThrows(StatusException.class, () -> new StatusDirectory(directory).createIfMissing());
     Path link = Files.createSymbolicLink(tempDirectory.resolve("link"), tempDirectory);
     assertThrows(StatusException.class, () -> new StatusDirectory(link).createIfMissing());

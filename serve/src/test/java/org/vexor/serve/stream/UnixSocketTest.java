@@ -93,7 +93,7 @@ final class UnixSocketTest {
     assertRefused("is not a socket");
     assertEquals("[1]", Files.readString(address().getPath()));
     Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwxrwxrwx"));
-    assertRefused("chmod 700");
+    assertRefused("have mode 0700");
   }
 
   /// The subscriber's connection is not the newest when its call starts.

@@ -69,11 +69,17 @@ public final class OutputPaths {
     }
     try {
       Path socket = resolve(text.get());
-      // systemd gives only the runtime directory the mode that a socket needs.
-      if (service.filter(layout -> layout.runtimeDirectory().equals(parent(socket))).isEmpty()) {
+      Path directory = parent(socket).normalize();
+      if (service.isPresent() && service.get().isShared(directory)) {
+        throw new ConfigException(
+            "%s unix:%s: systemd lets other users enter %s; use unix:%s/grpc"
+                .formatted(option, text.get(), directory, service.get().runtimeDirectory()));
+      }
+      if (service.filter(layout -> layout.runtimeDirectory().equals(directory)).isEmpty()) {
         boolean isThisUser =
             service.isEmpty() && command.findOption("--user").stringValues().isEmpty();
         new UnixSocketFile(socket, option).requirePrivateDirectory(isThisUser);
+        requireDirectory(option, directory);
       }
     } catch (InvalidPathException e) {
       throw new ConfigException(option + " unix:" + text.get() + ": " + e.getReason(), e);
