@@ -27,10 +27,10 @@ public final class FairQueue<T> {
   private static final int MAX_CANDIDATE_FLOWS = 16;
 
   private final Function<T, Origin> originOf;
-  private final Grouping byFeePayer = new Grouping(origin -> Optional.of(origin.feePayer()));
+  private final Grouping byFeePayer = new Grouping(Origin::feePayer);
   private final Grouping byConnection = new Grouping(Origin::connection);
   private final Grouping byAddress = new Grouping(FairQueue::addressOf);
-  private final Grouping all = new Grouping(_ -> Optional.of(this));
+  private final Grouping all = new Grouping(_ -> this);
   private final List<Grouping> turns = List.of(byFeePayer, byConnection, byAddress, all);
 
   /// The last two find a flood's fee payer within a connection or an address that it shares.
@@ -40,8 +40,11 @@ public final class FairQueue<T> {
           byConnection,
           byAddress,
           all,
-          new Grouping(origin -> origin.connection().map(_ -> origin)),
-          new Grouping(origin -> addressOf(origin).map(host -> List.of(host, origin.feePayer()))));
+          new Grouping(origin -> origin),
+          new Grouping(origin -> List.of(addressOf(origin), origin.feePayer())));
+
+  /// The groupings of an element that has no connection.
+  private final List<Grouping> localGroupings = List.of(byFeePayer, all);
 
   private long flowCount;
   private int turn;
@@ -49,8 +52,7 @@ public final class FairQueue<T> {
   private record Flow<T>(long number, SequencedSet<T> elements) {}
 
   private final class Grouping {
-    /// Returns empty for an element that is in none of the flows.
-    private final Function<Origin, Optional<?>> keyOf;
+    private final Function<Origin, Object> keyOf;
 
     private final Map<Object, Flow<T>> flows = new LinkedHashMap<>();
 
@@ -60,22 +62,28 @@ public final class FairQueue<T> {
             Comparator.<Flow<T>>comparingInt(flow -> flow.elements.size())
                 .thenComparingLong(Flow::number));
 
-    Grouping(Function<Origin, Optional<?>> keyOf) {
+    Grouping(Function<Origin, Object> keyOf) {
       this.keyOf = keyOf;
     }
 
     void update(T element, Origin origin, boolean isAdded) {
-      Optional<?> key = keyOf.apply(origin);
-      if (key.isEmpty()) {
-        return;
+      Object key = keyOf.apply(origin);
+      Flow<T> flow = flows.get(key);
+      boolean isNew = flow == null;
+      if (flow == null) {
+        flow = new Flow<>(flowCount++, new LinkedHashSet<>());
+        flows.put(key, flow);
       }
-      Flow<T> flow =
-          flows.computeIfAbsent(key, _ -> new Flow<>(flowCount++, new LinkedHashSet<>()));
-      byLength.remove(flow);
+      // A single flow keeps its place whatever its length.
+      boolean mayMove = isNew || flows.size() > 1;
+      if (mayMove) {
+        byLength.remove(flow);
+      }
       boolean _ = isAdded ? flow.elements.add(element) : flow.elements.remove(element);
       if (flow.elements.isEmpty()) {
         flows.remove(key);
-      } else {
+        byLength.remove(flow);
+      } else if (mayMove) {
         byLength.add(flow);
       }
     }
@@ -112,7 +120,7 @@ public final class FairQueue<T> {
 
   private void update(T element, boolean isAdded) {
     Origin origin = originOf.apply(element);
-    for (Grouping grouping : groupings) {
+    for (Grouping grouping : origin.connection().isPresent() ? groupings : localGroupings) {
       grouping.update(element, origin, isAdded);
     }
   }

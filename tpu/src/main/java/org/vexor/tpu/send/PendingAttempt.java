@@ -23,4 +23,10 @@ record PendingAttempt(
   PendingAttempt retry(long nowNs) {
     return new PendingAttempt(pending, target, bytes, isRetry, nowNs, closedConnections + 1);
   }
+
+  /// Hashes only the transaction, of which a target's queue holds few attempts.
+  @Override
+  public int hashCode() {
+    return pending.hashCode();
+  }
 }
