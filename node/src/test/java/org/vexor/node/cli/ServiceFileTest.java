@@ -172,6 +172,9 @@ final class ServiceFileTest {
     CliRun refused = CliRun.of("config", "check", file);
     assertEquals(2, refused.exitCode());
     assertTrue(refused.err().contains(sockets + " must be owned"), refused.err());
+    Files.delete(sockets);
+    String missing = CliRun.of("config", "check", file).err();
+    assertTrue(missing.contains("install -d -m 700 -o USER " + sockets), missing);
   }
 
   @Test
@@ -183,10 +186,9 @@ final class ServiceFileTest {
     String toml = "[run];shred_version=1;rpc='localhost';grpc='unix:%s/g'";
     CliRun accepted = check(toml.formatted(root.resolve("run")));
     assertEquals(0, accepted.exitCode(), accepted.err());
-    Path missing = root.resolve("missing");
-    CliRun refused = check(toml.formatted(missing));
+    CliRun refused = check(toml.formatted(root.resolve("missing")));
     assertEquals(2, refused.exitCode());
-    assertTrue(refused.err().contains("install -d -m 700 -o USER " + missing), refused.err());
+    assertTrue(refused.err().contains("use unix:" + root.resolve("run/grpc")), refused.err());
   }
 
   @Test
@@ -205,7 +207,7 @@ final class ServiceFileTest {
         !Files.isWritable(Path.of("/root")),
         () -> {
           assertEquals(2, run.exitCode());
-          assertTrue(run.err().contains(" /root"), run.err());
+          assertTrue(run.err().contains("/root"), run.err());
         });
   }
 }

@@ -71,9 +71,7 @@ public final class OutputPaths {
       Path socket = resolve(text.get());
       Path directory = parent(socket).normalize();
       if (service.isPresent() && service.get().isShared(directory)) {
-        throw new ConfigException(
-            "%s unix:%s: systemd lets other users enter %s; use unix:%s/grpc"
-                .formatted(option, text.get(), directory, service.get().runtimeDirectory()));
+        throw new IOException("systemd gives " + directory + " mode 0755");
       }
       if (service.filter(layout -> layout.runtimeDirectory().equals(directory)).isEmpty()) {
         boolean isThisUser =
@@ -84,7 +82,13 @@ public final class OutputPaths {
     } catch (InvalidPathException e) {
       throw new ConfigException(option + " unix:" + text.get() + ": " + e.getReason(), e);
     } catch (IOException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
+      // A new directory would be outside the service's sandbox, so that is not advised.
+      throw new ConfigException(
+          service.isEmpty()
+              ? String.valueOf(e.getMessage())
+              : "%s unix:%s is not in a private directory of the service; use unix:%s/grpc"
+                  .formatted(option, text.get(), service.get().runtimeDirectory()),
+          e);
     }
   }
 
