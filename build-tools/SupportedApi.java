@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Compares the supported types of a release with the current ones. A member is supported unless
-/// the release marked it as deprecated or `INTERNAL`, or its signature has an unsupported type.
+/// the release marked it as deprecated, or its signature has an unsupported type.
 ///
 /// Usage: `java SupportedApi.java TYPES_FILE RELEASED_CLASS_PATH CURRENT_CLASS_PATH [REMOVED...]`.
 /// Each of `REMOVED` may change: `Type`, `Type.member` or `new Type`. Exits with 1 on other
@@ -177,8 +177,7 @@ final class SupportedApi {
   }
 
   private static boolean isSupported(AnnotatedElement member) {
-    return !member.isAnnotationPresent(Deprecated.class)
-        && !Arrays.toString(member.getAnnotations()).contains("status=INTERNAL");
+    return !member.isAnnotationPresent(Deprecated.class);
   }
 
   private static boolean isDeprecated(Class<?> type) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 class ReleasedInterfaceTest {
   /// The last release. Its file in `src/test/resources/released` has one name per line, in the
   /// forms of [InterfaceProbe].
-  private static final String RELEASE = "0.7.1";
+  private static final String RELEASE = "0.8.0";
 
   private static final Pattern ROW_WITH_STEP = Pattern.compile("(?m)^\\|([^|\n]*)\\| *[^ |\n]");
   private static final Pattern CODE_SPAN = Pattern.compile("`([^`]*)`");

@@ -88,7 +88,8 @@ final class ReleasedLedgersTest {
     "7f2b0086, true, 111",
     "88194d89, true, 111",
     "7c6e1ba7, true, 111",
-    "d7bc6d58, true, 111"
+    "d7bc6d58, true, 111",
+    "d22f9454, true, 111"
   })
   void opensWhole(String release, boolean hasChain, long unverifiedSlot) throws IOException {
     unzip("ledger-" + release + ".zip");
