@@ -172,9 +172,11 @@ final class ServiceFileTest {
     CliRun refused = CliRun.of("config", "check", file);
     assertEquals(2, refused.exitCode());
     assertTrue(refused.err().contains(sockets + " must be owned"), refused.err());
+    assertTrue(refused.err().contains("install -d -m 700 -o USER DIR"), refused.err());
     Files.delete(sockets);
     String missing = CliRun.of("config", "check", file).err();
     assertTrue(missing.contains("install -d -m 700 -o USER " + sockets), missing);
+    assertTrue(missing.contains("use unix:/run/vexor/grpc"), missing);
   }
 
   @Test
@@ -197,6 +199,7 @@ final class ServiceFileTest {
     Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwx------"));
     CliRun refused = check("[run];shred_version=1;rpc='localhost';grpc='unix:./g'");
     assertEquals(2, refused.exitCode());
+    assertTrue(refused.err().contains("mode 0755"), refused.err());
     assertTrue(refused.err().contains("use unix:" + root.resolve("run/grpc")), refused.err());
   }
 

@@ -71,7 +71,8 @@ public final class OutputPaths {
       Path socket = resolve(text.get());
       Path directory = parent(socket).normalize();
       if (service.isPresent() && service.get().isShared(directory)) {
-        throw new IOException("systemd gives " + directory + " mode 0755");
+        throw new IOException(
+            "the directory %s of %s gets mode 0755 at every start".formatted(directory, option));
       }
       if (service.filter(layout -> layout.runtimeDirectory().equals(directory)).isEmpty()) {
         boolean isThisUser =
@@ -82,12 +83,10 @@ public final class OutputPaths {
     } catch (InvalidPathException e) {
       throw new ConfigException(option + " unix:" + text.get() + ": " + e.getReason(), e);
     } catch (IOException e) {
-      // A new directory would be outside the service's sandbox, so that is not advised.
+      // A new directory would be outside the service's sandbox.
       throw new ConfigException(
-          service.isEmpty()
-              ? String.valueOf(e.getMessage())
-              : "%s unix:%s is not in a private directory of the service; use unix:%s/grpc"
-                  .formatted(option, text.get(), service.get().runtimeDirectory()),
+          "%s; for the systemd service, use unix:%s/grpc instead"
+              .formatted(e.getMessage(), service.orElse(ServiceLayout.PACKAGED).runtimeDirectory()),
           e);
     }
   }
