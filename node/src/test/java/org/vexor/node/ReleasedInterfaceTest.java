@@ -33,12 +33,7 @@ class ReleasedInterfaceTest {
     var missing =
         new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/released", RELEASE + ".txt")));
     assertFalse(missing.isEmpty());
-    var present = new TreeSet<>(InterfaceProbe.collectNames(directory));
-    for (String name : present) {
-      missing.remove(name);
-      // A released untyped metric may now be a gauge: Prometheus stores both types alike.
-      missing.remove(name.replaceFirst(" gauge$", " untyped"));
-    }
+    missing.removeAll(InterfaceProbe.collectNames(directory));
     missing.removeAll(acceptedNames());
     Set<String> removed = removedNames();
     missing.removeIf(name -> removed.contains(spellingInManual(name)));
