@@ -21,7 +21,7 @@ final class SourceOptions {
       paramLabel = "URL",
       description = {
         "Additional shred source: udp://ADDR:PORT, udp://GROUP:PORT?interface=IF (multicast) or file:PATH; repeatable.",
-        "If the URL has the prefix private+, as in private+udp://ADDR:PORT, a shred of that source is retransmitted or forwarded only after another source has delivered it too"
+        "If the URL has the prefix private+, as in private+udp://ADDR:PORT, a shred of that source, or one recovered from its FEC set, is retransmitted or forwarded only after another source has delivered it too"
       })
   private List<String> sourceUrls = List.of();
 

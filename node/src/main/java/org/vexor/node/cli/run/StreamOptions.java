@@ -147,8 +147,8 @@ final class StreamOptions implements Validated {
       paramLabel = "ADDR:PORT",
       split = ",",
       description =
-          "UDP addresses to forward every received or recovered shred to, except shreds"
-              + " from a --source whose URL has the prefix private+ (default: none)")
+          "UDP addresses to forward every received or recovered shred to, except those"
+              + " that a --source with the prefix private+ withholds (default: none)")
   private List<String> forwardAddresses = List.of();
 
   @Option(
