@@ -61,6 +61,8 @@ final class ConfigCheck {
       }
       if (!settings.byKey().isEmpty()) {
         check.tables.add(table.name());
+      } else {
+        check.warnings.addAll(settings.formerKeyWarnings());
       }
     }
     for (String table : check.tables) {

@@ -121,7 +121,7 @@ public final class VexorCommand implements Callable<Integer> {
     }
     for (String warning :
         Settings.current(command.getCommandSpec())
-            .map(Settings::renameWarnings)
+            .map(Settings::formerKeyWarnings)
             .orElse(List.of())) {
       ProcessLog.of(command.getErr()).warn(warning);
     }

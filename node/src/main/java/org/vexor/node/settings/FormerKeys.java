@@ -2,9 +2,8 @@ package org.vexor.node.settings;
 
 import static java.util.Map.entry;
 
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
 
 /// The keys that a stored `vexor.toml` may have, but that no option has. The same applies to their
 /// environment variables.
@@ -35,20 +34,22 @@ final class FormerKeys {
           entry("tpu.serve", Map.of("bind", "listen")),
           entry("status", Map.of("status_socket", "socket")));
 
-  private static final String SHREDSTREAM_STEP =
-      "shredstream:// sources were removed in 0.8.0: delete it, and use a udp:// source";
+  private static final String NO_SHREDSTREAM = "shredstream:// sources were removed in 0.8.0";
 
-  /// The upgrade step for each key whose feature is gone.
-  private static final Map<String, String> REMOVED =
+  /// Why each removed key is ignored, by table. A key must not be listed if ignoring it would lose
+  /// a source or a safeguard. A `shredstream://` source is refused as a value of `source`.
+  private static final Map<String, Map<String, String>> IGNORED =
       Map.of(
-          "shredstream_key",
-          SHREDSTREAM_STEP,
-          "shredstream_bind",
-          SHREDSTREAM_STEP,
-          "grpc_legacy_status_codes",
-          "it was removed in 0.8.0: delete it, and handle FAILED_PRECONDITION in your Yellowstone clients",
-          "v1",
-          "it was removed in 0.8.0: delete it, since version 1 transactions are always accepted");
+          "run",
+          Map.of(
+              "shredstream_key",
+              NO_SHREDSTREAM,
+              "shredstream_bind",
+              NO_SHREDSTREAM,
+              "grpc_legacy_status_codes",
+              "a Yellowstone client always gets FAILED_PRECONDITION if its reconnection could skip blocks"),
+          "tpu.serve",
+          Map.of("v1", "version 1 transactions are always accepted"));
 
   private FormerKeys() {}
 
@@ -57,8 +58,8 @@ final class FormerKeys {
     return RENAMED.getOrDefault(table, Map.of());
   }
 
-  /// Returns the end of the error message for a removed key, given in either case.
-  static Optional<String> removalHint(String key) {
-    return Optional.ofNullable(REMOVED.get(key.toLowerCase(Locale.ROOT))).map(step -> "; " + step);
+  /// Maps the removed keys of a table to the reason why they are ignored.
+  static Map<String, String> ignoredIn(String table) {
+    return new TreeMap<>(IGNORED.getOrDefault(table, Map.of()));
   }
 }

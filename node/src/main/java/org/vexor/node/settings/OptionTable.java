@@ -130,8 +130,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         .orElseGet(() -> name + "." + key(option));
   }
 
-  /// Returns the end of the error message for an unknown key: its place in `[masque]`, its upgrade
-  /// step, or else the closest documented key.
+  /// Returns the end of the error message for an unknown key: its place in `[masque]`, or else the
+  /// closest documented key.
   String hint(String unknownKey) {
     for (OptionSpec option : command.options()) {
       if (isProxyShorthand(option) && key(option).equals(unknownKey)) {
@@ -143,8 +143,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     }
     var documented = new TreeSet<>(VexorToml.keyNames(name));
     documented.addAll(options.keySet());
-    return FormerKeys.removalHint(unknownKey)
-        .orElseGet(() -> SpellingHint.of(unknownKey, documented));
+    return SpellingHint.of(unknownKey, documented);
   }
 
   /// Returns the key of a MASQUE client option in the `[masque]` table, which all commands share.

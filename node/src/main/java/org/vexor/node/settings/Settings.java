@@ -89,14 +89,14 @@ public final class Settings {
   /// The setting with the highest precedence for each key.
   private final Map<String, Entry> entries;
 
-  private final List<String> renameWarnings;
+  private final List<String> formerKeyWarnings;
 
   private Settings(
       OptionTable optionTable,
       TomlTable tomlRoot,
       Map<String, Entry> entries,
-      List<String> renameWarnings) {
-    this.renameWarnings = new ArrayList<>(renameWarnings);
+      List<String> formerKeyWarnings) {
+    this.formerKeyWarnings = new ArrayList<>(formerKeyWarnings);
     this.optionTable = optionTable;
     this.tomlRoot = tomlRoot;
     this.entries = new TreeMap<>(entries);
@@ -143,6 +143,13 @@ public final class Settings {
         settings.addVariable(renamed.getValue(), former, value);
       }
     }
+    FormerKeys.ignoredIn(optionTable.name())
+        .forEach(
+            (key, reason) -> {
+              if (remaining.remove(optionTable.variable(key)) != null) {
+                settings.warnOfRemoval(optionTable.variable(key), reason);
+              }
+            });
     Map<String, OptionSpec> variables = optionTable.optionsByVariable();
     for (Map.Entry<String, String> entry : remaining.entrySet()) {
       OptionSpec option = variables.get(entry.getKey());
@@ -152,9 +159,7 @@ public final class Settings {
         throw new ConfigException(
             entry.getKey()
                 + " is not a known variable"
-                + FormerKeys.removalHint(
-                        entry.getKey().substring(optionTable.variablePrefix().length()))
-                    .orElseGet(() -> SpellingHint.of(entry.getKey(), variables.keySet())));
+                + SpellingHint.of(entry.getKey(), variables.keySet()));
       }
     }
     return settings;
@@ -233,6 +238,13 @@ public final class Settings {
         }
       }
     }
+    FormerKeys.ignoredIn(optionTable.name())
+        .forEach(
+            (key, reason) -> {
+              if (commandTable.keys().contains(key)) {
+                warnOfRemoval(sourceOf(key), reason);
+              }
+            });
   }
 
   private void addKey(OptionSpec option, String key, List<String> values) throws ConfigException {
@@ -247,17 +259,22 @@ public final class Settings {
   }
 
   private void warnOfRename(String former, String current, boolean isOverridden) {
-    renameWarnings.add(
+    formerKeyWarnings.add(
         isOverridden
             ? "%s is ignored, because its new name %s is set too; remove one"
                 .formatted(former, current)
             : "%s was renamed; write %s".formatted(former, current));
   }
 
+  private void warnOfRemoval(String former, String reason) {
+    formerKeyWarnings.add("%s is ignored, because %s; remove it".formatted(former, reason));
+  }
+
   /// Returns this command's table of the file, after checking it for unknown keys.
   private TomlTable readCommandTable() throws ConfigException {
     Set<String> knownKeys = new TreeSet<>(optionTable.acceptedKeys().keySet());
     knownKeys.addAll(optionTable.renamedKeys().keySet());
+    knownKeys.addAll(FormerKeys.ignoredIn(optionTable.name()).keySet());
     knownKeys.addAll(VexorToml.keyNames(optionTable.name()));
     int dot = optionTable.name().indexOf('.');
     if (dot < 0) {
@@ -274,7 +291,7 @@ public final class Settings {
   /// Returns these settings with the options of a command line added. Each option overrides its own
   /// setting, and removes the settings that are mutually exclusive with it.
   public Settings withCommandLine(ParseResult parsed) {
-    var settings = new Settings(optionTable, tomlRoot, entries, renameWarnings);
+    var settings = new Settings(optionTable, tomlRoot, entries, formerKeyWarnings);
     settings.entries.values().removeIf(each -> isExcluded(each.setting().option(), parsed));
     for (OptionSpec option : parsed.matchedOptionsSet()) {
       settings.add(Setting.matched(option), Origin.COMMAND_LINE);
@@ -300,7 +317,7 @@ public final class Settings {
     boolean isSpecialFile = Files.exists(tomlRoot.file()) && !Files.isRegularFile(tomlRoot.file());
     return tomlRoot.equals(TomlTable.EMPTY) || isSpecialFile
         ? this
-        : new Settings(optionTable, TomlTable.read(tomlRoot.file()), entries, renameWarnings);
+        : new Settings(optionTable, TomlTable.read(tomlRoot.file()), entries, formerKeyWarnings);
   }
 
   /// Throws the first parse error that one of these settings caused. Returns normally if there is
@@ -357,9 +374,9 @@ public final class Settings {
     return tomlRoot;
   }
 
-  /// A warning with the current spelling for each former key or variable that is set.
-  public List<String> renameWarnings() {
-    return List.copyOf(renameWarnings);
+  /// A warning for each renamed or removed key or variable that is set.
+  public List<String> formerKeyWarnings() {
+    return List.copyOf(formerKeyWarnings);
   }
 
   /// The settings by key.

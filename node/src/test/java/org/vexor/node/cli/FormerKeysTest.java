@@ -34,20 +34,41 @@ final class FormerKeysTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "run, shredstream_key, '\"missing.json\"'",
+    "run, shredstream_bind, '\"0.0.0.0:20000\"'",
+    "run, grpc_legacy_status_codes, true",
+    "run, grpc_legacy_status_codes, false",
+    "tpu.serve, v1, true"
+  })
+  void aRemovedKeyOrVariableIsIgnoredWithOneWarning(String table, String key, String value)
+      throws IOException {
+    String toml = table.equals("run") ? NODE : NODE + "[" + table + "];";
+    assertIgnored(table + "." + key, run(toml + key + "=" + value, Map.of(), "config check"));
+
+    String variable = ("VEXOR_" + table + "_" + key).replace('.', '_').toUpperCase(Locale.ROOT);
+    toml += table.equals("run") ? "" : "listen='127.0.0.1:0'";
+    assertIgnored(variable, run(toml, Map.of(variable, value), "config check"));
+  }
+
+  private static void assertIgnored(String name, CliRun run) {
+    assertEquals(0, run.exitCode(), run.err());
+    assertEquals(
+        1, run.errLines().stream().filter(line -> line.contains(name + " is ignored")).count());
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          shredstream_key='k'            | run.shredstream_key          | use a udp:// source
-          shredstream_bind='0.0.0.0:1'   | run.shredstream_bind         | use a udp:// source
-          source=['shredstream://h:1/a'] | source                       | use udp://ADDR:PORT
-          grpc_legacy_status_codes=true  | run.grpc_legacy_status_codes | handle FAILED_PRECONDITION
-          [tpu.serve];v1=true            | tpu.serve.v1                 | delete it
+          shredstream_key='k';source=['shredstream://h:1/a'] | use udp://ADDR:PORT
+          v1=true                                            | run.v1 is not a known key
           """)
-  void aRemovedKeyIsNamedWithItsStep(String line, String key, String step) throws IOException {
-    CliRun check = run(NODE + line, Map.of(), "config check");
+  void aRemovedSourceAndAnotherTablesKeyAreRefused(String lines, String error) throws IOException {
+    CliRun check = run(NODE + lines, Map.of(), "config check");
     assertEquals(2, check.exitCode());
-    assertTrue(check.err().contains(key) && check.err().contains(step), check.err());
+    assertTrue(check.err().contains(error), check.err());
   }
 
   @ParameterizedTest
@@ -126,13 +147,5 @@ final class FormerKeysTest {
         run("", Map.of("VEXOR_PROXY_NAME", "n"), "config show proxy")
             .out()
             .contains("cert_name = n "));
-  }
-
-  @Test
-  void aRemovedVariableIsNamedWithItsStep() throws IOException {
-    CliRun check = run(NODE, Map.of("VEXOR_RUN_SHREDSTREAM_KEY", "k"), "config check");
-    assertEquals(2, check.exitCode());
-    assertTrue(
-        check.err().matches("(?s).*VEXOR_RUN_SHREDSTREAM_KEY.*use a udp:// source.*"), check.err());
   }
 }

@@ -37,7 +37,7 @@ public record Validation(List<Object> values, List<String> warnings) {
       validate(command, values);
       new OutputPaths(command).requireFile("--log");
       var warnings = new ArrayList<>(isComplete ? OptionEffects.check(command) : List.<String>of());
-      warnings.addAll(Settings.current(command).orElseThrow().renameWarnings());
+      warnings.addAll(Settings.current(command).orElseThrow().formerKeyWarnings());
       addResourceWarnings(command, warnings);
       if (LogOptions.isLongRunning(command)) {
         warnings.addAll(AddressWait.of(command).warnings());

@@ -340,4 +340,14 @@ final class RunClusterOptionsTest {
       return String.valueOf(e.getMessage());
     }
   }
+
+  @Test
+  void startsWithARemovedKeyAndLogsIt() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("old.toml"), "[run]\nshredstream_bind = '0.0.0.0:20000'");
+    try (var node = RunningNode.start("--config=" + file)) {
+      assertEquals("run.shredstream_bind", node.awaitLog("(\\S+) is ignored"));
+    }
+  }
 }
