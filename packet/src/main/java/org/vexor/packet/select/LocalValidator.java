@@ -27,6 +27,9 @@ record LocalValidator(String evidence, boolean needsProgram) {
       Pattern.compile(
           "(?:\\S*/)?(agave-validator|fdctl|firedancer|[\\w-]*validator\\.sh)(?:\\s|$)");
 
+  /// Matches `--xdp-zero-copy` and its earlier, prefixed names, but not `--no-xdp-zero-copy`.
+  private static final Pattern ZERO_COPY_FLAG = Pattern.compile("(?<!--no-)xdp-zero-copy");
+
   private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=(.*)");
 
   /// Searches the running processes and the enabled systemd services for a validator. If there are
@@ -66,7 +69,7 @@ record LocalValidator(String evidence, boolean needsProgram) {
     return Optional.of(
         new LocalValidator(
             name + ", " + origin,
-            !name.contains("validator") || command.contains("xdp-zero-copy")));
+            !name.contains("validator") || ZERO_COPY_FLAG.matcher(command).find()));
   }
 
   private static List<Path> list(Path directory, String glob) {

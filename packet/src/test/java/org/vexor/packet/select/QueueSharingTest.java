@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.packet.PortException;
 
 /// Tests which receive queues AF_XDP may use on a NIC that it may have to share with a Solana
@@ -55,5 +57,14 @@ final class QueueSharingTest {
     assertThrows(
         PortException.class,
         () -> QueueSharing.available(FOUR_QUEUES, 4, List.of(), true, validator));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--no-xdp-zero-copy, false", "--experimental-retransmit-xdp-zero-copy, true"})
+  void agaveNeedsItsOwnXdpProgramOnlyForZeroCopy(
+      String flag, boolean needsProgram, @TempDir Path root) throws IOException {
+    Path process = Files.createDirectories(root.resolve("proc/7"));
+    Files.writeString(process.resolve("cmdline"), "/bin/agave-validator\0" + flag + "\0");
+    assertEquals(needsProgram, LocalValidator.find(root).orElseThrow().needsProgram());
   }
 }
