@@ -148,8 +148,20 @@ final class ToolOptionsTest {
   void checksTheProgramOfAnotherValidator() throws IOException {
     Path program = Files.createFile(directory.resolve("validator7"));
 
-    CliRun run = RunningCommand.run("doctor", "--for=firedancer", "--program=" + program);
+    CliRun run = RunningCommand.run("doctor", "--for=agave", "--program=" + program);
 
     assertTrue(run.out().contains(program.toString()), run::toString);
+  }
+
+  @Test
+  void doctorChecksForNoValidatorButAgave() throws IOException {
+    Path file = Files.writeString(directory.resolve("v.toml"), "[doctor]\nfor = 'firedancer'");
+    for (CliRun run :
+        List.of(
+            RunningCommand.run("doctor", "--for=firedancer"),
+            RunningCommand.run("config", "check", file))) {
+      assertEquals(2, run.exitCode(), run::toString);
+      assertTrue(run.err().contains("agave"), run::toString);
+    }
   }
 }

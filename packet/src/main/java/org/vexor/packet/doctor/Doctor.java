@@ -62,20 +62,19 @@ public final class Doctor {
     return new Diagnosis(environment, findings, PacketEngines.availability(selection));
   }
 
-  /// Checks whether the host meets the AF_XDP requirements of a Solana validator client.
+  /// Checks whether the host meets the AF_XDP requirements of Agave.
   ///
   /// @param selection names the interface to check; by default, all non-loopback interfaces that
   ///   are up are checked
   /// @param program the validator's executable, or empty to search PATH for it
-  public List<Finding> examineFor(
-      ValidatorClient validator, Selection selection, Optional<Path> program) {
+  public List<Finding> examineForAgave(Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
     String searchPath = Environment.PROCESS.getOrDefault("PATH", "");
-    findings.add(new ProgramFinding(validator, searchPath).of(program));
+    findings.add(new ProgramFinding(searchPath).of(program));
     findings.addAll(new KernelFindings(environment).forValidatorClients());
     for (Link link : interfacesToCheck(selection)) {
       DeviceFacts device = DeviceFacts.read(link, environment.files());
-      findings.addAll(new ValidatorFindings(validator, device).all());
+      findings.addAll(new ValidatorFindings(device).all());
     }
     return findings;
   }

@@ -12,19 +12,25 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
 
-/// Checks that the executable of a Solana validator client has the file capabilities that it needs
-/// for AF_XDP.
+/// Checks that Agave's executable has the file capabilities that it needs for AF_XDP.
 final class ProgramFinding {
   private static final String TOPIC = "program";
+  private static final String PROGRAM = "agave-validator";
 
-  private final ValidatorClient validator;
+  /// What Agave needs unless it runs as root, from its own check (commands/run/capabilities.rs).
+  private static final List<Capability> CAPABILITIES =
+      List.of(
+          Capability.CAP_NET_RAW,
+          Capability.CAP_NET_ADMIN,
+          Capability.CAP_BPF,
+          Capability.CAP_PERFMON);
+
   private final String searchPath;
 
   /// Prepares the check.
   ///
   /// @param searchPath the value of the PATH environment variable
-  ProgramFinding(ValidatorClient validator, String searchPath) {
-    this.validator = validator;
+  ProgramFinding(String searchPath) {
     this.searchPath = searchPath;
   }
 
@@ -41,16 +47,9 @@ final class ProgramFinding {
               .map(
                   path ->
                       path + (Files.exists(path) ? " is not a regular file" : " does not exist"))
-              .orElse("no " + programNames() + " in PATH"),
+              .orElse("no " + PROGRAM + " in PATH"),
           "cannot read its capabilities",
           Remedy.advice("specify the executable: --program PATH"));
-    }
-    if (validator.capabilities().isEmpty()) {
-      return Finding.of(
-          TOPIC,
-          State.OK,
-          resolvedPath.get().toString(),
-          "needs no file capabilities, because it must be started as root");
     }
     return checkCapabilities(resolvedPath.get());
   }
@@ -66,9 +65,9 @@ final class ProgramFinding {
       return Finding.of(TOPIC, State.UNKNOWN, program + ": " + e.getMessage(), "not checked");
     }
     List<Capability> missing =
-        validator.capabilities().stream().filter(capability -> !capability.in(permitted)).toList();
+        CAPABILITIES.stream().filter(capability -> !capability.in(permitted)).toList();
     String requiredNames =
-        validator.capabilities().stream()
+        CAPABILITIES.stream()
             .map(capability -> capability.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(","));
     // setcap rejects symbolic links, and may be run from another directory.
@@ -94,12 +93,8 @@ final class ProgramFinding {
   private Optional<Path> findInPath() {
     return Stream.of(searchPath.split(":", -1))
         .filter(directory -> !directory.isEmpty())
-        .flatMap(directory -> validator.programs().stream().map(name -> Path.of(directory, name)))
+        .map(directory -> Path.of(directory, PROGRAM))
         .filter(path -> Files.isRegularFile(path) && Files.isExecutable(path))
         .findFirst();
-  }
-
-  private String programNames() {
-    return String.join(" or ", validator.programs());
   }
 }

@@ -8,7 +8,7 @@
 /// ```
 ///
 /// A [Diagnosis] can be printed as text or JSON, or turned into a shell script by [FixScript]. The
-/// doctor can also check the host against the requirements of a Solana [ValidatorClient] client.
+/// doctor can also check the host against the requirements of the Agave validator.
 ///
 /// The checks change nothing and can run without privileges. A check that cannot read the
 /// information that it needs yields [State#UNKNOWN].

@@ -1,6 +1,7 @@
 package org.vexor.packet.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,9 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests [ProgramFinding], which checks the file capabilities of a Solana validator's executable.
-/// Its constructor takes the validator client and the value of PATH. `fdctl` is Firedancer's
-/// executable, and `fact()` is the observation that a finding reports.
+/// Tests [ProgramFinding], which checks the file capabilities of Agave's executable.
 final class ProgramFindingTest {
   @TempDir private Path directory;
 
@@ -23,9 +22,9 @@ final class ProgramFindingTest {
 
   @Test
   void searchesPathOnlyIfNoProgramIsSpecified() throws IOException {
-    Path installed = createExecutable("fdctl");
-    var check = new ProgramFinding(ValidatorClient.FIREDANCER, directory.toString());
-    assertEquals(installed.toString(), check.of(Optional.empty()).fact());
+    Path installed = createExecutable("agave-validator");
+    var check = new ProgramFinding(directory.toString());
+    assertTrue(check.of(Optional.empty()).fact().startsWith(installed + " lacks "));
 
     Path missing = directory.resolve("missing");
     assertEquals(State.UNKNOWN, check.of(Optional.of(missing)).state());
@@ -36,8 +35,7 @@ final class ProgramFindingTest {
   @Test
   void setcapCommandQuotesRealPath() throws IOException {
     Path link = Files.createSymbolicLink(directory.resolve("link"), createExecutable("it's $x"));
-    Remedy remedy =
-        new ProgramFinding(ValidatorClient.AGAVE, "").of(Optional.of(link)).remedies().getFirst();
+    Remedy remedy = new ProgramFinding("").of(Optional.of(link)).remedies().getFirst();
     String quotedPath = "'" + directory.toRealPath() + "/it'\\''s $x'";
     assertEquals(
         "setcap cap_net_raw,cap_net_admin,cap_bpf,cap_perfmon=p " + quotedPath, remedy.text());

@@ -25,7 +25,6 @@ import org.vexor.packet.doctor.Doctor;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.FixScript;
 import org.vexor.packet.doctor.State;
-import org.vexor.packet.doctor.ValidatorClient;
 import org.vexor.packet.probe.HostEnvironment;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.packet.select.PacketEngines;
@@ -36,11 +35,13 @@ import org.vexor.serve.version.BuildInfo;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /// `vexor doctor`: diagnoses the host, a cluster connection or a MASQUE proxy, and prints fixes.
 @Command(
@@ -91,15 +92,26 @@ public final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true)
   private OutputFormat format = new OutputFormat();
 
-  /// The options that check the host against the AF_XDP requirements of a validator client, Agave
-  /// or Firedancer, instead of those of Vexor.
+  /// Checks the value of `--for`.
+  static final class ValidatorName implements ITypeConverter<String> {
+    @Override
+    public String convert(String name) {
+      if (!name.equalsIgnoreCase("agave")) {
+        throw new TypeConversionException("'" + name + "' is not supported; use agave");
+      }
+      return name;
+    }
+  }
+
+  /// The options that check the host against Agave's AF_XDP requirements instead of Vexor's.
   static final class OtherValidator {
     @Option(
         names = "--for",
         paramLabel = "VALIDATOR",
+        converter = ValidatorName.class,
         required = true,
-        description = "Check the host for the AF_XDP requirements of agave or firedancer")
-    private String validator = "";
+        description = "Check the host for the AF_XDP requirements of a validator: agave")
+    String validator = "";
 
     @Option(
         names = "--program",
@@ -302,11 +314,8 @@ public final class DoctorCommand implements Callable<Integer> {
   /// warning counts as a failure.
   private static void examineForOtherValidator(
       DoctorOutput output, OtherValidator validatorOptions, Selection tvu) throws ConfigException {
-    ValidatorClient validator =
-        BackendOptions.parseChoice(
-            "--for", validatorOptions.validator, ValidatorClient.values(), ValidatorClient::word);
     List<Finding> findings =
-        hostDoctor().examineFor(validator, tvu, Optional.ofNullable(validatorOptions.executable));
+        hostDoctor().examineForAgave(tvu, Optional.ofNullable(validatorOptions.executable));
     output.print(out -> DiagnosisText.print(out, HostEnvironment.here().root(), findings));
     output.add(
         findings.stream()
