@@ -40,7 +40,7 @@ public final class Gossip {
   public static GossipService join(String entrypoint) {
     Endpoint address = Endpoint.parse(entrypoint);
     return switch (Bootstrap.discover(
-        List.of(address), OptionalInt.empty(), ENTRYPOINT_TIMEOUT_MS)) {
+        List.of(address), address.anyLocal(), OptionalInt.empty(), ENTRYPOINT_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Failed failed -> throw new PortException(failed.reason());
       case Bootstrap.Outcome.Learned learned -> join(address, learned);
     };

@@ -65,7 +65,7 @@ final class ValidatorEnvironment implements NodeEnvironment {
 
   /// Stands in for the IP echo, which needs TCP.
   @Override
-  public Entrypoints.Survey query(Entrypoints entrypoints) {
+  public Entrypoints.Survey query(Entrypoints entrypoints, Endpoint local) {
     Endpoint host = Endpoint.loopback(0);
     var answer =
         new EchoAnswer(IpAddress.of(host), OptionalInt.of(context.cluster().shredVersion()));

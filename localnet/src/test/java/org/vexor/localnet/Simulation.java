@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.vexor.packet.DatagramHandler;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
@@ -134,7 +135,7 @@ final class Simulation implements AutoCloseable {
           }
 
           @Override
-          public Entrypoints.Survey query(Entrypoints entrypoints) {
+          public Entrypoints.Survey query(Entrypoints entrypoints, Endpoint local) {
             return new Entrypoints.Survey(List.of(localnet.entrypoint()), List.of(), List.of());
           }
         };

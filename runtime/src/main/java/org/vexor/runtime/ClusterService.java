@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.ClusterStartup;
 import org.vexor.runtime.cluster.ConsensusMonitor;
 import org.vexor.runtime.cluster.EpochFollower;
@@ -29,10 +30,11 @@ final class ClusterService extends ReportingService {
   void connect(NodeContext node) throws ConfigException, InterruptedException {
     NodeConfig config = node.config;
     NodeEnvironment host = node.environment();
+    Endpoint local = host.proxyUsage().localAddress(config.cluster.gossip(node.bindAddress()));
     var startup =
         new ClusterStartup(
             config.cluster,
-            () -> host.query(config.cluster.entrypoints()),
+            () -> host.query(config.cluster.entrypoints(), local),
             host::sleep,
             node.log(),
             host::onStartupWait);

@@ -67,8 +67,10 @@ public interface NodeEnvironment {
   default void onStartupWait(Optional<String> reason) {}
 
   /// Queries the entrypoints for the shred version and this host's address. May block.
-  default Entrypoints.Survey query(Entrypoints entrypoints) {
-    return entrypoints.query();
+  ///
+  /// @param local the gossip bind address, from whose IP address the requests leave
+  default Entrypoints.Survey query(Entrypoints entrypoints, Endpoint local) {
+    return entrypoints.query(local);
   }
 
   /// A new client of the configured RPC nodes.

@@ -99,12 +99,13 @@ public final class Connector {
     Optional<HttpProxy> route = route(target);
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     if (route.isEmpty()) {
-      return new Connection(open(target.host(), target.port(), deadlineNs), route);
+      return new Connection(
+          open(resolve(target.host()), target.port(), target.source(), deadlineNs), route);
     }
     HttpProxy proxy = route.get();
     Socket socket;
     try {
-      socket = open(proxy.host(), proxy.port(), deadlineNs);
+      socket = open(resolve(proxy.host()), proxy.port(), deadlineNs);
     } catch (IOException e) {
       throw proxy.failure(String.valueOf(e.getMessage()));
     }
@@ -117,10 +118,6 @@ public final class Connector {
     }
   }
 
-  private static Socket open(String host, int port, long deadlineNs) throws IOException {
-    return open(resolve(host), port, deadlineNs);
-  }
-
   static List<InetAddress> resolve(String host) throws UnknownHostException {
     try {
       return List.of(InetAddress.getAllByName(host));
@@ -129,12 +126,21 @@ public final class Connector {
     }
   }
 
-  /// Tries each address, with an equal share of the remaining time.
   static Socket open(List<InetAddress> addresses, int port, long deadlineNs) throws IOException {
+    return open(addresses, port, Optional.empty(), deadlineNs);
+  }
+
+  /// Tries each address, with an equal share of the remaining time.
+  private static Socket open(
+      List<InetAddress> addresses, int port, Optional<InetAddress> source, long deadlineNs)
+      throws IOException {
     for (int i = 0; ; i++) {
       var socket = new Socket();
       try {
         socket.setTcpNoDelay(true);
+        if (source.isPresent()) {
+          bind(socket, source.get());
+        }
         socket.connect(
             new InetSocketAddress(addresses.get(i), port),
             Math.ceilDiv(remainingMs(deadlineNs), addresses.size() - i));
@@ -147,6 +153,14 @@ public final class Connector {
               : e;
         }
       }
+    }
+  }
+
+  private static void bind(Socket socket, InetAddress source) throws IOException {
+    try {
+      socket.bind(new InetSocketAddress(source, 0));
+    } catch (IOException e) {
+      throw new IOException("cannot bind " + source.getHostAddress() + ": " + e.getMessage(), e);
     }
   }
 

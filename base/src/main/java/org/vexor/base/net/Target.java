@@ -1,13 +1,16 @@
 package org.vexor.base.net;
 
+import java.net.InetAddress;
 import java.net.URI;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// The destination of an outbound TCP connection.
 ///
 /// @param host a name or an IP address; brackets around an IPv6 address are removed
-public record Target(String host, int port, Kind kind) {
+/// @param source the local address of a direct connection; if empty, the kernel selects it
+public record Target(String host, int port, Kind kind, Optional<InetAddress> source) {
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
   private static final Pattern LOOPBACK =
@@ -29,6 +32,10 @@ public record Target(String host, int port, Kind kind) {
     if (host.startsWith("[") && host.endsWith("]")) {
       host = host.substring(1, host.length() - 1);
     }
+  }
+
+  public Target(String host, int port, Kind kind) {
+    this(host, port, kind, Optional.empty());
   }
 
   /// The server of an `http`, `https`, `ws` or `wss` URL.

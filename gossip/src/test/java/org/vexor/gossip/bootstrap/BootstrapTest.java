@@ -23,7 +23,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.gossip.TestIdentities;
 import org.vexor.gossip.crds.ContactInfo;
@@ -47,6 +49,21 @@ final class BootstrapTest {
           new Bootstrap.Outcome.Learned(IpAddress.of(Endpoint.loopback(0)), 4242),
           learn(OptionalInt.empty(), server.localEndpoint()));
       assertEquals(1, server.answered());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.2, 127.0.0.2", "0.0.0.0, 127.0.0.1", "[::1], 127.0.0.1"})
+  void asksFromTheBindAddressIfThatReachesTheEntrypoint(String bind, String seen)
+      throws IOException {
+    try (IpEchoServer server = IpEchoServer.start(Endpoint.loopback(0), 1)) {
+      assertEquals(
+          new Bootstrap.Outcome.Learned(IpAddress.of(Endpoint.parse(seen + ":0")), 1),
+          Bootstrap.discover(
+              List.of(server.localEndpoint()),
+              Endpoint.parse(bind + ":1"),
+              OptionalInt.empty(),
+              TIMEOUT_MS));
     }
   }
 
@@ -113,7 +130,12 @@ final class BootstrapTest {
       server.setSoTimeout(60_000);
       var outcome =
           CompletableFuture.supplyAsync(
-              () -> IpEchoClient.query(Endpoint.loopback(server.getLocalPort()), 1_000));
+              () ->
+                  IpEchoClient.query(
+                      Endpoint.loopback(server.getLocalPort()),
+                      Endpoint.loopback(0),
+                      List.of(),
+                      1_000));
       try (Socket socket = server.accept()) {
         var answer = new EchoAnswer(IpAddress.of(Endpoint.loopback(0)), OptionalInt.of(9));
         writeSlowly(socket, IpEcho.response(answer), Duration.ofMillis(300));
@@ -215,6 +237,7 @@ final class BootstrapTest {
   }
 
   private static Bootstrap.Outcome learn(OptionalInt expectedVersion, Endpoint... entrypoints) {
-    return Bootstrap.discover(List.of(entrypoints), expectedVersion, TIMEOUT_MS);
+    return Bootstrap.discover(
+        List.of(entrypoints), Endpoint.loopback(0), expectedVersion, TIMEOUT_MS);
   }
 }

@@ -51,7 +51,8 @@ final class AgaveGossipTest {
     var _ = peer.await("listening");
     assertEquals(
         SHRED_VERSION,
-        switch (Bootstrap.discover(List.of(entrypoint), OptionalInt.empty(), 5_000)) {
+        switch (Bootstrap.discover(
+            List.of(entrypoint), entrypoint.anyLocal(), OptionalInt.empty(), 5_000)) {
           case Bootstrap.Outcome.Learned learned -> learned.shredVersion();
           case Bootstrap.Outcome.Failed failed -> throw new AssertionError(failed);
         });

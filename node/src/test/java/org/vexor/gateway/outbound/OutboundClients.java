@@ -161,7 +161,8 @@ final class OutboundClients {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);
     return () -> {
-      IpEchoClient.Outcome outcome = IpEchoClient.query(server, (int) TIMEOUT.toMillis());
+      IpEchoClient.Outcome outcome =
+          IpEchoClient.query(server, server.anyLocal(), List.of(), (int) TIMEOUT.toMillis());
       if (!(outcome instanceof IpEchoClient.Outcome.Answered answered)
           || answered.isProxied() != (hasHttpProxy || hasMasqueProxy)) {
         throw new IOException(outcome.toString());

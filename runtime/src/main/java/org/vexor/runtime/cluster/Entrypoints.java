@@ -85,7 +85,9 @@ public record Entrypoints(List<String> names) {
   }
 
   /// Resolves the names and sends each address an IP echo request. Blocks for some seconds.
-  public Survey query() {
+  ///
+  /// @param local the gossip bind address, from whose IP address the requests leave
+  public Survey query(Endpoint local) {
     List<Endpoint> resolved = new ArrayList<>();
     List<String> failures = new ArrayList<>();
     for (String name : names) {
@@ -97,7 +99,7 @@ public record Entrypoints(List<String> names) {
     }
     List<Endpoint> distinct = resolved.stream().distinct().toList();
     List<Answered> answers = new ArrayList<>();
-    for (IpEchoClient.Outcome outcome : Bootstrap.queryAll(distinct, TIMEOUT_MS)) {
+    for (IpEchoClient.Outcome outcome : Bootstrap.queryAll(distinct, local, TIMEOUT_MS)) {
       switch (outcome) {
         case Answered answered -> answers.add(answered);
         case IpEchoClient.Outcome.Failed failed ->

@@ -34,7 +34,7 @@ public sealed interface PortCheck {
       PortCheck result = new Failed("no entrypoint accepted the request");
       for (var asked : List.of(survey.answers().getFirst(), survey.answers().getLast())) {
         if (IpEchoClient.query(
-                asked.entrypoint(), List.of(socket.getLocalPort()), Entrypoints.TIMEOUT_MS)
+                asked.entrypoint(), bind, List.of(socket.getLocalPort()), Entrypoints.TIMEOUT_MS)
             instanceof Answered) {
           try {
             socket.receive(new DatagramPacket(new byte[1], 1));

@@ -1,6 +1,7 @@
 package org.vexor.runtime.cluster;
 
 import org.apiguardian.api.API;
+import org.vexor.packet.Endpoint;
 
 /// How a node's UDP ports use a proxy, which determines the address that it advertises.
 ///
@@ -11,4 +12,12 @@ import org.apiguardian.api.API;
 public record ProxyUsage(boolean isAvailable, boolean isRequired, boolean hasBoundPorts) {
   /// No proxy.
   public static final ProxyUsage NONE = new ProxyUsage(false, false, false);
+
+  /// Returns the address on this host of a port with the configured address `bind`. That is the
+  /// wildcard address if the proxy binds the port, since this host need not have `bind` then.
+  ///
+  /// @hidden
+  public Endpoint localAddress(Endpoint bind) {
+    return hasBoundPorts ? bind.anyLocal() : bind;
+  }
 }

@@ -44,7 +44,7 @@ final class ClusterStartupTest {
       try (var follower =
           new ClusterStartup(
                   config,
-                  config.entrypoints()::query,
+                  () -> config.entrypoints().query(Endpoint.loopback(0)),
                   _ -> rpc.silent(false),
                   NodeLog.to(new PrintWriter(log)),
                   _ -> {})
@@ -63,7 +63,7 @@ final class ClusterStartupTest {
       var startup =
           new ClusterStartup(
               config,
-              config.entrypoints()::query,
+              () -> config.entrypoints().query(Endpoint.loopback(0)),
               _ -> {
                 throw new AssertionError(log);
               },
@@ -85,7 +85,7 @@ final class ClusterStartupTest {
       var startup =
           new ClusterStartup(
               config(names, List.of(), Optional.empty()),
-              new Entrypoints(names)::query,
+              () -> new Entrypoints(names).query(Endpoint.loopback(0)),
               _ -> stale.close(),
               NodeLog.to(new PrintWriter(log)),
               _ -> {});

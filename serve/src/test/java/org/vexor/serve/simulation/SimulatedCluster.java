@@ -339,7 +339,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   }
 
   @Override
-  public Entrypoints.Survey query(Entrypoints entrypoints) {
+  public Entrypoints.Survey query(Entrypoints entrypoints, Endpoint local) {
     var echoResponse =
         new IpEchoClient.Outcome.Answered(
             ENTRYPOINT,

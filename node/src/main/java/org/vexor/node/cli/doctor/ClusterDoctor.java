@@ -124,7 +124,10 @@ final class ClusterDoctor {
       report.addSkipped("no entrypoint is configured", "entrypoint");
       return Optional.empty();
     }
-    Entrypoints.Survey survey = config.entrypoints().query();
+    Entrypoints.Survey survey =
+        config
+            .entrypoints()
+            .query(setup.routes().proxyUsage().localAddress(config.gossip(tvuAddress)));
     String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
     if (survey.answers().isEmpty()
         || (survey.shredVersion().isEmpty() && setup.shredVersion().isEmpty())) {

@@ -165,17 +165,21 @@ public final class SpyCommand implements Callable<Integer>, Validated, OptionEff
         GossipNodeOptions.resolveEntrypoints(cluster.entrypoints(entrypoints, List.of()));
     OptionalInt expectedShredVersion =
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
+    Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bindAddress);
     return switch (Bootstrap.discover(
-        entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {
+        entrypointAddresses, localAddress, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Failed failed -> throw new ConfigException(failed.reason());
-      case Bootstrap.Outcome.Learned clusterInfo -> spy(entrypointAddresses, clusterInfo);
+      case Bootstrap.Outcome.Learned clusterInfo ->
+          spy(entrypointAddresses, localAddress, clusterInfo);
     };
   }
 
   /// Joins gossip, prints the discovered nodes, and returns the exit status.
-  private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned clusterInfo)
+  private int spy(
+      List<Endpoint> entrypointAddresses,
+      Endpoint localAddress,
+      Bootstrap.Outcome.Learned clusterInfo)
       throws ConfigException {
-    Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bindAddress);
     Endpoint advertised = advertisedAddress(localAddress, clusterInfo.address());
     var options =
         GossipOptions.of(

@@ -31,7 +31,7 @@ public final class NodePortOptions {
       names = "--bind-address",
       paramLabel = "IP",
       description =
-          "IP address for the TVU, gossip and repair ports; an alternative to --tvu-bind (default 0.0.0.0)")
+          "IP address for the UDP ports and for requests to the entrypoints; an alternative to --tvu-bind (default 0.0.0.0)")
   private @Nullable String bindAddress;
 
   @ShownDefault("9001")

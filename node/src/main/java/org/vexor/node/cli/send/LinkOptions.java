@@ -89,18 +89,23 @@ final class LinkOptions {
       }
       return Optional.empty();
     }
-    Endpoint gossipAddress =
-        gossipBindAddress == null
-            ? defaultBindAddress()
-            : GossipNodeOptions.endpoint("--gossip-bind", gossipBindAddress);
     Optional<Endpoint> tvuAddress = Optional.empty();
     if (tvuBindAddress != null) {
       tvuAddress = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBindAddress));
     }
+    // As in a node, gossip shares the TVU's IP address, so that both have one public address.
+    Endpoint gossipAddress =
+        gossipBindAddress == null
+            ? tvuAddress
+                .filter(tvu -> !tvu.isAnyLocal())
+                .map(tvu -> tvu.withPort(0))
+                .orElse(defaultBindAddress())
+            : GossipNodeOptions.endpoint("--gossip-bind", gossipBindAddress);
     List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
     // The empty argument of `discover` accepts any shred version. The empty argument of
     // `JoinPlan` means that the known peers are not saved to a file.
-    return switch (Bootstrap.discover(entrypointAddresses, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
+    return switch (Bootstrap.discover(
+        entrypointAddresses, gossipAddress, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Learned learned ->
           Optional.of(
               new ClusterLink(
