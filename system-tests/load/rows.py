@@ -13,7 +13,7 @@ from pathlib import Path
 from clients import CLOSED, KIB, MIB, Subscription, WebSocket, connect, encode, field, get, http, post, request
 from wire import ALPHABET, SYSTEM, b58, b64, message, transaction, unb58
 
-GOSSIP, TVU, REPAIR, VOTOR, METRICS, GRPC, SSE, RPC = 9001, 9004, 9005, 9006, 9100, 9101, 9102, 9200
+GOSSIP, TVU, REPAIR, VOTOR, METRICS, GRPC, SSE, RPC = 9002, 9004, 9005, 9006, 9100, 9101, 9102, 9200
 ROWS = {}
 
 

@@ -80,7 +80,7 @@ final class NodeUnderTest implements AutoCloseable {
                 "--contacts=" + disk.directory.resolve("contacts"),
                 "--tvu-bind=" + TVU,
                 "--public-tvu-address=" + PUBLIC_TVU,
-                "--gossip-bind=127.0.0.1:9001",
+                "--gossip-bind=127.0.0.1:9002",
                 "--grpc=" + GRPC,
                 "--metrics=" + HTTP,
                 "--ledger=" + ledger,

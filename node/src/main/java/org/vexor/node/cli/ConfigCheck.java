@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.cli.options.Validation;
+import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
@@ -30,6 +32,7 @@ final class ConfigCheck {
 
   private final ConfiguredCommandLine commandLine;
   private final TomlTable rootTable;
+  private final Consumer<String> notes;
   private final List<Object> parsedValues = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -39,7 +42,9 @@ final class ConfigCheck {
   /// The directory in which the proxy generates its certificate.
   private Optional<Path> selfSignedDirectory = Optional.empty();
 
-  private ConfigCheck(ConfiguredCommandLine commandLine, TomlTable rootTable) {
+  private ConfigCheck(
+      ConfiguredCommandLine commandLine, TomlTable rootTable, Consumer<String> notes) {
+    this.notes = notes;
     this.commandLine = commandLine;
     this.rootTable = rootTable;
   }
@@ -47,11 +52,12 @@ final class ConfigCheck {
   /// Validates a configuration file.
   ///
   /// @param rootCommand the root of the command tree
+  /// @param notes receives what the operator must know about a valid table
   /// @throws ConfigException for the first error found
-  static Validation run(CommandSpec rootCommand, Path file)
+  static Validation run(CommandSpec rootCommand, Path file, Consumer<String> notes)
       throws ConfigException, InterruptedException {
     var commandLine = (ConfiguredCommandLine) rootCommand.commandLine();
-    var check = new ConfigCheck(commandLine, commandLine.inspect(file));
+    var check = new ConfigCheck(commandLine, commandLine.inspect(file), notes);
     check.validateMasque();
     for (OptionTable table : OptionTable.all(rootCommand)) {
       Settings settings = Settings.of(table, check.rootTable, Map.of());
@@ -97,6 +103,9 @@ final class ConfigCheck {
       Validation result = Validation.of(parsed, SERVICE_TABLES.contains(table));
       parsedValues.addAll(result.values());
       warnings.addAll(result.warnings());
+      if (parsed.commandSpec().userObject() instanceof RunCommand run) {
+        run.describeDefaultGossipPort().ifPresent(notes);
+      }
     } catch (ConfigException e) {
       throw errorInTable(table, String.valueOf(e.getMessage()), e);
     }

@@ -111,10 +111,11 @@ final class ConfigCommand implements Runnable {
                 () ->
                     new ConfigException(
                         "no configuration file: name one, as in 'vexor config check vexor.toml'"));
-    for (String warning : ConfigCheck.run(spec.root(), file).warnings()) {
+    PrintWriter out = spec.commandLine().getOut();
+    for (String warning : ConfigCheck.run(spec.root(), file, out::println).warnings()) {
       ProcessLog.of(spec.commandLine().getErr()).warn(warning);
     }
-    spec.commandLine().getOut().println(file + " is valid");
+    out.println(file + " is valid");
     return 0;
   }
 

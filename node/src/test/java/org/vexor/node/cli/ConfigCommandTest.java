@@ -146,18 +146,18 @@ final class ConfigCommandTest {
       delimiter = '|',
       textBlock =
           """
-          tvu_bind = "0.0.0.0:9001"                     | 0
-          votor_bind = "0.0.0.0:9001"                   | 0
-          ledger = "ledger"\\nserve_repair_port = 9001  | 0
-          tvu_bind = "0.0.0.0:9001"\\ngossip_port = 9001 | 2
-          source = ["udp://127.0.0.1:9001"]             | 2
+          tvu_bind = "0.0.0.0:9002"                     | 0
+          votor_bind = "0.0.0.0:9002"                   | 0
+          ledger = "ledger"\\nserve_repair_port = 9002  | 0
+          tvu_bind = "0.0.0.0:9002"\\ngossip_port = 9002 | 2
+          source = ["udp://127.0.0.1:9002"]             | 2
           """)
   void refusesTheDefaultGossipPortOnlyIfTheNodeCannotStart(String keys, int exitCode)
       throws Exception {
     Path file = writeConfig("[run]\nentrypoint = ['127.0.0.1:1']\nrpc = 'localhost'\n" + keys);
     CliRun check = CliRun.of("config", "check", file.toString());
     assertEquals(exitCode, check.exitCode(), check.err());
-    assertEquals(exitCode == 2, check.err().contains("both use UDP port 9001;"), check.err());
+    assertEquals(exitCode == 2, check.err().contains("both use UDP port 9002;"), check.err());
   }
 
   @ParameterizedTest

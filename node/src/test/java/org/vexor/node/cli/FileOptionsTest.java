@@ -231,7 +231,8 @@ final class FileOptionsTest {
   /// when the setting `key` points to the file "variant" in the test's directory.
   private static String parse(String table, String key) throws Exception {
     return DeepDescription.of(
-        ConfigCheck.run(VEXOR.getCommandSpec(), writeConfig(table, key, "variant")).values());
+        ConfigCheck.run(VEXOR.getCommandSpec(), writeConfig(table, key, "variant"), _ -> {})
+            .values());
   }
 
   /// Writes a `vexor.toml` with the settings of `table`, in which `key` points to `file`.

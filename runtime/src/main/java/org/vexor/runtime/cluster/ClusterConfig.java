@@ -21,8 +21,8 @@ public record ClusterConfig(
     List<RpcUrl> rpc,
     Optional<Hash> genesis,
     Optional<Endpoint> gossipBind) {
-  /// Not Agave's 8001, which a validator on the same host needs.
-  public static final int DEFAULT_GOSSIP_PORT = 9001;
+  /// Leaves 8001 and Firedancer's transaction port 9001 to a validator on the same host.
+  public static final int DEFAULT_GOSSIP_PORT = 9002;
 
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(10);
 

@@ -1,6 +1,7 @@
 package org.vexor.runtime.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.Hash;
@@ -133,7 +135,7 @@ final class ClusterStartupTest {
         "[https://api.mainnet-beta.solana.com, https://api.mainnet.solana.com]",
         preset.rpc().toString());
     assertEquals(preset, preset.withDefaults(PublicCluster.DEVNET));
-    assertEquals(9001, preset.gossip(Endpoint.parse("0.0.0.0:9004")).port());
+    assertEquals(9002, preset.gossip(Endpoint.parse("0.0.0.0:9004")).port());
   }
 
   @ParameterizedTest
@@ -186,6 +188,18 @@ final class ClusterStartupTest {
       assertEquals(expected + ":0", plan.publicAddress().toString());
     } catch (InterruptedException _) {
       assertTrue(reason.toString().contains(expected), reason.toString());
+    }
+  }
+
+  /// The ports are those of Firedancer's default.toml. Agave takes free ones from 8000 upwards.
+  @Test
+  void gossipAndTheDynamicRangeAvoidAValidatorsPorts() {
+    Endpoint tvu = Endpoint.parse("0.0.0.0:9004");
+    int gossip = config(List.of(), List.of(), Optional.empty()).gossip(tvu).port();
+    PortConfig.Range dynamic = PortConfig.Range.DEFAULT;
+    for (int port : List.of(8000, 8001, 8003, 8004, 8005, 8701, 8702, 9001, 9007)) {
+      assertFalse(
+          port == gossip || (port >= dynamic.min() && port < dynamic.max()), "port " + port);
     }
   }
 }

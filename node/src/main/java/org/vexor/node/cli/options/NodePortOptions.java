@@ -34,12 +34,12 @@ public final class NodePortOptions {
           "IP address for the UDP ports and for requests to the entrypoints; an alternative to --tvu-bind (default 0.0.0.0)")
   private @Nullable String bindAddress;
 
-  @ShownDefault("9001")
+  @ShownDefault("9002")
   @Option(
       names = "--gossip-port",
       paramLabel = "PORT",
       description =
-          "UDP port for gossip; an alternative to --gossip-bind (default 9001, or a port of --dynamic-port-range; ephemeral if the TVU is bound to loopback or to port 0)")
+          "UDP port for gossip; an alternative to --gossip-bind (default 9002, or a port of --dynamic-port-range; ephemeral if the TVU is bound to loopback or to port 0)")
   private @Nullable Integer gossipPort;
 
   @Option(
@@ -171,7 +171,7 @@ public final class NodePortOptions {
       return Optional.empty();
     }
     if (!text.matches("[0-9]{1,5}-[0-9]{1,5}")) {
-      throw new ConfigException(option + " " + text + ": expected MIN-MAX, such as 9000-9020");
+      throw new ConfigException(option + " " + text + ": expected MIN-MAX, such as 9020-9060");
     }
     String[] bounds = text.split("-", -1);
     return ConfigException.parse(

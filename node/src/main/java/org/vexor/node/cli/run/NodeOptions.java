@@ -94,7 +94,7 @@ final class NodeOptions {
   }
 
   /// Returns the ports that the sources, Votor and serve repair take on the IP address of `host`.
-  private Set<Integer> reservedPorts(Endpoint host) throws ConfigException {
+  Set<Integer> reservedPorts(Endpoint host) throws ConfigException {
     var reserved = new ArrayList<>(sourceAddresses().values());
     finality.votorAddress().ifPresent(reserved::add);
     repair.serveRepairPort().map(host::withPort).ifPresent(reserved::add);

@@ -150,6 +150,11 @@ public final class RunCommand
     return nodeOptions.memory.warning().stream().toList();
   }
 
+  /// Describes the gossip port if no option sets it, for `vexor config check`.
+  public Optional<String> describeDefaultGossipPort() throws ConfigException {
+    return new RunEffects(spec, nodeOptions, masqueOptions).describeDefaultGossipPort();
+  }
+
   @Override
   public void checkEffects(OptionEffects effects) throws ConfigException {
     new RunEffects(spec, nodeOptions, masqueOptions).check(effects);

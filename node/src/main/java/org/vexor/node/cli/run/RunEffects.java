@@ -16,6 +16,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.BackendPreference;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -96,6 +97,25 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
           "--dynamic-port-range %s is too small: the node needs %d ports from it, and MAX is excluded; widen it"
               .formatted(range.get(), needed));
     }
+  }
+
+  /// Describes the gossip port if no option sets it, since a firewall has to admit it.
+  Optional<String> describeDefaultGossipPort() throws ConfigException {
+    Endpoint tvu = node.tvu().bind();
+    ClusterConfig cluster = node.clusterConfig(tvu);
+    int port = cluster.gossip(tvu).port();
+    if (!node.cluster.hasEntrypoints()
+        || !hasLocalPorts()
+        || cluster.gossipBind().isPresent()
+        || port == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        port == tvu.port() || node.reservedPorts(tvu).contains(port)
+            ? "gossip takes a random UDP port, because another key has its default port %d (9001 before 0.9.0); set run.gossip_port"
+                .formatted(port)
+            : "gossip takes UDP port %d (9001 before 0.9.0); open it in the firewall, or set run.gossip_port"
+                .formatted(port));
   }
 
   private boolean hasLocalPorts() throws ConfigException {
