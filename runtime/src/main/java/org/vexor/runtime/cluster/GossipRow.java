@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.vexor.base.Metrics;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -35,8 +36,9 @@ public final class GossipRow implements ComponentSource {
             contacts.isEmpty() ? "no entrypoint answered yet" : "no updates from any peer",
             "check that UDP passes between this port and the entrypoints, and the system time");
     boolean isRunning = membership.isRunning();
+    Endpoint local = membership.node().port().localEndpoint();
     return Row.named("Gossip")
-        .reason("port " + membership.node().port().localEndpoint())
+        .reason("port " + local)
         .measured(
             "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity),
             metrics(contacts, staked))
@@ -45,6 +47,7 @@ public final class GossipRow implements ComponentSource {
         .problem(", ", membership.diagnosis())
         .problem(
             ", ", Optional.of(silence).filter(_ -> contacts.isEmpty() || membership.isSilent()))
+        .problem(", ", GossipStartup.closedPort(membership.plan(), local))
         .reason(membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse(""))
         .reason(RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources))
         .toList();

@@ -41,6 +41,31 @@ final class GossipStartup {
                     "set --public-address to this host's public address, and do not bind to loopback"));
   }
 
+  /// Describes a gossip port that the port check did not find open. Behind a stateful firewall,
+  /// gossip still receives the responses to its own requests, but other peers cannot verify it.
+  ///
+  /// @param local the address that gossip has bound
+  static Optional<Problem> closedPort(JoinPlan plan, Endpoint local) {
+    int planned = plan.bind().port();
+    boolean checksPorts =
+        plan.supervision()
+            .filter(checks -> !checks.reachable().isEmpty() || !checks.unreachable().isEmpty())
+            .isPresent();
+    if (checksPorts && planned != 0 && local.port() != planned) {
+      return Optional.of(
+          new Problem(
+              "the port is random, because UDP port %d was in use at start".formatted(planned),
+              "set --gossip-port to a free port that the firewall admits"));
+    }
+    return plan.wasReachable(plan.bind())
+        .filter(wasReachable -> !wasReachable)
+        .map(
+            _ ->
+                new Problem(
+                    "the entrypoint could not reach UDP port %d at start".formatted(planned),
+                    "open it in the firewall and NAT, or set --gossip-port to an open port; then restart the node"));
+  }
+
   static void announce(
       JoinPlan plan, Map<SocketKey, Endpoint> sockets, Optional<Endpoint> tvu, NodeLog log) {
     log.info("gossip joined as " + plan.identity().publicKey());

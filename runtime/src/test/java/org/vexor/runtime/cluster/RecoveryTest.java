@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.net.DatagramSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,13 +16,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.gossip.bootstrap.EchoAnswer;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Await;
+import org.vexor.testkit.net.FreePorts;
 
 /// A running node whose entrypoints change their answers.
 final class RecoveryTest {
@@ -60,8 +66,12 @@ final class RecoveryTest {
   }
 
   private Membership join(Entrypoints.Survey survey, boolean isPinned) {
+    return join(plan(survey, isPinned));
+  }
+
+  private Membership join(JoinPlan plan) {
     return Membership.join(
-        plan(survey, isPinned),
+        plan,
         Map.of(),
         Map::of,
         NodeLog.to(new PrintWriter(Writer.nullWriter())),
@@ -117,6 +127,47 @@ final class RecoveryTest {
           () ->
               entrypoint.node().contacts().stream()
                   .anyMatch(peer -> peer.info().socket(SocketKey.TVU).equals(Optional.of(moved))));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true,  false, READY,    port",
+    "false, false, DEGRADED, could not reach UDP port",
+    "true,  true,  DEGRADED, the port is random"
+  })
+  void reportsAClosedGossipPortAlthoughPeersRespond(
+      boolean isReachable, boolean isTaken, String state, String reason) throws Exception {
+    Entrypoints.Survey survey = survey(List.of(), LOCAL);
+    try (var other = new DatagramSocket(LOCAL.toSocketAddress());
+        Membership entrypoint = join(survey, false)) {
+      Endpoint bind = Endpoint.loopback(isTaken ? other.getLocalPort() : FreePorts.reserve());
+      var checks =
+          new JoinPlan.Supervision(
+              () -> survey,
+              false,
+              true,
+              isReachable ? List.of() : List.of(bind),
+              isReachable ? List.of(bind) : List.of(),
+              Optional::empty,
+              false);
+      var plan =
+          new JoinPlan(
+              Keypair.generate(),
+              VERSION,
+              bind,
+              LOCAL,
+              List.of(entrypoint.node().gossip()),
+              Optional.empty(),
+              Optional.of(checks),
+              UnaryOperator.identity(),
+              false);
+      try (Membership member = join(plan)) {
+        Await.until(() -> "a peer", () -> !member.node().contacts().isEmpty());
+        ComponentStatus row = new GossipRow(member).status().getFirst();
+        assertEquals(state, row.state().name(), row.reason());
+        assertTrue(row.reason().contains(reason), row.reason());
+      }
     }
   }
 }
