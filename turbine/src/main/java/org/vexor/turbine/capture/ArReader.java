@@ -1,9 +1,10 @@
 package org.vexor.turbine.capture;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /// Reads Unix `ar` archives: an 8-byte magic number, then members at even offsets, each with a
 /// 60-byte header.
@@ -16,35 +17,31 @@ final class ArReader {
 
   private ArReader() {}
 
-  /// Returns the archive's members as datagrams, or the reason why `content` is not an archive.
-  static ParseResult read(byte[] content) {
-    if (content.length < MAGIC.length
-        || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-      return new ParseResult.Mismatch("no archive magic");
+  /// Reads the archive's members as datagrams.
+  ///
+  /// @throws MalformedCaptureException at a truncated or corrupt member, or without the magic
+  ///   number
+  static void read(InputStream in, DatagramSink datagrams) throws IOException {
+    var chunks = new ChunkReader(in);
+    if (!Arrays.equals(chunks.copyNext(MAGIC.length, "the archive magic"), MAGIC)) {
+      throw new MalformedCaptureException("no archive magic");
     }
-    List<byte[]> members = new ArrayList<>();
-    int offset = MAGIC.length;
-    while (offset < content.length) {
-      if (content.length - offset < HEADER_BYTES
-          || content[offset + TERMINATOR_OFFSET] != '`'
-          || content[offset + TERMINATOR_OFFSET + 1] != '\n') {
-        return new ParseResult.Mismatch("no member header at byte " + offset);
+    while (!chunks.atEnd()) {
+      long offset = chunks.position();
+      byte[] header = chunks.copyNext(HEADER_BYTES, "a member header");
+      long size = parseSize(header, SIZE_OFFSET);
+      if (header[TERMINATOR_OFFSET] != '`' || header[TERMINATOR_OFFSET + 1] != '\n' || size < 0) {
+        throw new MalformedCaptureException("no member header at byte " + offset);
       }
-      long size = parseSize(content, offset + SIZE_OFFSET);
-      if (size < 0 || size > content.length - offset - HEADER_BYTES) {
-        return new ParseResult.Mismatch("the member at byte " + offset + " has an invalid size");
-      }
+      byte[] member = chunks.copyNext((int) Math.min(size, Integer.MAX_VALUE), "a member");
       // Names that start with a slash are the archive's symbol and name tables.
-      if (content[offset] != '/') {
-        members.add(
-            Arrays.copyOfRange(content, offset + HEADER_BYTES, offset + HEADER_BYTES + (int) size));
+      if (header[0] != '/') {
+        datagrams.datagram(member);
       }
-      offset += HEADER_BYTES + (int) size;
-      offset += offset & 1;
+      if (size % 2 != 0 && !chunks.atEnd()) {
+        ByteBuffer _ = chunks.next(1, "the padding");
+      }
     }
-    return members.isEmpty()
-        ? new ParseResult.Mismatch("the archive is empty")
-        : new ParseResult.Parsed(members);
   }
 
   /// Parses the ASCII decimal size field of a member header. Returns -1 if it has no digits.

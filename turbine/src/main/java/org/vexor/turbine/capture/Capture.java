@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 /// The result of reading a capture file.
 public sealed interface Capture {
 
-  /// A file that was read completely or, if it is a truncated pcap, up to its last complete record.
+  /// A file that was read completely or, if it is truncated, up to its last complete record.
   ///
   /// @param framesSkipped the number of pcap frames without a complete UDP datagram
   /// @param gzipped whether the file was compressed, with either gzip or xz
   /// @param framesCut the number of skipped frames that the pcap's snapshot length had truncated
-  /// @param endsShort a message that says where the pcap is truncated or corrupt; empty if it is
+  /// @param endsShort a message that says where the file is truncated or corrupt; empty if it is
   ///   intact
   record Recognised(
       CaptureFormat format,

@@ -1,6 +1,7 @@
 package org.vexor.turbine.capture;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -8,19 +9,22 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.List;
+import java.util.IntSummaryStatistics;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Reads capture files, detecting the format and gzip or xz compression from the content. A pcap or
-/// pcapng file is streamed; the other formats must fit in memory. Stateless.
+/// Streams capture files of any size. The format and gzip or xz compression are detected from the
+/// start of the content. Stateless.
 public final class CaptureReader {
-  /// The limit on the decompressed size of a file that must be read into memory. An uncompressed
-  /// file may be larger if the heap allows. A mainnet block as JSON takes a tenth of this limit.
-  private static final int MAX_IN_MEMORY_BYTES = 256 << 20;
+  /// The size of the sample that identifies a format other than pcap.
+  private static final int SAMPLE_BYTES = 1 << 20;
+
+  /// The highest mean size of the datagrams in the sample of a longer file. Almost any bytes parse
+  /// as a list with u16 lengths, but with items that are far larger than shreds.
+  private static final int MAX_MEAN_DATAGRAM_BYTES = 2_048;
 
   /// The size of the nonce that follows the shred in a repair response.
   private static final int REPAIR_NONCE_BYTES = 4;
@@ -68,16 +72,64 @@ public final class CaptureReader {
         return readFrames(PcapngReader::read, in, datagrams, compressed);
       }
     }
-    int maxBytes = compressed ? MAX_IN_MEMORY_BYTES : maxUncompressedBytes();
-    byte[] content = in.readNBytes(maxBytes + 1);
-    return content.length > maxBytes
-        ? unrecognised("only pcap files may exceed %d MiB".formatted(maxBytes >> 20))
-        : recognise(content, compressed, datagrams);
+    in.mark(SAMPLE_BYTES);
+    byte[] sample = in.readNBytes(SAMPLE_BYTES);
+    in.reset();
+    Map<CaptureFormat, String> reasons = new EnumMap<>(CaptureFormat.class);
+    for (CaptureFormat format : CaptureFormat.values()) {
+      Optional<String> mismatch = mismatch(format, sample);
+      if (mismatch.isEmpty()) {
+        Optional<String> damage = readUntilDamage(() -> read(format, in, datagrams), compressed);
+        damage.ifPresent(detail -> warnOfTruncation(datagrams, detail));
+        return new Capture.Recognised(format, 0, compressed, 0, damage);
+      }
+      reasons.put(format, mismatch.get());
+    }
+    return new Capture.NotRecognised(reasons);
   }
 
-  private static int maxUncompressedBytes() {
-    long quarterOfHeap = Runtime.getRuntime().maxMemory() / 4;
-    return (int) Math.clamp(quarterOfHeap, MAX_IN_MEMORY_BYTES, Integer.MAX_VALUE - 16L);
+  /// Returns why a file that starts with `sample` is not in this format.
+  private static Optional<String> mismatch(CaptureFormat format, byte[] sample) throws IOException {
+    var in = new ByteArrayInputStream(sample);
+    var sizes = new IntSummaryStatistics();
+    Optional<String> damage =
+        readUntilDamage(() -> read(format, in, datagram -> sizes.accept(datagram.length)), false);
+    boolean isWholeFile = sample.length < SAMPLE_BYTES;
+    // The sample of a longer file may end inside a record.
+    if (damage.isPresent() && (isWholeFile || in.available() > 0)) {
+      return damage;
+    }
+    if (sizes.getCount() == 0) {
+      return Optional.of("empty");
+    }
+    return isWholeFile || sizes.getAverage() <= MAX_MEAN_DATAGRAM_BYTES
+        ? Optional.empty()
+        : Optional.of("its items are too large for shreds");
+  }
+
+  @FunctionalInterface
+  private interface Reading {
+    void run() throws IOException;
+  }
+
+  /// Returns where the content is truncated or corrupt, or empty if all of it was read.
+  private static Optional<String> readUntilDamage(Reading reading, boolean compressed)
+      throws IOException {
+    try {
+      reading.run();
+      return Optional.empty();
+    } catch (MalformedCaptureException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      if (!compressed) {
+        throw e;
+      }
+      return Optional.of("corrupt compressed data: " + e.getMessage());
+    }
+  }
+
+  private static void warnOfTruncation(DatagramSink datagrams, String detail) {
+    datagrams.warning("truncated; using the complete records: " + detail);
   }
 
   @FunctionalInterface
@@ -89,63 +141,40 @@ public final class CaptureReader {
       FrameReader reader, InputStream in, DatagramSink datagrams, boolean compressed)
       throws IOException {
     UdpFrames frames = new UdpFrames(datagrams);
-    Optional<String> truncationMessage = Optional.empty();
-    try {
-      reader.read(in, frames);
-    } catch (ShortFileException e) {
-      truncationMessage = Optional.of(String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      if (!compressed) {
-        throw e;
-      }
-      truncationMessage = Optional.of("corrupt compressed data: " + e.getMessage());
-    }
+    Optional<String> truncationMessage = readUntilDamage(() -> reader.read(in, frames), compressed);
     if (truncationMessage.isPresent() && frames.total() == 0) {
       return unrecognised("the pcap has no complete record: " + truncationMessage.get());
     }
     frames.reportSkipped(datagrams);
-    truncationMessage.ifPresent(
-        detail -> datagrams.warning("truncated; using the complete records: " + detail));
+    truncationMessage.ifPresent(detail -> warnOfTruncation(datagrams, detail));
     return new Capture.Recognised(
         CaptureFormat.PCAP, frames.skipped(), compressed, frames.truncated(), truncationMessage);
   }
 
-  private static Capture recognise(byte[] content, boolean compressed, DatagramSink datagrams) {
-    Map<CaptureFormat, String> reasons = new EnumMap<>(CaptureFormat.class);
-    for (CaptureFormat format : CaptureFormat.values()) {
-      switch (read(format, content)) {
-        case ParseResult.Parsed(var read) -> {
-          read.forEach(datagrams::datagram);
-          return new Capture.Recognised(format, 0, compressed, 0, Optional.empty());
-        }
-        case ParseResult.Mismatch(var reason) -> reasons.put(format, reason);
-      }
+  private static void read(CaptureFormat format, InputStream in, DatagramSink datagrams)
+      throws IOException {
+    switch (format) {
+      case PCAP -> throw new MalformedCaptureException("no pcap magic");
+      case AR -> ArReader.read(in, datagrams);
+      case JSON -> JsonBytesReader.read(in, datagrams);
+      case U64_LIST -> ListReader.read(in, 8, datagrams);
+      case U32_LIST -> ListReader.read(in, 4, datagrams);
+      case U16_LIST -> ListReader.read(in, 2, datagrams);
+      case SHRED -> readSingleShred(in.readNBytes(ChunkReader.MAX_DATAGRAM_BYTES), datagrams);
     }
-    return new Capture.NotRecognised(reasons);
   }
 
-  private static ParseResult read(CaptureFormat format, byte[] content) {
-    return switch (format) {
-      case PCAP -> new ParseResult.Mismatch("no pcap magic");
-      case AR -> ArReader.read(content);
-      case JSON -> JsonBytesReader.read(content);
-      case U64_LIST -> ListReader.read(content, 8);
-      case U32_LIST -> ListReader.read(content, 4);
-      case U16_LIST -> ListReader.read(content, 2);
-      case SHRED -> readSingleShred(content);
-    };
-  }
-
-  private static ParseResult readSingleShred(byte[] content) {
+  private static void readSingleShred(byte[] content, DatagramSink datagrams) throws IOException {
     ShredView view = new ShredView();
     ShredRefusal refusal = view.parse(content, 0, content.length);
     if (refusal != ShredRefusal.NONE) {
-      return new ParseResult.Mismatch("rejected as " + refusal);
+      throw new MalformedCaptureException("rejected as " + refusal);
     }
     int trailingBytes = content.length - view.length();
-    return trailingBytes == 0 || trailingBytes == REPAIR_NONCE_BYTES
-        ? new ParseResult.Parsed(List.of(content))
-        : new ParseResult.Mismatch(trailingBytes + " trailing bytes after the shred");
+    if (trailingBytes != 0 && trailingBytes != REPAIR_NONCE_BYTES) {
+      throw new MalformedCaptureException("trailing bytes after the shred");
+    }
+    datagrams.datagram(content);
   }
 
   private static Capture unrecognised(String reason) {

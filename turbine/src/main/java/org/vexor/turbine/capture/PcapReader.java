@@ -28,7 +28,7 @@ final class PcapReader {
 
   /// Reads all records.
   ///
-  /// @throws ShortFileException at a truncated or corrupt record
+  /// @throws MalformedCaptureException at a truncated or corrupt record
   static void read(InputStream in, UdpFrames frames) throws IOException {
     ChunkReader chunks = new ChunkReader(in);
     ByteBuffer header = chunks.next(FILE_HEADER_BYTES, "the file header");

@@ -65,7 +65,7 @@ final class PcapngReader {
 
   /// Reads all blocks.
   ///
-  /// @throws ShortFileException at a truncated or corrupt block
+  /// @throws MalformedCaptureException at a truncated or corrupt block
   static void read(InputStream in, UdpFrames frames) throws IOException {
     PcapngReader reader = new PcapngReader(in, frames);
     while (!reader.chunks.atEnd()) {
@@ -89,7 +89,7 @@ final class PcapngReader {
       length = head.getInt(4);
     }
     if (length < headBytes + 4 || length % 4 != 0) {
-      throw new ShortFileException(
+      throw new MalformedCaptureException(
           "invalid pcapng block at byte " + (chunks.position() - headBytes));
     }
     ByteBuffer body = chunks.next(length - headBytes, "a block").order(order);

@@ -18,9 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -28,6 +30,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.tukaani.xz.LZMA2Options;
 import org.tukaani.xz.XZOutputStream;
@@ -79,8 +82,41 @@ final class CaptureReaderTest {
     assertEquals(0, read.capture().framesSkipped());
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SHRED")
+  void streamsEveryFormat(CaptureFormat format) throws IOException {
+    byte[] shred = syntheticShreds().getFirst();
+    byte[] content = encode(Collections.nCopies(2_000, shred), format);
+    var file = new ByteArrayInputStream(content);
+    List<Integer> unreadBytes = new ArrayList<>();
+    var _ =
+        CaptureReader.read(
+            file,
+            datagram -> {
+              assertArrayEquals(shred, datagram);
+              unreadBytes.add(file.available());
+            });
+    assertEquals(2_000, unreadBytes.size());
+    assertTrue(unreadBytes.getFirst() > 0, "the whole file was read before its first datagram");
+
+    Content truncated = read(Arrays.copyOf(content, content.length - 100));
+    assertEquals(format, truncated.capture().format());
+    assertEquals(1_999, truncated.datagrams().size());
+    assertTrue(truncated.capture().endsShort().isPresent());
+  }
+
+  @Property(tries = 20)
+  void longFilesOfOtherContentAreNotLists(@ForAll long seed, @ForAll boolean isText) {
+    byte[] content = new byte[2 << 20];
+    new Random(seed).nextBytes(content);
+    for (int i = 0; isText && i < content.length; i++) {
+      content[i] = (byte) (' ' + (content[i] & 63));
+    }
+    assertInstanceOf(Capture.NotRecognised.class, recognise(content));
+  }
+
   private static byte[] encode(List<byte[]> shreds, CaptureFormat format) throws IOException {
-    ByteBuffer file = ByteBuffer.allocate(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer file = ByteBuffer.allocate(shreds.size() << 13).order(ByteOrder.LITTLE_ENDIAN);
     switch (format) {
       case PCAP -> file.put(captureFile(shreds, true));
       case AR -> {
@@ -125,7 +161,7 @@ final class CaptureReaderTest {
     byte[] complete = captureFile(List.of(new byte[1203], new byte[1228]), false);
     Capture truncated = recognise(Arrays.copyOf(complete, complete.length - 1));
     String message = assertInstanceOf(Capture.NotRecognised.class, truncated).message();
-    assertTrue(message.contains("truncated item of 1228 bytes at byte 1207"), message);
+    assertTrue(message.contains("ends inside an item of 1228 bytes at byte 1207"), message);
   }
 
   @Test
