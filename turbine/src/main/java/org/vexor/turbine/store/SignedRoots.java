@@ -28,6 +28,11 @@ public final class SignedRoots {
     return new SignedRoots().addAll(shreds);
   }
 
+  /// Returns the number of retained roots.
+  public int size() {
+    return roots.size();
+  }
+
   /// Adds all shreds, and returns whether they agree with each other and with the earlier ones.
   public boolean addAll(Collection<byte[]> shreds) {
     boolean areConsistent = true;

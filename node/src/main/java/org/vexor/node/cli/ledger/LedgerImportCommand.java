@@ -9,20 +9,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.shreds.CaptureFiles;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.solana.Signature;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
-import org.vexor.turbine.store.IdentifiedBlock;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 import picocli.CommandLine.Command;
@@ -38,7 +32,10 @@ import picocli.CommandLine.Spec;
       "Example: vexor ledger import ledger blocks.pcap",
       "Stop the node that uses the ledger first.",
       "Shreds that are already stored are skipped. A node streams only blocks that it can verify.",
-      "Nothing is imported if a shred has another shred version or an inconsistent Merkle proof."
+      "Nothing is imported if a shred has another shred version."
+    },
+    exitCodeList = {
+      "2:FEC sets with inconsistent Merkle proofs were skipped; the rest is imported"
     })
 final class LedgerImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -58,38 +55,27 @@ final class LedgerImportCommand implements Callable<Integer> {
   /// The shred parser, which is reused for every datagram.
   private final ShredView shredView = new ShredView();
 
-  private final ShredView storedView = new ShredView();
-
-  private record SetKey(long slot, int fecSetIndex) {}
-
-  /// The indexes of the stored shreds in `loadedSlots`; those of coding shreds are complemented. An
-  /// equivocating leader's blocks share indexes, but not signatures.
-  private final Map<SetKey, Map<Signature, Set<Integer>>> storedIndexes = new HashMap<>();
-
-  private final Set<Long> loadedSlots = new HashSet<>();
-
   private long addedShredCount;
   private long duplicateCount;
   private long invalidDatagramCount;
+  private long skippedCount;
 
   @Override
   public Integer call() throws ConfigException {
     PrintWriter out = spec.commandLine().getOut();
+    List<Long> alteredSlots;
     // The size limit is so large that the import never purges old slots.
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
+      var validator = new ImportValidator(store);
       List<Path> spooled = new ArrayList<>();
       try {
-        importFiles(store, spooled);
+        importFiles(store, validator, spooled);
       } finally {
         for (Path file : spooled) {
           Files.deleteIfExists(file);
         }
       }
-      store.commit();
-      for (long slot : equivocatedSlots()) {
-        restoreCompleteBlock(store, slot);
-      }
-      store.commit();
+      alteredSlots = validator.alteredSlots();
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
     }
@@ -97,15 +83,21 @@ final class LedgerImportCommand implements Callable<Integer> {
         "%,d shreds added, %,d duplicates, %,d invalid datagrams%n",
         addedShredCount, duplicateCount, invalidDatagramCount);
     out.flush();
+    if (!alteredSlots.isEmpty()) {
+      throw new ConfigException(
+          ("%,d shreds were not imported: in their FEC sets, shreds with one signature have"
+                  + " different Merkle roots, so some are altered; check the ledger with 'vexor"
+                  + " ledger verify', and import another capture of the slots %d-%d")
+              .formatted(skippedCount, alteredSlots.getFirst(), alteredSlots.getLast()));
+    }
     return 0;
   }
 
   /// Validates all files, and then imports them.
   ///
   /// @param spooled receives the temporary copies of pipes, which cannot be read twice
-  private void importFiles(ShredStore store, List<Path> spooled)
+  private void importFiles(ShredStore store, ImportValidator validator, List<Path> spooled)
       throws IOException, ConfigException {
-    var validator = new ImportValidator(store.content());
     List<Path> sources = new ArrayList<>();
     for (Path file : files) {
       Path source = file;
@@ -128,13 +120,15 @@ final class LedgerImportCommand implements Callable<Integer> {
     }
     var repeatedWarnings = new PrintWriter(Writer.nullWriter());
     store.markUnverified();
+    var writer = new ImportWriter(store);
     for (int i = 0; i < files.size(); i++) {
       read(
           files.get(i),
           sources.get(i),
-          datagram -> importDatagram(store, datagram),
+          datagram -> importDatagram(validator, writer, datagram),
           repeatedWarnings);
     }
+    writer.flush();
   }
 
   private interface DatagramHandler {
@@ -175,59 +169,16 @@ final class LedgerImportCommand implements Callable<Integer> {
     }
   }
 
-  private void importDatagram(ShredStore store, byte[] datagram) throws IOException {
+  private void importDatagram(ImportValidator validator, ImportWriter writer, byte[] datagram)
+      throws IOException {
     if (shredView.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
       invalidDatagramCount++;
-      return;
-    }
-    if (loadedSlots.add(shredView.slot())) {
-      int _ = store.content().read(shredView.slot(), (_, shred) -> load(shred));
-    }
-    if (!markStored(shredView)) {
+    } else if (!validator.admits(shredView)) {
+      skippedCount++;
+    } else if (writer.add(shredView)) {
+      addedShredCount++;
+    } else {
       duplicateCount++;
-      return;
     }
-    append(store, datagram, shredView.length());
-    addedShredCount++;
-  }
-
-  /// Stores a shred, with the current time as its arrival time.
-  private static void append(ShredStore store, byte[] shred, int length) throws IOException {
-    store.append(System.currentTimeMillis() * 1_000_000, shred, 0, length);
-  }
-
-  private List<Long> equivocatedSlots() {
-    return storedIndexes.entrySet().stream()
-        .filter(set -> set.getValue().size() > 1)
-        .map(set -> set.getKey().slot())
-        .distinct()
-        .toList();
-  }
-
-  /// Stores a complete block again if a part of another has displaced some of its shreds. Without a
-  /// finality record, readers take the last shred of each index.
-  private static void restoreCompleteBlock(ShredStore store, long slot) throws IOException {
-    if (store.content().finality().blockAt(slot).isEmpty()
-        && IdentifiedBlock.lastComplete(store.content().currentShreds(slot)).isEmpty()) {
-      List<byte[]> stored = new ArrayList<>();
-      int _ = store.content().read(slot, (_, shred) -> stored.add(shred));
-      for (byte[] shred : IdentifiedBlock.lastComplete(stored).orElse(List.of())) {
-        append(store, shred, shred.length);
-      }
-    }
-  }
-
-  private void load(byte[] shred) {
-    if (storedView.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
-      boolean _ = markStored(storedView);
-    }
-  }
-
-  /// Records that a shred is stored. Returns false if it already was.
-  private boolean markStored(ShredView shred) {
-    return storedIndexes
-        .computeIfAbsent(new SetKey(shred.slot(), shred.fecSetIndex()), _ -> new HashMap<>())
-        .computeIfAbsent(Signature.of(shred.bytes(), shred.base()), _ -> new HashSet<>())
-        .add(shred.isData() ? shred.index() : ~shred.index());
   }
 }

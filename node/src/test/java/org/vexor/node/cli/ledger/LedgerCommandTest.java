@@ -343,8 +343,12 @@ final class LedgerCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"500, different Merkle roots", ShredLayout.VERSION_OFFSET + ", shred version"})
-  void refusesAnImportWithAnInconsistentShred(int alteredOffset, String reason) throws IOException {
+  @CsvSource({
+    "500, different Merkle roots, '63 shreds added, 1,024 duplicates'",
+    ShredLayout.VERSION_OFFSET + ", shred version, '1,087 shreds added, 0 duplicates'"
+  })
+  void neverStoresAnInconsistentShred(int alteredOffset, String reason, String remainder)
+      throws IOException {
     List<byte[]> shreds = new ArrayList<>();
     var _ =
         CaptureReader.read(
@@ -359,7 +363,7 @@ final class LedgerCommandTest {
     assertEquals(2, together.exitCode());
     assertTrue(together.err().contains(reason), together.err());
     assertEquals(
-        "1,087 shreds added, 0 duplicates, 0 invalid datagrams\n",
+        remainder + ", 0 invalid datagrams\n",
         runSuccessfully("ledger", "import", ledger, good).out());
     CliRun later = CliRun.of("ledger", "import", ledger, bad);
     assertEquals(2, later.exitCode());

@@ -1,0 +1,85 @@
+package org.vexor.node.cli.ledger;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.turbine.capture.CaptureWriter;
+import org.vexor.turbine.shred.ShredLayout;
+
+/// Tests exports and imports that exceed a cache, the heap or the disk.
+final class LedgerBackupTest {
+  @TempDir private Path directory;
+
+  /// Returns the first data shred of an FEC set. Each slot has 50 sets.
+  private static byte[] shred(int setNumber) {
+    int index = setNumber % 50 * ShredLayout.SET_SHREDS;
+    return ByteBuffer.allocate(ShredLayout.DATA_SHRED_BYTES)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(
+            ShredLayout.VARIANT_OFFSET,
+            (byte) (ShredLayout.TYPE_DATA_CHAINED | ShredLayout.SET_PROOF_ENTRIES))
+        .putLong(ShredLayout.SLOT_OFFSET, 100 + setNumber / 50)
+        .putInt(ShredLayout.INDEX_OFFSET, index)
+        .putInt(ShredLayout.FEC_SET_INDEX_OFFSET, index)
+        .putShort(ShredLayout.PARENT_OFFSET_OFFSET, (short) 1)
+        .putShort(ShredLayout.SIZE_OFFSET, (short) ShredLayout.DATA_HEADER_BYTES)
+        .array();
+  }
+
+  private String writeCapture(String name, int count, IntFunction<byte[]> shreds)
+      throws IOException {
+    Path file = directory.resolve(name);
+    try (var writer = CaptureWriter.u16List(new GZIPOutputStream(Files.newOutputStream(file)))) {
+      for (int i = 0; i < count; i++) {
+        writer.write(0, shreds.apply(i), 0, ShredLayout.DATA_SHRED_BYTES);
+      }
+    }
+    return file.toString();
+  }
+
+  private String ledger() {
+    return directory.resolve("ledger").toString();
+  }
+
+  @Test
+  void importsMoreThanFitsInTheHeap() throws Exception {
+    String capture = writeCapture("large.gz", 80_000, LedgerBackupTest::shred);
+    try (var process =
+        VexorProcess.startWithEnvironment(
+            Map.of("_JAVA_OPTIONS", "-Xmx32m"), "ledger", "import", ledger(), capture)) {
+      assertEquals(0, process.awaitExit(), process.err()::toString);
+      assertEquals(
+          List.of("80,000 shreds added, 0 duplicates, 0 invalid datagrams"), process.out());
+    }
+  }
+
+  @Test
+  void findsDuplicatesAndAlteredShredsOfSlotsThatLeftTheCache() throws IOException {
+    byte[] altered = shred(1);
+    altered[500] ^= 1;
+    CliRun run =
+        CliRun.of(
+            "ledger",
+            "import",
+            ledger(),
+            writeCapture("first.gz", 20_000, LedgerBackupTest::shred),
+            writeCapture("second.gz", 2, i -> i == 0 ? shred(0) : altered),
+            writeCapture("third.gz", 20_000, i -> shred(20_000 + i)));
+    assertEquals("40,000 shreds added, 1 duplicates, 0 invalid datagrams\n", run.out());
+    assertTrue(run.err().startsWith("vexor: 1 shreds were not imported"), run.err());
+    assertEquals(2, run.exitCode());
+  }
+}
