@@ -51,6 +51,7 @@ public final class ShredStore implements Closeable {
   private long committed;
   private boolean hasSyncFailed;
   private volatile boolean isUnverified;
+  private boolean purgesForSpace = true;
   private final UnverifiedSlots unverified;
   private final SegmentTable table;
   private final OtherClusterLedger otherCluster;
@@ -103,6 +104,11 @@ public final class ShredStore implements Closeable {
   /// Declares that the shreds that this instance stores are unverified. Call it before [#append].
   public void markUnverified() {
     isUnverified = true;
+  }
+
+  /// Makes writes to a full disk fail, instead of purging older segments. Call it before [#append].
+  public void disablePurgingForSpace() {
+    purgesForSpace = false;
   }
 
   /// Returns whether a slot may hold unverified shreds. Thread-safe.
@@ -285,7 +291,7 @@ public final class ShredStore implements Closeable {
   /// Purges the ledgers of other clusters while all ledgers together take more than nine tenths of
   /// the space available to them.
   private void keepDiskReserve() throws IOException {
-    if (otherCluster.bytes() > 0) {
+    if (purgesForSpace && otherCluster.bytes() > 0) {
       FileStore disk = Files.getFileStore(directory);
       long reserveBytes = (table.bytes() + otherCluster.bytes() + disk.getUsableSpace()) / 10;
       while (disk.getTotalSpace() > 0
@@ -368,7 +374,7 @@ public final class ShredStore implements Closeable {
 
   /// Purges the oldest segment if the disk is full, and returns whether it did.
   private boolean freeSpace() throws IOException {
-    if (Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
+    if (!purgesForSpace || Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       return false;
     }
     if (!otherCluster.purge(BUFFER_BYTES, false)) {

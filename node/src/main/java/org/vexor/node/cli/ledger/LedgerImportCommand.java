@@ -66,6 +66,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     List<Long> alteredSlots;
     // The size limit is so large that the import never purges old slots.
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
+      store.disablePurgingForSpace();
       var validator = new ImportValidator(store);
       List<Path> spooled = new ArrayList<>();
       try {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.turbine.capture.CaptureWriter;
 import org.vexor.turbine.shred.ShredLayout;
 
@@ -81,5 +82,28 @@ final class LedgerBackupTest {
     assertEquals("40,000 shreds added, 1 duplicates, 0 invalid datagrams\n", run.out());
     assertTrue(run.err().startsWith("vexor: 1 shreds were not imported"), run.err());
     assertEquals(2, run.exitCode());
+  }
+
+  /// Runs `vexor` with a file system of this size at `mount`, and then lists its files.
+  private static VexorProcess startWithDisk(Path mount, String size, String... arguments)
+      throws IOException {
+    String script =
+        "mount -t tmpfs -o size=%s none \"$0\" && \"$@\"; status=$?; ls -A \"$0\"; exit $status"
+            .formatted(size);
+    return VexorProcess.startWithWrapper(
+        List.of("unshare", "--mount", "sh", "-c", script, Files.createDirectory(mount).toString()),
+        arguments);
+  }
+
+  @Test
+  @RequiresRoot
+  void anImportFailsOnAFullDiskInsteadOfPurging() throws Exception {
+    // The disk holds one segment of 64 MiB, and a part of the next.
+    String capture = writeCapture("large.gz", 65_000, LedgerBackupTest::shred);
+    try (var process =
+        startWithDisk(Path.of(ledger()), "70m", "ledger", "import", ledger(), capture)) {
+      assertEquals(2, process.awaitExit(), process.out()::toString);
+      assertTrue(process.err().getLast().contains("No space left"), process.err()::toString);
+    }
   }
 }
