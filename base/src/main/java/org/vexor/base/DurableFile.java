@@ -87,6 +87,22 @@ public final class DurableFile {
     syncDirectory(directoryOf(file));
   }
 
+  /// Creates a file that takes long to write. No part of it remains after a failure, or if a signal
+  /// ends the process. Each call retains a path until the JVM exits, so it is only for commands.
+  ///
+  /// @throws FileAlreadyExistsException if the file exists once the content is written
+  public static void createLarge(Path file, Content content) throws IOException {
+    Path temporary = temporaryFor(file);
+    temporary.toFile().deleteOnExit();
+    try {
+      write(temporary, content);
+      Files.move(temporary, file);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    syncDirectory(directoryOf(file));
+  }
+
   /// Renames a file within a file system, replacing the target, and syncs the target's directory.
   public static void move(Path source, Path target) throws IOException {
     Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);

@@ -1,19 +1,20 @@
 package org.vexor.node.cli.ledger;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.zip.GZIPOutputStream;
+import org.vexor.base.DurableFile;
 import org.vexor.base.StoredFiles;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.process.Progress;
@@ -40,7 +41,7 @@ final class LedgerExportCommand implements Callable<Integer> {
   /// addresses, so the export uses the default TVU port, on which a node receives shreds.
   private static final int TVU_PORT = 9004;
 
-  private static final int BUFFER_BYTES = 1 << 20;
+  private static final int GZIP_BUFFER_BYTES = 1 << 16;
 
   @Spec private CommandSpec spec;
 
@@ -64,10 +65,11 @@ final class LedgerExportCommand implements Callable<Integer> {
 
   private long writtenCount;
   private long omittedCount;
+  private List<String> faults = List.of();
 
   @Override
-  public Integer call() throws ConfigException, InterruptedException {
-    if (Files.exists(file)) {
+  public Integer call() throws ConfigException {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new ConfigException(file + ": already exists; choose another name");
     }
     Path parent = file.getParent();
@@ -81,19 +83,12 @@ final class LedgerExportCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
     }
-    // Reads skip corrupt records, so the slots are verified too, on a second core.
-    var check =
-        new FutureTask<>(() -> content.verify(slotRange.first(), slotRange.last(), _ -> {}));
-    Thread.ofPlatform().name("ledger-verify").daemon().start(check);
-    try (CaptureWriter writer = openWriter();
-        var progress = Progress.of("slots exported", slotCount)) {
-      // Visit the stored slots in ascending order; -1 means that there is no further slot.
-      for (long slot = content.lowestSlotFrom(slotRange.first()).orElse(-1);
-          slot >= slotRange.first() && slot <= slotRange.last();
-          slot = slot == Long.MAX_VALUE ? -1 : content.lowestSlotFrom(slot + 1).orElse(-1)) {
-        writeSlot(content, slot, writer);
-        progress.add(1);
-      }
+    if (slotCount == 0) {
+      throw new ConfigException(
+          directory + ": has no slots to export; 'vexor ledger info' shows the stored range");
+    }
+    try {
+      DurableFile.createLarge(file, out -> export(content, slotCount, out));
     } catch (IOException e) {
       throw new ConfigException(
           "cannot export %s to %s: %s"
@@ -107,21 +102,48 @@ final class LedgerExportCommand implements Callable<Integer> {
         .getOut()
         .printf("%,d shreds of %,d slots written to %s%s%n", writtenCount, slotCount, file, omitted)
         .flush();
-    return reportDamage(check);
+    return reportDamage();
   }
 
-  /// Returns the exit code.
-  private int reportDamage(Future<StoreContent.Check> check)
-      throws ConfigException, InterruptedException {
-    List<String> faults;
+  /// Writes the selected slots, and sets [#faults].
+  private void export(StoreContent content, long slotCount, OutputStream out) throws IOException {
+    // Reads skip corrupt records, so the slots are verified too, on a second core.
+    var check =
+        new FutureTask<>(() -> content.verify(slotRange.first(), slotRange.last(), _ -> {}));
+    Thread.ofPlatform().name("ledger-verify").daemon().start(check);
+    String name = file.getFileName().toString();
+    OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(out, GZIP_BUFFER_BYTES) : out;
+    CaptureWriter writer =
+        name.contains(".pcap")
+            ? CaptureWriter.pcap(output, TVU_PORT, TVU_PORT)
+            : CaptureWriter.u16List(output);
+    try (var progress = Progress.of("slots exported", slotCount)) {
+      // Visit the stored slots in ascending order; -1 means that there is no further slot.
+      for (long slot = content.lowestSlotFrom(slotRange.first()).orElse(-1);
+          slot >= slotRange.first() && slot <= slotRange.last();
+          slot = slot == Long.MAX_VALUE ? -1 : content.lowestSlotFrom(slot + 1).orElse(-1)) {
+        writeSlot(content, slot, writer);
+        progress.add(1);
+      }
+    }
+    if (output instanceof GZIPOutputStream gzip) {
+      gzip.finish();
+    }
     try {
       faults = check.get().faults();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
-        throw LedgerCommand.ioFailure(directory, failure);
+        throw failure;
       }
       throw new IllegalStateException("cannot verify " + directory, e);
     }
+  }
+
+  /// Returns the exit code.
+  private int reportDamage() {
     if (faults.isEmpty()) {
       return 0;
     }
@@ -133,15 +155,6 @@ final class LedgerExportCommand implements Callable<Integer> {
         file, directory);
     err.flush();
     return 2;
-  }
-
-  private CaptureWriter openWriter() throws IOException {
-    String name = file.getFileName().toString();
-    OutputStream fileStream = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES);
-    OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(fileStream) : fileStream;
-    return name.contains(".pcap")
-        ? CaptureWriter.pcap(output, TVU_PORT, TVU_PORT)
-        : CaptureWriter.u16List(output);
   }
 
   /// Writes the stored shreds of one slot, except the altered ones that a repair has replaced.

@@ -104,6 +104,7 @@ final class LedgerImportCommand implements Callable<Integer> {
       Path source = file;
       if (Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
         source = Files.createTempFile(directory, "import-", ".tmp");
+        source.toFile().deleteOnExit(); // if a signal ends the import
         spooled.add(source);
         try (InputStream in = Files.newInputStream(file)) {
           Files.copy(in, source, StandardCopyOption.REPLACE_EXISTING);

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -105,5 +107,52 @@ final class LedgerBackupTest {
       assertEquals(2, process.awaitExit(), process.out()::toString);
       assertTrue(process.err().getLast().contains("No space left"), process.err()::toString);
     }
+  }
+
+  private void fillLedger(int count) throws IOException {
+    CliRun run =
+        CliRun.of(
+            "ledger",
+            "import",
+            ledger(),
+            writeCapture("shreds.gz", count, LedgerBackupTest::shred));
+    assertEquals(0, run.exitCode(), run.err());
+  }
+
+  @Test
+  @RequiresRoot
+  void anExportToAFullDiskLeavesNoFile() throws Exception {
+    fillLedger(2_000);
+    Path disk = directory.resolve("disk");
+    try (var process = startWithDisk(disk, "1m", "ledger", "export", ledger(), disk + "/backup")) {
+      assertEquals(2, process.awaitExit());
+      assertTrue(process.err().getLast().contains("No space left"), process.err()::toString);
+      assertEquals(List.of(), process.out());
+    }
+  }
+
+  @Test
+  void anExportThatASignalEndsLeavesNoFile() throws Exception {
+    fillLedger(50_000);
+    Path target = Files.createDirectory(directory.resolve("target"));
+    try (var process = VexorProcess.start("ledger", "export", ledger(), target + "/backup.gz")) {
+      process.await(() -> !namesIn(target).isEmpty());
+      // On a busy host, the export may complete before the signal arrives.
+      boolean isComplete = process.terminate() == 0 || !process.out().isEmpty();
+      assertEquals(isComplete ? List.of("backup.gz") : List.of(), namesIn(target));
+    }
+  }
+
+  private static List<String> namesIn(Path parent) {
+    return List.of(Objects.requireNonNull(parent.toFile().list()));
+  }
+
+  @Test
+  void anExportOfNoSlotsFails() throws IOException {
+    fillLedger(1);
+    Path file = directory.resolve("backup");
+    CliRun run = CliRun.of("ledger", "export", ledger(), file.toString(), "--slots=5-9");
+    assertEquals(2, run.exitCode());
+    assertFalse(Files.exists(file));
   }
 }
