@@ -23,9 +23,6 @@ public final class TransactionDecoder {
   /// byte, or with one of a later version.
   private static final String V1_BASE64_PREFIX = "gQ";
 
-  /// Version 1 has more accounts only once SIMD-0596 is active on the cluster.
-  private static final int MAX_V1_ACCOUNTS = 64;
-
   /// The minimum data length of each Compute Budget instruction, by its tag from 1 to 4: heap size,
   /// unit limit, unit price, and the limit of loaded account data.
   private static final int[] COMPUTE_BUDGET_LENGTHS = {5, 5, 9, 5};
@@ -103,10 +100,6 @@ public final class TransactionDecoder {
 
   private static void sanitize(TransactionView view) throws RpcParams.Invalid {
     TransactionRefusal refusal = view.sanitize();
-    String sanitizeFailure = message(JSON.textNode("SanitizeFailure"));
-    if (view.version() == 1 && view.accountCount() > MAX_V1_ACCOUNTS) {
-      throw new RpcParams.Unrecognized(sanitizeFailure);
-    }
     if (refusal == TransactionRefusal.DUPLICATE_ACCOUNT) {
       throw new RpcParams.Invalid(message(JSON.textNode("AccountLoadedTwice")));
     }
@@ -115,7 +108,7 @@ public final class TransactionDecoder {
       throw new RpcParams.Unrecognized("failed to deserialize " + TYPE + ": " + refusal);
     }
     if (refusal != TransactionRefusal.NONE) {
-      throw new RpcParams.Invalid(sanitizeFailure);
+      throw new RpcParams.Invalid(message(JSON.textNode("SanitizeFailure")));
     }
     if (view.version() != 1) {
       checkComputeBudget(view);

@@ -25,8 +25,7 @@ public enum TransactionRefusal {
   TOO_FEW_ACCOUNTS,
   /// Every signer is read-only, so there is no fee payer.
   NO_WRITABLE_SIGNER,
-  /// There are more than 256 accounts, more than 96 in version 1, or more than 255 in one
-  /// instruction.
+  /// There are more than 256 accounts, or more than 255 in one instruction.
   TOO_MANY_ACCOUNTS,
   /// There are more than 64 instructions.
   TOO_MANY_INSTRUCTIONS,

@@ -5,6 +5,9 @@ import java.util.Arrays;
 /// Applies solana-sdk's message sanitization rules, those of SIMD-0385 for version 1, and the
 /// limits of Agave's runtime (runtime-transaction/src/transaction_limits.rs) to a parsed view.
 ///
+/// The number of accounts that a transaction may lock depends on the cluster's features, so it is
+/// left to preflight and the leader. Version 1's size allows fewer than the highest limit, 128.
+///
 /// It allocates its cursors: the cost is negligible next to signature verification.
 final class TransactionSanitizer {
   private static final int MAX_ACCOUNTS = 256; // an account index is one byte
@@ -62,9 +65,6 @@ final class TransactionSanitizer {
     if (view.requiredSignatures() > TransactionView.V1_MAX_SIGNATURES) {
       return TransactionRefusal.SIGNATURE_COUNT;
     }
-    if (view.accountCount() > TransactionView.V1_MAX_ACCOUNTS) {
-      return TransactionRefusal.TOO_MANY_ACCOUNTS;
-    }
     return view.hasKnownConfigMask() ? TransactionRefusal.NONE : TransactionRefusal.CONFIG_MASK;
   }
 
@@ -108,9 +108,8 @@ final class TransactionSanitizer {
 
   private static TransactionRefusal checkDistinct(TransactionView view) {
     byte[] bytes = view.bytes();
-    for (int i = 1;
-        i < view.accountCount();
-        i++) { // quadratic, but at most 37 keys fit in 1232 bytes, and version 1 allows 96
+    // Quadratic, but the size limit has been checked, and fewer than 128 keys fit in 4096 bytes.
+    for (int i = 1; i < view.accountCount(); i++) {
       int key = view.accountOffset(i);
       for (int j = 0; j < i; j++) {
         int other = view.accountOffset(j);

@@ -30,7 +30,6 @@ public final class TransactionView {
 
   static final int V1_PREFIX = 0x81;
   static final int V1_MAX_SIGNATURES = 12;
-  static final int V1_MAX_ACCOUNTS = 96; // SIMD-0596
   static final int V1_KNOWN_CONFIG =
       0b1_1111; // priority fee (2 words), compute units, data size, heap
   private static final int V1_FIXED_BYTES = 1 + 3 + 4 + 32 + 1 + 1;

@@ -262,9 +262,9 @@ final class TransactionTest {
   }
 
   @Test
-  void version1AllowsUpTo96Accounts() {
-    assertEquals(TransactionRefusal.NONE, sanitizeV1(96));
-    assertEquals(TransactionRefusal.TOO_MANY_ACCOUNTS, sanitizeV1(97));
+  void version1AllowsAsManyAccountsAsFit() {
+    assertEquals(TransactionRefusal.NONE, sanitizeV1(120));
+    assertEquals(TransactionRefusal.TOO_LONG, sanitizeV1(121));
   }
 
   private static TransactionRefusal sanitizeV1(int accounts) {

@@ -14,6 +14,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,10 +23,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.rpc.SubmitResult;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.transaction.AccountMeta;
+import org.vexor.solana.transaction.Instruction;
 import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.testkit.Await;
 
@@ -113,6 +119,24 @@ final class SendTransactionTest {
   void limitsRetries(String maxRetries, int expected) {
     send(BASE64, ",'maxRetries':" + maxRetries);
     assertEquals(expected, proxy.submitted.getFirst().retries().orElse(-1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {65, 97, 120})
+  void submitsVersion1WithAsManyAccountsAsFit(int accountCount) {
+    List<AccountMeta> others =
+        Stream.generate(() -> AccountMeta.writable(Keypair.generate().publicKey()))
+            .limit(accountCount - 2L)
+            .toList();
+    Transaction transaction =
+        Transaction.sign(
+            new MessageBuilder(PAYER.pubkey())
+                .add(new Instruction(Pubkey.ZERO, others, Octets.EMPTY))
+                .buildV1(Hash.ZERO, TransactionConfig.NONE),
+            List.of(PAYER));
+    JsonNode response = send(Base64.getEncoder().encodeToString(transaction.toByteArray()), "");
+    assertEquals(1, proxy.submitted.size(), response::toString);
+    assertEquals(List.of(SIMULATE), proxy.upstreamMethods());
   }
 
   @Test
