@@ -147,11 +147,20 @@ final class PreflightErrors {
     return "not sent, because the preflight simulation failed: "
         + TransactionErrorText.of(failure.path("err")).replaceFirst("\\.$", "")
         + (logs.isEmpty() ? "" : " (" + logs + ")")
-        + (FEE_ERRORS.contains(failure.path("err").asText())
-            ? "; fund the fee payer on this cluster"
-            : "; use --skip-preflight to send it anyway")
+        + "; "
+        + advice(failure.path("err"))
         + "; the transaction is "
         + abbreviate(signature);
+  }
+
+  private static String advice(JsonNode error) {
+    if (error.has("InsufficientFundsForRent")) {
+      return "leave that account with no lamports or at least the rent-exempt minimum, which"
+          + " 'solana rent BYTES' shows";
+    }
+    return FEE_ERRORS.contains(error.asText())
+        ? "fund the fee payer on this cluster"
+        : "use --skip-preflight to send it anyway";
   }
 
   /// A whole signature looks like a secret key, and would be redacted from an error.

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,6 +148,21 @@ final class PreflightErrorsTest {
     byte[] invalid = transfer(1);
     invalid[1] ^= 1;
     assertTrue(refusal(node, invalid).contains("signature verification"));
+  }
+
+  @Test
+  void aPaymentBelowTheRentMinimumGetsNoAdviceToSkipPreflight() throws Exception {
+    JsonNode failure =
+        new JsonMapper()
+            .readTree("{\"value\":{\"err\":{\"InsufficientFundsForRent\":{\"account_index\":1}}}}");
+    RpcClient.Handler history = node(_ -> "", NullNode.instance);
+    String refusal =
+        refusal(
+            (method, params) ->
+                method.equals("simulateTransaction") ? failure : history.call(method, params),
+            transfer(1));
+    assertTrue(refusal.contains("at least the rent-exempt minimum"), refusal);
+    assertFalse(refusal.contains("--skip-preflight"), refusal);
   }
 
   @Test
