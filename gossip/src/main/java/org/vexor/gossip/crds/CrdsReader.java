@@ -109,7 +109,7 @@ public final class CrdsReader {
               NODE_INSTANCE ->
               RemovedReader.read(kind, in);
         };
-    if (kind.isRelayed()) {
+    if (!kind.isRemoved()) {
       requireBelowLimit(data.wallclockMs());
     }
     return data;

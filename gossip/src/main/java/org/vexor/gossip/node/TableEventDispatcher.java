@@ -32,7 +32,9 @@ final class TableEventDispatcher implements TableListener {
 
   @Override
   public void inserted(CrdsEntry entry) {
-    pushQueue.accept(entry);
+    if (entry.value().data().kind().isRelayed()) {
+      pushQueue.accept(entry);
+    }
     switch (entry.value().data()) {
       case ContactInfo info -> listener.contact(info);
       case CrdsData.Vote vote -> listener.vote(vote);

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gossip.crds.ClientVersion;
 import org.vexor.gossip.crds.ContactInfo;
-import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.SimulatedCluster.Member;
 import org.vexor.gossip.table.InsertOutcome;
@@ -107,10 +106,10 @@ final class ClockStepTest {
   void publishesAValueInPlaceOfOneFromTheFuture() {
     Member member = cluster.member(STEPPED);
     member.clockOffsetMs = HOUR_MS;
-    member.node.publish(unixMs -> List.of(new CrdsData.LowestSlot(key(STEPPED), 1, unixMs)));
+    member.node.publish(unixMs -> List.of(SimulatedCluster.snapshotHashes(STEPPED, 1, unixMs)));
     cluster.run(1_000);
     member.clockOffsetMs = 0;
-    var value = new CrdsData.LowestSlot(key(STEPPED), 2, cluster.nowMs());
+    var value = SimulatedCluster.snapshotHashes(STEPPED, 2, cluster.nowMs());
     member.node.publish(_ -> List.of(value));
     cluster.run(1_000);
     assertEquals(List.of(value), cluster.member(0).events);

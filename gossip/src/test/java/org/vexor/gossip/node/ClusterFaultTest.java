@@ -149,6 +149,16 @@ final class ClusterFaultTest {
   }
 
   @Test
+  void storesADeprecatedValueWithoutRelayingIt() {
+    CrdsData value = new CrdsData.LowestSlot(key(3), 1, cluster.nowMs());
+    cluster.member(4).node.offer(List.of(org.vexor.gossip.crds.CrdsValue.sign(value, signer(3))));
+    cluster.run(10_000);
+    for (Member member : cluster.members()) {
+      assertEquals(member.number == 4 ? List.of(value) : List.of(), member.events);
+    }
+  }
+
+  @Test
   void rejectsReceivedValuesWithOwnIdentity() {
     Member node = cluster.member(4);
     CrdsData old = new CrdsData.LowestSlot(key(4), 1, cluster.nowMs());

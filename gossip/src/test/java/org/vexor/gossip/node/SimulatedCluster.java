@@ -16,6 +16,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.solana.Hash;
 import org.vexor.solana.random.ChaCha;
 
 /// Runs many nodes on one thread with a simulated network and clock, deterministically for a seed.
@@ -169,6 +170,12 @@ final class SimulatedCluster implements AutoCloseable {
     return members.stream().filter(member -> member.number == number).findFirst().orElseThrow();
   }
 
+  /// Returns a value of a type that all nodes relay.
+  static CrdsData snapshotHashes(int owner, long slot, long wallclockMs) {
+    return new CrdsData.SnapshotHashes(
+        TestIdentities.key(owner), new CrdsData.SlotHash(slot, Hash.ZERO), List.of(), wallclockMs);
+  }
+
   long nowMs() {
     return nowMs;
   }
@@ -182,6 +189,11 @@ final class SimulatedCluster implements AutoCloseable {
     @Override
     public void lowestSlot(CrdsData.LowestSlot slot) {
       events.add(slot);
+    }
+
+    @Override
+    public void snapshotHashes(CrdsData.SnapshotHashes hashes) {
+      events.add(hashes);
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.vexor.gossip.TestIdentities;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.packet.memory.Impairment;
 
@@ -79,7 +78,7 @@ final class SimulatedClusterTest {
     long[] timesMs = new long[5];
     for (int i = 0; i < timesMs.length; i++) {
       int publisher = 7 + i;
-      cluster.member(publisher).node.publish(nowMs -> lowestSlotValue(publisher, nowMs));
+      cluster.member(publisher).node.publish(nowMs -> relayedValue(publisher, nowMs));
       int values = i + 1;
       long timeMs = cluster.runUntil(() -> reachedCount(cluster, values) >= 0.99 * NODES, 5_000);
       timesMs[i] = timeMs < 0 ? Long.MAX_VALUE : timeMs;
@@ -145,7 +144,7 @@ final class SimulatedClusterTest {
     for (int i = 0; i < times; i++) {
       for (int owner = 1; owner <= 10; owner++) {
         int number = owner;
-        cluster.member(owner).node.publish(nowMs -> lowestSlotValue(number, nowMs));
+        cluster.member(owner).node.publish(nowMs -> relayedValue(number, nowMs));
       }
       cluster.run(200);
     }
@@ -162,7 +161,7 @@ final class SimulatedClusterTest {
     return cluster.members().stream().filter(member -> member.events.size() >= values).count();
   }
 
-  private static List<CrdsData> lowestSlotValue(int number, long nowMs) {
-    return List.of(new CrdsData.LowestSlot(TestIdentities.key(number), nowMs, nowMs));
+  private static List<CrdsData> relayedValue(int number, long nowMs) {
+    return List.of(SimulatedCluster.snapshotHashes(number, nowMs, nowMs));
   }
 }
