@@ -3,12 +3,10 @@ package org.vexor.turbine.shred;
 /// The size limits of a slot, which scale with its duration (Agave, `runtime/src/slot_params.rs`).
 ///
 /// @param shreds the maximum number of data shreds, and of coding shreds
-/// @param entryBytes the maximum total size of the block's entry batches and markers
-public record SlotLimits(int shreds, int entryBytes) {
+public record SlotLimits(int shreds) {
   private static final int MAX_SLOT_MS = 400;
   private static final int MIN_SLOT_MS = 200;
   private static final int STEP_MS = 50;
-  private static final int MAX_ENTRY_BYTES = 20 << 20;
 
   /// Returns the limits for a slot duration. The duration is first clamped to 200..400 ms and
   /// rounded up to a multiple of 50 ms, because clusters use only those values.
@@ -17,8 +15,6 @@ public record SlotLimits(int shreds, int entryBytes) {
   public static SlotLimits ofSlotTime(long slotMs) {
     long steps = Math.ceilDiv(Math.clamp(slotMs, MIN_SLOT_MS, MAX_SLOT_MS), STEP_MS);
     int roundedMs = (int) steps * STEP_MS;
-    return new SlotLimits(
-        ShredFilter.DEFAULT_INDEX_LIMIT * roundedMs / MAX_SLOT_MS,
-        (int) ((long) MAX_ENTRY_BYTES * roundedMs / MAX_SLOT_MS));
+    return new SlotLimits(ShredFilter.DEFAULT_INDEX_LIMIT * roundedMs / MAX_SLOT_MS);
   }
 }
