@@ -1,5 +1,6 @@
 package org.vexor.serve.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,10 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.stream.nats.Broker;
+import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.nats.NatsSession;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -157,6 +161,48 @@ final class NatsClusterTest extends NatsServerFixture {
     assertEquals(
         StreamConfiguration.builder(before).description(description).build().toJson(),
         after.getConfiguration().toJson());
+  }
+
+  /// A subscriber stands in for the JetStream API of a newer server, in the domain `newer`.
+  @Test
+  void theLabelKeepsSettingsThatTheClientLibraryDoesNotKnow() throws Exception {
+    startServerWithUsers(List.of(">"));
+    var stream = new AtomicReference<>("{\"name\":\"vexor\",\"unknown_setting\":true}");
+    String url = "nats://" + ADMIN_LOGIN + "127.0.0.1:" + port;
+    var config =
+        new NatsConfig(
+            List.of(URI.create(url)),
+            "vexor",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of("newer"),
+            1,
+            Optional.empty());
+    var session = new NatsSession(config, 1, Optional.empty());
+    Connection api = Nats.connect(url);
+    try {
+      var _ =
+          api.createDispatcher(
+                  request -> {
+                    if (request.getSubject().contains(".UPDATE.")) {
+                      stream.set(new String(request.getData(), UTF_8));
+                    }
+                    String info =
+                        "{\"config\":%s,\"state\":{},\"created\":\"2026-01-01T00:00:00Z\"}"
+                            .formatted(stream.get());
+                    api.publish(request.getReplyTo(), info.getBytes(UTF_8));
+                  })
+              .subscribe("$JS.newer.API.STREAM.*.vexor");
+      api.flush(Duration.ofSeconds(30));
+      session.connect();
+      session.claim(true);
+    } finally {
+      session.disconnect();
+      api.close();
+    }
+    String labeled = String.valueOf(stream.get());
+    assertTrue(labeled.contains("[Solana cluster: shred version 1]"), labeled);
+    assertTrue(labeled.contains("\"unknown_setting\":true"), labeled);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package org.vexor.serve.stream.nats;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -17,9 +18,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the headers of a stream's messages over one connection. It calls the JetStream API itself,
-/// because the client library needs further permissions (flow control, and direct reads on a stream
-/// with `allow_direct`), and direct reads may come from a stale replica. Not thread-safe.
+/// Reads the headers of a stream's messages, and labels the stream, over one connection. It calls
+/// the JetStream API itself, because the client library needs further permissions (flow control,
+/// and direct reads on a stream with `allow_direct`), and direct reads may come from a stale
+/// replica. Not thread-safe.
 final class HeaderReader {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -77,6 +79,18 @@ final class HeaderReader {
     return Optional.of(envelope(message.path("seq").asLong(), headers));
   }
 
+  /// Sets the stream's description. The client library would reset the settings that it does not
+  /// know.
+  void setDescription(String text) throws IOException, InterruptedException {
+    JsonNode response = request("STREAM.INFO.", Map.of());
+    if (response.path("config") instanceof ObjectNode config) {
+      response = request("STREAM.UPDATE.", config.put("description", text));
+    }
+    if (response.has("error")) {
+      throw new IOException("cannot label the stream: " + description(response));
+    }
+  }
+
   /// Creates an ephemeral pull consumer of headers, and returns its number of pending messages.
   long follow(long sequence) throws IOException, InterruptedException {
     Map<String, Object> config =
@@ -131,8 +145,7 @@ final class HeaderReader {
     return Optional.of(envelope(message.metaData().streamSequence(), message.getHeaders()));
   }
 
-  private JsonNode request(String operation, Map<String, Object> body)
-      throws IOException, InterruptedException {
+  private JsonNode request(String operation, Object body) throws IOException, InterruptedException {
     String subject = apiPrefix + operation + stream;
     Subscription inbox = connection.subscribe(connection.createInbox());
     connection.publish(subject, inbox.getSubject(), JSON.writeValueAsBytes(body));

@@ -165,8 +165,7 @@ public final class NatsSession implements Broker {
     }
     String description = labeledDescription(stream);
     if (!description.equals(Objects.requireNonNullElse(stream.getDescription(), ""))) {
-      management()
-          .updateStream(StreamConfiguration.builder(stream).description(description).build());
+      Objects.requireNonNull(headerReader).setDescription(description);
       Thread.sleep(CLAIM_DELAY);
       var _ = streamInfo();
     }
