@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
       "Nothing is imported if a shred has another shred version."
     },
     exitCodeList = {
-      "2:FEC sets with inconsistent Merkle proofs were skipped; the rest is imported"
+      "2:A file is truncated, or FEC sets have inconsistent Merkle proofs; the rest is imported"
     })
 final class LedgerImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -59,6 +59,7 @@ final class LedgerImportCommand implements Callable<Integer> {
   private long duplicateCount;
   private long invalidDatagramCount;
   private long skippedCount;
+  private boolean areFilesIntact = true;
 
   @Override
   public Integer call() throws ConfigException {
@@ -91,7 +92,7 @@ final class LedgerImportCommand implements Callable<Integer> {
                   + " ledger verify', and import another capture of the slots %d-%d")
               .formatted(skippedCount, alteredSlots.getFirst(), alteredSlots.getLast()));
     }
-    return 0;
+    return areFilesIntact ? 0 : 2;
   }
 
   /// Validates all files, and then imports them.
@@ -141,21 +142,22 @@ final class LedgerImportCommand implements Callable<Integer> {
   private void read(Path file, Path source, DatagramHandler handler, PrintWriter warnings)
       throws ConfigException {
     List<ConfigException> failures = new ArrayList<>();
-    CaptureFiles.read(
-        file,
-        source,
-        datagram -> {
-          try {
-            if (failures.isEmpty()) {
-              handler.handle(datagram);
-            }
-          } catch (IOException e) {
-            failures.add(LedgerCommand.ioFailure(directory, e));
-          } catch (ConfigException e) {
-            failures.add(e);
-          }
-        },
-        warnings);
+    areFilesIntact &=
+        CaptureFiles.read(
+            file,
+            source,
+            datagram -> {
+              try {
+                if (failures.isEmpty()) {
+                  handler.handle(datagram);
+                }
+              } catch (IOException e) {
+                failures.add(LedgerCommand.ioFailure(directory, e));
+              } catch (ConfigException e) {
+                failures.add(e);
+              }
+            },
+            warnings);
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }

@@ -35,13 +35,15 @@ public final class CaptureFiles {
   ///
   /// @param file the name in messages
   /// @param copy the file that is read: `file`, or a copy of it
+  /// @return false if the file is truncated or corrupt, so that only its start was read
   /// @throws ConfigException if the file is unreadable or its format unknown
-  public static void read(Path file, Path copy, DatagramSink sink, PrintWriter warnings)
+  public static boolean read(Path file, Path copy, DatagramSink sink, PrintWriter warnings)
       throws ConfigException {
     if (Files.isDirectory(file)) {
       throw new ConfigException(file + ": is a directory; specify the capture files in it");
     }
     List<String> messages = new ArrayList<>();
+    Capture capture;
     // A total of 0 means that the number of datagrams is unknown.
     try (var progress = Progress.of("datagrams read", 0)) {
       var countingSink =
@@ -57,13 +59,15 @@ public final class CaptureFiles {
               messages.add(message);
             }
           };
-      if (CaptureReader.read(copy, countingSink) instanceof Capture.NotRecognised failure) {
+      capture = CaptureReader.read(copy, countingSink);
+      if (capture instanceof Capture.NotRecognised failure) {
         throw new ConfigException(file + ": not a shred capture: " + failure.message());
       }
     } catch (IOException e) {
       throw new ConfigException(file + ": " + UserFile.reason(e), e);
     }
     messages.forEach(message -> ErrorLine.print(warnings, file + ": " + message));
+    return capture instanceof Capture.Recognised read && read.endsShort().isEmpty();
   }
 
   /// Loads all datagrams of a file into memory, and prints what was skipped.
@@ -74,16 +78,17 @@ public final class CaptureFiles {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;
     long[] requiredBytes = {0};
-    read(
-        file,
-        file,
-        datagram -> {
-          requiredBytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
-          if (requiredBytes[0] <= maxBytes) {
-            datagrams.add(datagram);
-          }
-        },
-        warnings);
+    boolean _ =
+        read(
+            file,
+            file,
+            datagram -> {
+              requiredBytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
+              if (requiredBytes[0] <= maxBytes) {
+                datagrams.add(datagram);
+              }
+            },
+            warnings);
     if (requiredBytes[0] > maxBytes) {
       throw new ConfigException(
           "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"

@@ -56,7 +56,7 @@ public final class DecodeCommand implements Callable<Integer> {
     for (Path file : files) {
       try {
         var decoder = new CaptureDecoder(leaderKey.map(LeaderCheck::new), output::print);
-        CaptureFiles.read(file, file, decoder::add, err);
+        boolean _ = CaptureFiles.read(file, file, decoder::add, err);
         DecodedCapture decoded = decoder.finish();
         reportRejected(file, decoded, err);
         anyFileFailed |= decoded.blockCount() == 0;

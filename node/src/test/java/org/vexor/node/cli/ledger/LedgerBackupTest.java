@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,8 @@ import java.util.function.IntFunction;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.net.RequiresRoot;
@@ -145,6 +148,21 @@ final class LedgerBackupTest {
 
   private static List<String> namesIn(Path parent) {
     return List.of(Objects.requireNonNull(parent.toFile().list()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup", "backup.gz", "backup.pcap", "backup.pcap.gz"})
+  void aTruncatedExportIsRestoredInPartAndFails(String name) throws IOException {
+    fillLedger(4_000);
+    Path file = directory.resolve(name);
+    assertEquals(0, CliRun.of("ledger", "export", ledger(), file.toString()).exitCode());
+    byte[] content = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(content, content.length - 100));
+
+    CliRun run = CliRun.of("ledger", "import", ledger() + "-copy", file.toString());
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("truncated"), run.err());
+    assertTrue(run.out().startsWith("3,9"), run.out());
   }
 
   @Test
