@@ -14,9 +14,9 @@ import org.vexor.packet.xdp.route.Destination;
 import org.vexor.packet.xdp.route.Destinations;
 
 /// Sends the ports' committed datagrams. A datagram goes through the TX ring of the engine's first
-/// queue if AF_XDP is active and usable for its port, its next hop is resolved, it fits the MTU and
-/// a frame, and no older datagram is queued on the port's kernel socket. The kernel socket sends
-/// all others. Not thread-safe. Does not allocate.
+/// queue if AF_XDP is active and usable for its port, its next hop is resolved, it fits the path
+/// and a frame, and no older datagram is queued on the port's kernel socket. The kernel socket
+/// sends all others. Not thread-safe. Does not allocate.
 final class Transmitter {
   /// If fewer transmit frames than this are free, [#replenish] reclaims completed ones.
   private static final int MIN_FREE_FRAMES = 32;
@@ -111,7 +111,7 @@ final class Transmitter {
                 sendQueue.fromHigh(slot),
                 sendQueue.fromLow(slot));
         if (useXdp
-            && destination.takes(length)
+            && destination.takes(length, port.headerWriter().isUnfragmented())
             && !memory.isLargeFrame(sendQueue.frame(slot))
             && sendQueue.port(slot) != 0
             && port.hasFamily(destination.header().isIpv4())) {

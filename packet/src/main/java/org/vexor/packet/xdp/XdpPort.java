@@ -273,8 +273,13 @@ final class XdpPort implements PacketPort {
         }
         yield applied;
       }
-      // AF_XDP frames are never fragmented, so a request to allow fragmentation (0) is rejected.
-      case UNFRAGMENTED -> value != 0 && socket.set(setting, value);
+      case UNFRAGMENTED -> {
+        boolean applied = socket.set(setting, value);
+        if (applied) {
+          headerWriter.setUnfragmented(value != 0);
+        }
+        yield applied;
+      }
       // Unsupported: firewall marks are for policy routing, which AF_XDP bypasses.
       case MARK -> false;
       case BROADCAST, MULTICAST_INTERFACE, MULTICAST_HOPS, MULTICAST_LOOPBACK ->

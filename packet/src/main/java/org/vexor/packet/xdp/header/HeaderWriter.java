@@ -1,12 +1,13 @@
 package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// Writes the Ethernet, IP and UDP headers, with checksums, in front of a payload. There is one
 /// instance per source port. Does not allocate.
 ///
-/// IPv4 packets have DF set, an ID of 0 (RFC 6864) and a TTL of 64. The UDP checksum is always
-/// computed, so that the receiver detects corruption by a NIC or in memory.
+/// The TTL is 64. The UDP checksum is always computed, so that the receiver detects corruption by a
+/// NIC or in memory.
 public final class HeaderWriter {
   /// The space before each payload: enough for Ethernet, IPv6 and UDP headers, rounded up to a
   /// cache line.
@@ -15,15 +16,17 @@ public final class HeaderWriter {
   private static final int IPV4_UDP_BYTES = Wire.IPV4_BYTES + Wire.UDP_BYTES;
   private static final int IPV6_UDP_BYTES = Wire.IPV6_BYTES + Wire.UDP_BYTES;
 
-  /// Bytes 4 to 9 of the IPv4 header: ID 0, DF, fragment offset 0, TTL 64, protocol UDP.
-  private static final long IPV4_FIXED_FIELDS = 0x0000_4000_4011L;
+  /// Bytes 8 and 9 of the IPv4 header: TTL 64, protocol UDP.
+  private static final long IPV4_FIXED_FIELDS = 0x4011L;
+
+  private static final int DONT_FRAGMENT = 0x4000;
 
   /// Bytes 6 and 7 of the IPv6 header: next header UDP, hop limit 64.
   private static final long IPV6_FIXED_FIELDS = 0x1140L;
 
-  /// The sum of the constant 16-bit words of the IPv4 header: version and IHL, the DF flag, and TTL
-  /// and protocol.
-  private static final long IPV4_FIXED_SUM = 0x4500 + 0x4000 + 0x4011;
+  /// The sum of the constant 16-bit words of the IPv4 header: version and IHL, and TTL and
+  /// protocol.
+  private static final long IPV4_FIXED_SUM = 0x4500 + IPV4_FIXED_FIELDS;
 
   private final int sourcePort;
   private final boolean hasFixedSource;
@@ -34,6 +37,10 @@ public final class HeaderWriter {
   private final long sourceSum;
 
   private int trafficClass;
+  private boolean isUnfragmented;
+
+  /// The next IPv4 ID. It starts at random, since the fragments of all ports share the ID space.
+  private char identification = (char) ThreadLocalRandom.current().nextInt();
 
   /// Creates a writer for one source port.
   ///
@@ -53,6 +60,16 @@ public final class HeaderWriter {
   /// Sets the DSCP and ECN byte of the IP header, which is initially 0.
   public void trafficClass(int value) {
     trafficClass = value & 0xff;
+  }
+
+  /// Sets whether IPv4 packets have the DF flag and an ID of 0 (RFC 6864). Initially they do not,
+  /// so that a router with a smaller MTU fragments them.
+  public void setUnfragmented(boolean unfragmented) {
+    isUnfragmented = unfragmented;
+  }
+
+  public boolean isUnfragmented() {
+    return isUnfragmented;
   }
 
   /// Returns the size of the IP and UDP headers.
@@ -99,8 +116,12 @@ public final class HeaderWriter {
       MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
     int totalLength = udpLength + Wire.IPV4_BYTES;
     long source = (hasFixedSource ? sourceLow : header.sourceLow) & Wire.INT_MASK;
+    long id = isUnfragmented ? 0 : identification++;
+    long flags = isUnfragmented ? DONT_FRAGMENT : 0;
     long sum =
         IPV4_FIXED_SUM
+            + id
+            + flags
             + trafficClass
             + totalLength
             + header.targetAddressSum
@@ -108,7 +129,10 @@ public final class HeaderWriter {
     long checksum = InternetChecksum.fold(sum) ^ 0xffff;
     memory.set(Wire.LONG, frameOffset, header.bytes0To7);
     memory.set(Wire.LONG, frameOffset + 8, header.bytes8To15 | trafficClass);
-    memory.set(Wire.LONG, frameOffset + 16, (long) totalLength << 48 | IPV4_FIXED_FIELDS);
+    memory.set(
+        Wire.LONG,
+        frameOffset + 16,
+        (long) totalLength << 48 | id << 32 | flags << 16 | IPV4_FIXED_FIELDS);
     memory.set(Wire.SHORT, frameOffset + 24, (short) checksum);
     memory.set(Wire.LONG, frameOffset + 26, source << 32 | (header.targetLow & Wire.INT_MASK));
   }

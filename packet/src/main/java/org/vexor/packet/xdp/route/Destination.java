@@ -12,7 +12,14 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 ///
 /// Each IP address is stored and passed as its upper (high) and lower (low) 64 bits. A source
 /// address of 0 selects the route's source address.
+///
+/// The kernel learns the MTU of a path from ICMP, and announces no change. Beyond a gateway, AF_XDP
+/// therefore sends only what needs no such knowledge, and the kernel socket sends the rest.
 public final class Destination {
+  /// Every IPv6 path carries a packet of this size (RFC 8200 §5). On IPv4 it limits the payload
+  /// instead, because the router of a narrower path fragments the packet.
+  private static final int ANY_PATH_BYTES = 1280;
+
   private final FrameHeader header = new FrameHeader();
   private long destinationHigh;
   private long destinationLow;
@@ -24,7 +31,12 @@ public final class Destination {
   /// through the AF_XDP interface, the source address is local, and both MAC addresses are known.
   private boolean canUseXdp;
 
+  /// The largest payload that fits the MTU of the route.
   private int maxPayloadBytes;
+
+  /// The largest payload that also arrives if a later hop has a smaller MTU.
+  private int safePayloadBytes;
+
   private long nextHopHigh;
   private long nextHopLow;
   private boolean isNextHopUsed;
@@ -93,13 +105,19 @@ public final class Destination {
         destinationLow,
         hasExplicitSource ? sourceHigh : route.sourceHigh(),
         hasExplicitSource ? sourceLow : route.sourceLow());
-    maxPayloadBytes = route.mtuBytes() - HeaderWriter.headerBytes(header.isIpv4());
+    int headerBytes = HeaderWriter.headerBytes(header.isIpv4());
+    int anyPathBytes = header.isIpv4() ? ANY_PATH_BYTES : ANY_PATH_BYTES - headerBytes;
+    maxPayloadBytes = route.mtuBytes() - headerBytes;
+    safePayloadBytes =
+        route.hasGateway() ? Math.min(maxPayloadBytes, anyPathBytes) : maxPayloadBytes;
   }
 
   /// Returns whether a payload of this size can be sent through AF_XDP. If not, the kernel socket
   /// must send it.
-  public boolean takes(int payloadBytes) {
-    return canUseXdp && payloadBytes <= maxPayloadBytes;
+  ///
+  /// @param isUnfragmented whether the sender discovers the path MTU itself
+  public boolean takes(int payloadBytes, boolean isUnfragmented) {
+    return canUseXdp && payloadBytes <= (isUnfragmented ? maxPayloadBytes : safePayloadBytes);
   }
 
   /// Returns the header template and marks the next hop as used. Valid only if [#takes] returned

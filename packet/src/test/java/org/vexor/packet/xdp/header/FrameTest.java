@@ -103,7 +103,9 @@ final class FrameTest {
     Endpoint to = Endpoint.parse("10.0.0.2:22136");
     Endpoint from = Endpoint.parse("10.0.0.1:4660");
     header.set(DST_MAC, SRC_MAC, to.high(), to.low(), from.high(), from.low());
-    new HeaderWriter(false, 0, 0, from.port()).write(memory, PAYLOAD_OFFSET, 5, header, to.port());
+    var writer = new HeaderWriter(false, 0, 0, from.port());
+    writer.setUnfragmented(true);
+    writer.write(memory, PAYLOAD_OFFSET, 5, header, to.port());
     byte[] frame = memory.asSlice(PAYLOAD_OFFSET - 42, 47).toArray(ValueLayout.JAVA_BYTE);
     String expected =
         "f0e1d2c3b4a5"

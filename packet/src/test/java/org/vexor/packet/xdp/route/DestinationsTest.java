@@ -78,14 +78,14 @@ final class DestinationsTest {
       long[] hops = new long[8];
       assertEquals(0, destinations.takeUsed(hops));
       Endpoint remote = endpoint("203.0.113.7");
-      assertTrue(destinations.find(remote.high(), remote.low(), 0, 0).takes(10));
+      assertTrue(destinations.find(remote.high(), remote.low(), 0, 0).takes(10, false));
       assertEquals(
           0, destinations.takeUsed(hops), "a lookup alone must not mark the next hop as used");
       FrameHeader header = destinations.find(remote.high(), remote.low(), 0, 0).header();
       assertTrue(header.isIpv4());
       NetworkSnapshot newSnapshot = reader.read();
       destinations.use(newSnapshot, newSnapshot.link("v0").orElseThrow());
-      assertTrue(destinations.find(remote.high(), remote.low(), 0, 0).takes(10));
+      assertTrue(destinations.find(remote.high(), remote.low(), 0, 0).takes(10, false));
       assertEquals(1, destinations.takeUsed(hops));
       assertEquals(
           Arrays.asList(peer.high(), peer.low()),
@@ -102,7 +102,7 @@ final class DestinationsTest {
 
   private static boolean canUseXdp(Destinations destinations, String address, int payloadBytes) {
     Endpoint to = endpoint(address);
-    return destinations.find(to.high(), to.low(), 0, 0).takes(payloadBytes);
+    return destinations.find(to.high(), to.low(), 0, 0).takes(payloadBytes, true);
   }
 
   private static Endpoint endpoint(String address) {
