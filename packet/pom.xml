@@ -27,6 +27,10 @@
       <artifactId>vexor-linux</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.vexor</groupId>
       <artifactId>vexor-testkit</artifactId>
       <scope>test</scope>

@@ -12,15 +12,15 @@ public final class Nftables {
 
   private Nftables() {}
 
-  /// Returns whether a base chain of type `filter` exists.
+  /// Returns whether a chain is attached to a hook.
   ///
   /// @throws KernelException EPERM without CAP_NET_ADMIN
-  public static boolean hasFilterChain() {
+  public static boolean hasBaseChain() {
     var request = new Request("dump of nftables", NFT_MSG_GETCHAIN, NetlinkSocket.NLM_F_DUMP);
     try (var socket = NetlinkSocket.open(NETLINK_NETFILTER, 0)) {
       return socket.dump(request.header(new byte[NFGENMSG_BYTES])).stream()
-          .flatMap(chain -> chain.body().after(NFGENMSG_BYTES).attribute(NFTA_CHAIN_TYPE).stream())
-          .anyMatch(type -> type.text().equals("filter"));
+          .anyMatch(
+              chain -> chain.body().after(NFGENMSG_BYTES).attribute(NFTA_CHAIN_TYPE).isPresent());
     } catch (KernelException e) {
       if (e.errno() == Errno.EPROTONOSUPPORT || e.errno() == Errno.EINVAL) {
         return false; // the kernel has no nftables

@@ -5,7 +5,7 @@ import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.xdp.firewall.Firewall;
 
-/// Checks whether the host's firewall admits all datagrams to a UDP port.
+/// Checks whether the host's firewall admits all datagrams to and from a UDP port.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
   private static final String MEANING = "the rules apply unless AF_XDP is requested explicitly";
@@ -18,7 +18,7 @@ final class FirewallFindings {
         .refusal(NetworkReader.readOnce(), link, bind)
         .map(
             reason ->
-                firewall.failure().isEmpty()
+                firewall.isKnown()
                     ? Finding.of(
                         TOPIC,
                         State.WARN,

@@ -194,12 +194,11 @@ public final class XdpEngine implements PacketEngine {
     adapter.setPort(port);
     ports.add(port);
     Arrays.stream(drivers).forEach(QueueDriver::renewCredit);
-    if (handler.equals(SendOnly.HANDLER)) {
-      return port;
-    }
     try {
       for (EngineDevice each : devices) {
-        each.device.take(port.localEndpoint(), each.queues, portOptions);
+        if (!handler.equals(SendOnly.HANDLER)) {
+          each.device.take(port.localEndpoint(), each.queues, portOptions);
+        }
       }
     } catch (KernelException e) {
       port.close();
@@ -215,7 +214,7 @@ public final class XdpEngine implements PacketEngine {
     }
   }
 
-  /// Uses sockets whenever the host's firewall can drop datagrams to one of the ports.
+  /// Uses sockets whenever the host's firewall can drop datagrams of one of the ports.
   public void obeyFirewall() {
     Arrays.stream(devices).forEach(each -> each.device.obeyFirewall());
   }

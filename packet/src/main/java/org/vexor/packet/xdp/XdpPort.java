@@ -149,8 +149,8 @@ final class XdpPort implements PacketPort {
     return canUseXdp && !isOmitted;
   }
 
-  /// A port that the XDP program omits sends through its socket, so that the firewall's connection
-  /// tracking admits the replies.
+  /// An omitted port sends through its socket, so that the firewall's output rules apply, and its
+  /// connection tracking admits the replies.
   void setOmitted(boolean omitted) {
     isOmitted = omitted;
   }

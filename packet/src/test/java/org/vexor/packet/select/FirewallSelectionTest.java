@@ -4,16 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.packet.Backend;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
@@ -34,6 +41,8 @@ import org.vexor.testkit.net.VirtualHosts;
 final class FirewallSelectionTest {
   private static final Endpoint BIND = Endpoint.parse("0.0.0.0:9004");
   private static final Selection AUTOMATIC = Selection.automatic(BIND).withInterface("v0");
+  private static final Selection IPV6 =
+      Selection.automatic(Endpoint.parse("[fd77::1]:9004")).withInterface("v0");
 
   private final List<Integer> receivingPorts = new ArrayList<>();
   private VirtualHosts hosts;
@@ -79,10 +88,117 @@ final class FirewallSelectionTest {
           drop   | udp sport 53 return; accept                                | policy drop
           drop   | ct state vmap { invalid : drop, new : jump open }          |
           drop   | fib saddr . iif oif missing drop; jump open                |
+          accept | udp dport 9004 jump { counter; drop; }                     | jump
+          accept | tcp dport 22 jump { accept; }; udp dport 9004 drop         | udp dport 9004
+          accept | udp dport 9004 udp dport set 9005                          | 9005
+          accept | meta mark set 5; ct mark set 6                             |
+          accept | ip saddr @seen drop                                        |
+          accept | ip saddr @seen drop; add @seen { ip saddr limit rate over 9/second } | @seen
+          accept | iifname != "tailscale0*" ip saddr 100.64.0.0/10 drop       |
+          accept | ip saddr 100.64.0.0/10 drop                                | 100.64.0.0
+          accept | meta l4proto 16-18 drop                                    | l4proto
+          drop   | udp dport vmap @verdicts                                   |
+          drop   | iifname vmap { "v0" : jump nothing, * : accept }           | policy drop
           """)
   void followsNftables(String policy, String rules, String named) {
     load(policy, rules);
     assertProspect(named);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          inet   | filter hook output      | drop   | oif lo accept; oifname "wg0" accept | outgoing
+          inet   | filter hook output      | drop   | ct state established accept         | outgoing
+          inet   | filter hook output      | drop   | oifname "v0" meta l4proto udp accept |
+          inet   | filter hook output      | accept | ip daddr 10.0.0.0/8 reject          | 10.0.0.0
+          inet   | filter hook output      | accept | udp sport 53 drop; tcp dport 25 drop |
+          ip6    | filter hook output      | drop   | counter                             |
+          inet   | filter hook postrouting | accept | fib saddr type local drop           | outgoing
+          inet   | route hook output       | accept | ip daddr 192.0.2.7 meta mark set 1  | mark
+          ip     | nat hook prerouting     | accept | udp dport 9004 redirect to :9005    | redirect
+          ip     | nat hook prerouting     | accept | udp dport 53 dnat to 172.17.0.2     |
+          ip     | nat hook postrouting    | accept | oifname "v0" masquerade             |
+          netdev | filter hook ingress device v0 | accept | udp dport 9004 drop           | 9004
+          netdev | filter hook ingress device v0 | accept | udp dport 9005 drop           |
+          """)
+  void followsEveryHook(String family, String type, String policy, String rules, String named) {
+    hosts
+        .left()
+        .run(
+            "nft",
+            "table %s f { chain c { type %s priority 0; policy %s; %s; }; }"
+                .formatted(family, type, policy, rules));
+    assertProspect(named);
+  }
+
+  /// firewalld 2.2 and Vexor's tunnels own their tables.
+  @ParameterizedTest
+  @CsvSource({"9004,", "9005, policy drop"})
+  void followsATableThatAProcessOwns(int port, String named) throws IOException {
+    Process owner = new ProcessBuilder("nft", "-i").redirectOutput(Redirect.DISCARD).start();
+    try (var commands = owner.outputWriter()) {
+      commands.write(
+          """
+          add table inet owned { flags owner; }
+          add chain inet owned input { type filter hook input priority 0; policy drop; }
+          add rule inet owned input udp dport %d accept
+          """
+              .formatted(port));
+      commands.flush();
+      Await.until("the rule", () -> hosts.left().run("nft", "list ruleset").contains("dport"));
+      assertProspect(named);
+    } finally {
+      owner.destroy();
+    }
+  }
+
+  @Test
+  void followsUfw() {
+    assumeTrue(Files.exists(Path.of("/usr/sbin/ufw")), "needs ufw");
+    String setup = "cp -a /etc/ufw /run/ufw; mount --bind /run/ufw /etc/ufw; ufw --force reset;";
+    runIsolated(setup + "ufw allow 9005/udp; ufw --force enable");
+    assertProspect("policy drop");
+    hosts.left().run("nft", "flush ruleset");
+    runIsolated(setup + "ufw allow 9004/udp; ufw --force enable");
+    assertProspect(null);
+    assertProspect(IPV6, null);
+    hosts.left().run("nft", "flush ruleset");
+    runIsolated(setup + "ufw allow 9004/udp; ufw deny out to 10.0.0.0/8; ufw --force enable");
+    assertProspect("outgoing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9004,", "9005, reject"})
+  void followsFirewalld(int port, String named) {
+    assumeTrue(Files.exists(Path.of("/usr/sbin/firewalld")), "needs firewalld");
+    runIsolated(
+        """
+        mkdir /run/dbus /run/config
+        dbus-daemon --system --fork --nopidfile
+        firewalld --nofork --nopid --log-file /run/log --system-config /run/config &
+        until firewall-cmd --state; do kill -0 $!; sleep 0.2; done
+        firewall-cmd --add-port=%d/udp
+        """
+            .formatted(port));
+    assertProspect(named);
+    assertProspect(IPV6, named);
+  }
+
+  /// Runs a script with its own `/run`. Its processes are killed when it ends, so their rules stay.
+  private void runIsolated(String script) {
+    hosts
+        .left()
+        .run(
+            "unshare",
+            "--mount-proc",
+            "--pid",
+            "--kill-child",
+            "bash",
+            "-ec",
+            "mount -t tmpfs run /run; " + script);
   }
 
   @ParameterizedTest
@@ -100,6 +216,12 @@ final class FirewallSelectionTest {
           -A INPUT -p udp ! --dport 9004 -j DROP; -A INPUT -p tcp -j DROP; -A INPUT -j LOG |
           -t raw -A PREROUTING -p udp --dport 9004 -j DROP                     | 9004
           -P FORWARD DROP; -t raw -A PREROUTING -d 172.17.0.2 ! -i docker0 -j DROP |
+          -t nat -A PREROUTING -p udp --dport 9004 -j REDIRECT --to-ports 9005 | REDIRECT
+          -N D -t nat; -t nat -A OUTPUT ! -d 127.0.0.0/8 -m addrtype --dst-type LOCAL -j D; -t nat -A D -p udp --dport 53 -j DNAT --to 172.17.0.2 |
+          -A INPUT ! -i tailscale0 -s 100.64.0.0/10 -j DROP                    |
+          -A OUTPUT ! -o wg0 -m addrtype ! --dst-type LOCAL -j REJECT          | outgoing
+          -A INPUT -m comment --comment -j -j DROP                             | DROP
+          -t raw -A PREROUTING -m rpfilter --validmark -j RETURN; -t raw -A PREROUTING -j DROP |
           """)
   void followsIptables(String commands, String named) {
     for (String tool : List.of("iptables-nft", "iptables-legacy")) {
@@ -172,6 +294,29 @@ final class FirewallSelectionTest {
   }
 
   @Test
+  void outputRulesApplyToAPortThatOnlySends() {
+    try (PacketEngine engine = PacketEngines.open(AUTOMATIC)) {
+      PacketPort port = engine.open(PortOptions.bind(BIND.withPort(0)), SendOnly.HANDLER);
+      hosts.left().run("ping", "-c", "1", "-w", "10", hosts.right().ipv4());
+      hosts
+          .left()
+          .run("nft", "table ip f { chain c { type filter hook output priority 0; drop; }; }");
+      var peer = Endpoint.parse(hosts.right().ipv4() + ":9");
+      // The first datagrams can reach the socket because the neighbor is not resolved yet.
+      drive(
+          engine,
+          () -> {
+            boolean _ = port.send(MemorySegment.ofArray(new byte[1]), 0, 1, peer);
+            return port.counters().drops().getOrDefault(DropReason.SEND_REFUSED, 0L) > 1000;
+          });
+      long sent = port.counters().sent();
+      assertTrue(port.send(MemorySegment.ofArray(new byte[1]), 0, 1, peer));
+      drive(engine, () -> port.queued() == 0);
+      assertEquals(sent, port.counters().sent());
+    }
+  }
+
+  @Test
   void aRefusedFamilyOfADualStackPortLeavesTheOtherOnAfXdp() {
     load("accept", "meta nfproto ipv6 udp dport 9004 drop");
     try (PacketEngine engine = PacketEngines.open(AUTOMATIC)) {
@@ -208,6 +353,9 @@ final class FirewallSelectionTest {
             """
             table inet f {
               set ports { type inet_service; elements = { 1, 2, 3, 4, 5, 6, 7, 9004 }; }
+              set seen { type ipv4_addr; flags dynamic; }
+              map verdicts { type inet_service : verdict; elements = { 1 : drop, 9004 : accept }; }
+              chain nothing { }
               chain open { udp dport 9004 accept; }
               chain closed { drop; }
               chain input { type filter hook input priority 0; policy %s; %s; }
@@ -216,8 +364,12 @@ final class FirewallSelectionTest {
                 .formatted(policy, rules));
   }
 
-  private static void assertProspect(String named) {
-    Prospect prospect = PacketEngines.availability(AUTOMATIC).getFirst();
+  private static void assertProspect(@Nullable String named) {
+    assertProspect(AUTOMATIC, named);
+  }
+
+  private static void assertProspect(Selection selection, @Nullable String named) {
+    Prospect prospect = PacketEngines.availability(selection).getFirst();
     assertTrue(
         named == null
             ? prospect instanceof Prospect.Open

@@ -76,6 +76,11 @@ final class RedirectRules {
   /// address family. They have no rules, and the other ports stay on AF_XDP.
   private volatile Set<Endpoint> omitted = Set.of();
 
+  /// Whether the firewall passes all outgoing datagrams of IPv4, and of IPv6.
+  private volatile boolean admitsIpv4Output = true;
+
+  private volatile boolean admitsIpv6Output = true;
+
   private volatile Map<Endpoint, Note> portNotes = Map.of();
 
   /// Creates an empty set of rules without a filter.
@@ -99,7 +104,7 @@ final class RedirectRules {
     sync();
   }
 
-  /// Redirects nothing while these firewall rules can drop datagrams to one of the ports, unless
+  /// Redirects nothing while these firewall rules can drop datagrams of one of the ports, unless
   /// that port is [#omitted].
   synchronized void obey(Firewall rules) {
     firewall = Optional.of(rules);
@@ -121,8 +126,10 @@ final class RedirectRules {
     return firewallRefusal;
   }
 
+  /// Returns whether a port must send through its kernel socket. This also covers the ports that
+  /// only send, which have no rules.
   boolean isOmitted(Endpoint local) {
-    return omitted.contains(local);
+    return omitted.contains(local) || !(local.isIpv4() ? admitsIpv4Output : admitsIpv6Output);
   }
 
   /// Returns why a port gets datagrams through its kernel socket, for each port that does.
@@ -233,6 +240,11 @@ final class RedirectRules {
 
   /// Updates [#firewallRefusal] and [#omitted], and adds a note for each omitted port.
   private void checkFirewall(DeviceState state, Map<Endpoint, Note> notes) {
+    firewall.ifPresent(
+        rules -> {
+          admitsIpv4Output = rules.admitsOutput(state.network(), state.link(), true);
+          admitsIpv6Output = rules.admitsOutput(state.network(), state.link(), false);
+        });
     List<Endpoint> ports = refCounts.keySet().stream().map(Rule::local).distinct().toList();
     Map<Endpoint, PortException> refusals = new HashMap<>();
     for (Endpoint local : ports) {

@@ -1,108 +1,54 @@
 package org.vexor.packet.xdp.firewall;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.host.HostFiles;
-import org.vexor.linux.host.Reading;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
-import org.vexor.linux.netlink.Nftables;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.OptionName;
 import org.vexor.packet.PortException;
 
-/// A snapshot of the host's firewall, which decides whether automatic selection may use AF_XDP. XDP
-/// runs before netfilter, so it would deliver the datagrams that the firewall drops.
-///
-/// @param rules the tables of nftables, including those of iptables-nft, and of iptables-legacy
-/// @param failure why the rules could not be read, or an empty string
-public record Firewall(Ruleset rules, String failure) {
+/// A snapshot of the host's firewall, which decides whether automatic selection may use AF_XDP.
+/// AF_XDP bypasses netfilter, so it would receive and send the datagrams that the firewall drops.
+/// Immutable.
+public final class Firewall {
   private static final String BYPASS = ", or bypass the firewall with ";
-  private static final List<String> TOOL_DIRECTORIES = List.of("/usr/sbin", "/sbin", "/usr/bin");
-  private static final int MAX_OUTPUT_BYTES = 1 << 22;
-  private static final int TIMEOUT_SECONDS = 5;
 
   /// Stands for an ephemeral port that is not bound yet.
   private static final int EPHEMERAL_PORT = 49152;
 
-  /// Reads the rules of the calling thread's network namespace. Starts no process if there are
-  /// none.
+  private final List<Table> tables;
+  private final String failure;
+
+  private Firewall(List<Table> tables, String failure) {
+    this.tables = tables;
+    this.failure = failure;
+  }
+
+  /// Reads the rules of the calling thread's network namespace. If that fails, the result refuses
+  /// every port.
   public static Firewall read() {
-    var rules = new Ruleset();
     try {
-      if (Nftables.hasFilterChain()) {
-        rules.addNftables(output("nft", "--stateless", "list", "ruleset"));
-      }
-      for (String family : List.of("ip", "ip6")) {
-        for (String table : List.of("raw", "mangle", "filter")) {
-          if (hasLegacyTable(family, table)) {
-            rules.addIptables(family, table, output(family + "tables-legacy-save", "-t", table));
-          }
-        }
-      }
-      return new Firewall(rules, "");
+      return new Firewall(HostTables.read(), "");
     } catch (KernelException e) {
-      return new Firewall(rules, e.failure());
+      return new Firewall(List.of(), e.failure());
     } catch (IOException e) {
-      return new Firewall(rules, String.valueOf(e.getMessage()));
+      return new Firewall(
+          List.of(), String.valueOf(e.getMessage()).lines().findFirst().orElse("?"));
     }
   }
 
-  /// Listing a legacy table creates it, and only root can read which exist. Other users infer that
-  /// from the loaded modules, and from the variant of `iptables`.
-  private static boolean hasLegacyTable(String family, String table) throws IOException {
-    Reading names = HostFiles.here().read("proc/thread-self/net/" + family + "_tables_names");
-    if (names instanceof Reading.Refused) {
-      Optional<Path> tool = find(family + "tables");
-      return HostFiles.here().has("sys/module/" + family + "table_" + table)
-          || (table.equals("filter")
-              && tool.isPresent()
-              && tool.get().toRealPath().endsWith("xtables-legacy-multi"));
-    }
-    return names.value().orElse("").contains(table);
+  /// Returns whether the rules could be read.
+  public boolean isKnown() {
+    return failure.isEmpty();
   }
 
-  private static Optional<Path> find(String tool) {
-    return TOOL_DIRECTORIES.stream()
-        .map(directory -> Path.of(directory, tool))
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
-
-  /// Runs a firewall tool, and returns its standard output.
-  private static String output(String... command) throws IOException {
-    String tool = command[0];
-    command[0] = find(tool).orElseThrow(() -> new IOException(tool + " is missing")).toString();
-    Process process = new ProcessBuilder(command).start();
-    CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .execute(process.toHandle()::destroyForcibly);
-    try (var output = process.getInputStream();
-        var errors = process.errorReader()) {
-      var text = new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.ISO_8859_1);
-      if (text.length() == MAX_OUTPUT_BYTES) {
-        throw new IOException(tool + " lists more than 4 MiB");
-      }
-      int status = process.onExit().join().exitValue();
-      if (status != 0) {
-        throw new IOException(
-            "%s exited with %d: %s".formatted(tool, status, errors.lines().findFirst().orElse("")));
-      }
-      return text;
-    }
-  }
-
-  /// Returns the reason and the fix if the firewall may drop a datagram that arrives for `local` on
-  /// `link`, or if its rules could not be read.
+  /// Returns the reason and the fix if the firewall may drop a datagram that `local` receives or
+  /// sends on `link`, or if its rules could not be read.
   public Optional<PortException> refusal(NetworkSnapshot network, Link link, Endpoint local) {
-    if (!failure.isEmpty()) {
+    if (!isKnown()) {
       return Optional.of(
           new PortException(
               "cannot read the firewall rules: " + failure,
@@ -110,21 +56,36 @@ public record Firewall(Ruleset rules, String failure) {
                   + BYPASS
                   + OptionName.BACKEND_AF_XDP));
     }
-    Link input = network.link(link.master()).orElse(link);
-    int port = local.port() == 0 ? EPHEMERAL_PORT : local.port();
-    List<Endpoint> own =
-        network.addresses().stream()
-            .filter(address -> address.interfaceIndex() == input.index())
-            .map(address -> new Endpoint(address.high(), address.low(), port))
-            .filter(address -> local.isAnyLocal() && address.isIpv4() == local.isIpv4())
-            .toList();
-    return (own.isEmpty() ? Stream.of(local.withPort(port)) : own.stream())
-        .flatMap(target -> rules.droppingRule(new RuleMatcher(input.name(), target)).stream())
-        .findFirst()
-        .map(rule -> refusal(rule, local.port()));
+    Endpoint bound = local.port() == 0 ? local.withPort(EPHEMERAL_PORT) : local;
+    return droppingRule(true, network, link, bound)
+        .map(rule -> inputRefusal(rule, local.port()))
+        .or(() -> droppingRule(false, network, link, bound).map(Firewall::outputRefusal));
   }
 
-  private static PortException refusal(String rule, int port) {
+  /// Returns whether the firewall passes all that any port of an address family sends on `link`.
+  public boolean admitsOutput(NetworkSnapshot network, Link link, boolean ipv4) {
+    var anyPort = new Endpoint(0, ipv4 ? Endpoint.ipv4Low(0) : 0, 0);
+    return isKnown() && droppingRule(false, network, link, anyPort).isEmpty();
+  }
+
+  private Optional<String> droppingRule(
+      boolean isIncoming, NetworkSnapshot network, Link link, Endpoint local) {
+    Link upper = network.link(link.master()).orElse(link);
+    boolean isBridge = upper.kind().equals("bridge");
+    List<Endpoint> own =
+        network.addresses().stream()
+            .filter(address -> address.interfaceIndex() == upper.index())
+            .map(address -> new Endpoint(address.high(), address.low(), local.port()))
+            .filter(address -> local.isAnyLocal() && address.isIpv4() == local.isIpv4())
+            .toList();
+    return (own.isEmpty() ? List.of(local) : own)
+        .stream()
+            .map(address -> new RuleMatcher(isIncoming, address, upper.name(), isBridge))
+            .flatMap(datagram -> tables.stream().flatMap(t -> t.droppingRule(datagram).stream()))
+            .findFirst();
+  }
+
+  private static PortException inputRefusal(String rule, int port) {
     String target = port == 0 ? "an ephemeral port" : "UDP port " + port;
     String accept =
         "accept it ahead of that rule (`ufw prepend allow %d/udp`, `firewall-cmd --permanent --add-port=%<d/udp && firewall-cmd --reload`)"
@@ -132,5 +93,13 @@ public record Firewall(Ruleset rules, String failure) {
     return new PortException(
         "the firewall can drop datagrams to " + target + ": " + rule,
         (port == 0 ? "bind a port that it accepts" : accept) + BYPASS + OptionName.BACKEND_AF_XDP);
+  }
+
+  private static PortException outputRefusal(String rule) {
+    return new PortException(
+        "the firewall can drop or divert outgoing datagrams: " + rule,
+        "none if that is intended; otherwise accept outgoing UDP ahead of that rule"
+            + BYPASS
+            + OptionName.BACKEND_AF_XDP);
   }
 }
