@@ -188,12 +188,12 @@ class Tunnels(Proxy):
         (self.directory / "credentials").write_text("basic client secret\n")
         access, local = "--proxy %s:%d --ca ca.pem --auth credentials" % PROXY, "--listen %s:%d" % LOCAL
         # A full tunnel would refuse this machine's name server if that is private.
-        unicast = "--route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/3 "
+        split = "--route 0.0.0.0/1 --route 192.0.0.0/3 "
         clients = {
             "udp": ("tunnel udp %s %s --target %s:%d" % (access, local, *DESTINATIONS[0]), lambda host: udp_echo(host, LOCAL)),
             "socks": ("tunnel socks %s %s" % (access, local), in_turn(socks_echo)),
-            "transparent": ("tunnel transparent --no-containers " + unicast + access, in_turn(tcp_echo)),
-            "ip": ("tunnel ip " + unicast + access, in_turn(tcp_echo)),
+            "transparent": ("tunnel transparent --no-containers " + split + access, in_turn(tcp_echo)),
+            "ip": ("tunnel ip " + split + access, in_turn(tcp_echo)),
             "chained": ("proxy %s --cert valid.pem --key proxy.key --allow %s --backend udp --cores 1 --upstream https://%s:%d --upstream-ca ca.pem --upstream-auth credentials"
                         % (local, ECHO[0], *PROXY), lambda host: self.connect_echo(host, LOCAL))}
 

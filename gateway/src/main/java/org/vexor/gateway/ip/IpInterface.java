@@ -95,7 +95,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   }
 
   private boolean isFull(IpConfiguration configuration) {
-    return killSwitch.isPresent() && TunnelRoutes.isDefault(configuration.routes());
+    return killSwitch.isPresent()
+        && DefaultRoute.isCoveredBy(options.select(configuration.routes()));
   }
 
   @Override

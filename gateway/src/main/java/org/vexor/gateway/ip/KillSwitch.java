@@ -44,13 +44,6 @@ public final class KillSwitch implements AutoCloseable {
     this.rules = rules;
   }
 
-  /// Whether the networks of `--route` select all traffic.
-  public static boolean isFull(List<String> routes) {
-    return routes.isEmpty()
-        || routes.contains("0.0.0.0/0")
-        || routes.containsAll(List.of("0.0.0.0/1", "128.0.0.0/1"));
-  }
-
   /// Whether a crashed tunnel has left its table, and no running one has taken it over.
   public static boolean isAbandoned() {
     return Nft.listRules("table " + TABLE).succeeded()

@@ -26,13 +26,6 @@ public record KillSwitchRules(
     Optional<String> forwarded,
     Optional<String> dnsRemedy,
     boolean isTransparent) {
-  private static final List<Network> PRIVATE =
-      Stream.of(
-              "10.0.0.0/8 100.64.0.0/10 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 fc00::/7 fe80::/10"
-                  .split(" "))
-          .map(Network::parse)
-          .toList();
-
   private static final String QUERY = "meta l4proto { tcp, udp } th dport { 53, 853 } ";
 
   /// Destinations that take the default route (RFC 5737, RFC 9637).
@@ -77,7 +70,8 @@ public record KillSwitchRules(
                 .formatted(each instanceof Inet4Address ? "" : "-6 ", each.getHostAddress()));
       }
     }
-    List<Network> local = Stream.concat(PRIVATE.stream(), networks(routes).stream()).toList();
+    List<Network> local =
+        Stream.concat(DefaultRoute.PRIVATE.stream(), networks(routes).stream()).toList();
     return NameServers.ofHost().stream()
         .filter(
             server ->

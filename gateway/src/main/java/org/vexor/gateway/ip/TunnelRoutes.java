@@ -125,7 +125,7 @@ final class TunnelRoutes implements AutoCloseable {
   private void applyFamily(List<IpPrefix> assigned, List<IpRange> ranges, int mtu) {
     IpPrefix source = assigned.getFirst();
     // The pieces of a default route are not subnets.
-    boolean isDefault = isDefault(ranges);
+    boolean isDefault = DefaultRoute.isCoveredBy(ranges);
     for (IpRange range : ranges) {
       List<Network> networks = range.networks();
       networks.forEach(each -> addBounded(routes, prefix(each)));
@@ -158,15 +158,6 @@ final class TunnelRoutes implements AutoCloseable {
         setup.replaceRoute(routing.table(), route, family.source(), family.mtu());
       }
     }
-  }
-
-  /// Whether the ranges are a default route, which may have gaps for the proxy's addresses.
-  static boolean isDefault(List<IpRange> ranges) {
-    return ranges.stream().anyMatch(TunnelRoutes::startsAtZero);
-  }
-
-  private static boolean startsAtZero(IpRange range) {
-    return range.startHigh() == 0 && range.startLow() == (range.isIpv4() ? Endpoint.ipv4Low(0) : 0);
   }
 
   private static void addBounded(Set<IpPrefix> all, IpPrefix next) {

@@ -126,6 +126,15 @@ final class KillSwitchTest {
     assertEquals(initialState, networkState(lab.laptop));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void routesThatCoverAllAddressesMakeAFullTunnel(String mode) throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    var _ = lab.startTunnel(mode + " --route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/2");
+    awaitTunneled();
+    assertBlocked(lab.laptop, SERVER_V6, PORT);
+  }
+
   @Test
   void aRawIpUplinkIsNotTakenForATunnel() throws Exception {
     sh(

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.vexor.gateway.ip.KillSwitch;
+import org.vexor.gateway.ip.DefaultRoute;
 import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.ip.RouteOptions;
 import org.vexor.gateway.tunnel.IpMode;
@@ -99,7 +99,7 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
                       new IllegalArgumentException(
                           "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
                               .formatted(target, protocol)));
-      includedNetworks = routes.stream().map(Network::parse).toList();
+      includedNetworks = includedNetworks();
       // Validate the addresses here, where a failure becomes a user error.
       nameServers.forEach(InetAddress::ofLiteral);
     } catch (IllegalArgumentException e) {
@@ -121,7 +121,16 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
 
   private Optional<KillSwitchRules> killSwitchRules() {
     return Optional.of(KillSwitchRules.ofIpTunnel(!nameServers.isEmpty()))
-        .filter(_ -> target.equals("*") && KillSwitch.isFull(routes));
+        .filter(_ -> target.equals("*") && DefaultRoute.isSelectedBy(includedNetworks()));
+  }
+
+  private List<Network> includedNetworks() {
+    return routes.stream().map(Network::parse).toList();
+  }
+
+  @Override
+  public List<?> validate() throws ConfigException {
+    return ConfigException.parse("", this::includedNetworks);
   }
 
   /// Only a warning, since the proxy's routes decide whether the tunnel is full.

@@ -3,7 +3,7 @@ package org.vexor.node.cli.tunnel;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.vexor.gateway.ip.KillSwitch;
+import org.vexor.gateway.ip.DefaultRoute;
 import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.tunnel.TransparentMode;
@@ -57,42 +57,42 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   /// is not redirected into the tunnel.
   @Override
   public Integer call() throws ConfigException {
-    List<Network> includedNetworks = parse(includedDestinations);
-    List<Network> excludedNetworks = parse(excludedDestinations);
+    RedirectRules rules = ConfigException.parse("", this::selection);
     // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
     ListenerLimits limits =
         ConfigException.parse(
             "", () -> new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle()));
-    var rules = new RedirectRules(includedNetworks, excludedNetworks);
     session.checkOpenFileLimit(maxTunnels);
     return session.runWithMarkedSockets(
         List.of(),
-        killSwitchRules(excludedNetworks),
+        killSwitchRules(rules),
         (resolver, killSwitch) ->
             (proxy, events) ->
                 new TransparentMode(
                     proxy, events, limits, rules, !noContainers, resolver, killSwitch));
   }
 
-  private Optional<KillSwitchRules> killSwitchRules(List<Network> excluded) {
-    return Optional.of(KillSwitchRules.ofTransparentTunnel(excluded, !noContainers))
-        .filter(_ -> KillSwitch.isFull(includedDestinations));
+  private RedirectRules selection() {
+    return new RedirectRules(parse(includedDestinations), parse(excludedDestinations));
+  }
+
+  private Optional<KillSwitchRules> killSwitchRules(RedirectRules selection) {
+    return Optional.of(KillSwitchRules.ofTransparentTunnel(selection.outside(), !noContainers))
+        .filter(_ -> DefaultRoute.isSelectedBy(selection.only()));
   }
 
   @Override
   public List<?> validate() throws ConfigException {
-    return parse(excludedDestinations);
+    return ConfigException.parse("", this::selection).outside();
   }
 
   @Override
   public List<String> validationWarnings() {
-    return killSwitchRules(excludedDestinations.stream().map(Network::parse).toList())
-        .flatMap(rules -> rules.problem(List.of()))
-        .stream()
+    return killSwitchRules(selection()).flatMap(rules -> rules.problem(List.of())).stream()
         .toList();
   }
 
-  private static List<Network> parse(List<String> networks) throws ConfigException {
-    return ConfigException.parse("", () -> networks.stream().map(Network::parse).toList());
+  private static List<Network> parse(List<String> networks) {
+    return networks.stream().map(Network::parse).toList();
   }
 }
