@@ -85,6 +85,13 @@ public final class HostState implements AutoCloseable {
     entries.add(new Entry(name, interval, setting));
   }
 
+  /// Closes a setting, and no longer keeps it. Call it on the loop's thread.
+  public void remove(Setting setting) {
+    entries.removeIf(entry -> entry.setting.equals(setting));
+    setting.close();
+    wake(); // the current round may skip an entry
+  }
+
   /// Starts the loop, in the calling thread's network namespace.
   public void start() {
     job.succeeded();

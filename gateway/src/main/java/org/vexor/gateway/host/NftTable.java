@@ -260,7 +260,9 @@ public final class NftTable implements HostState.Setting {
 
   @Override
   public void close() {
-    owner.ifPresentOrElse(NftTable::stop, this::delete);
+    if (lifetime != Lifetime.PERSISTENT) {
+      owner.ifPresentOrElse(NftTable::stop, this::delete);
+    }
   }
 
   private void delete() {

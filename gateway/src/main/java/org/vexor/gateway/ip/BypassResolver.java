@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.masque.link.MarkedSockets;
@@ -64,6 +65,23 @@ public final class BypassResolver implements ProxyResolver {
     }
     resolvedNs = System.nanoTime();
     return lastAddresses;
+  }
+
+  /// Starts the first lookup, and waits briefly for it. Call it before a [KillSwitch] blocks the
+  /// queries of a local resolver, whose upstream servers may be unknown.
+  public void prefetch(String host) {
+    var _ =
+        CompletableFuture.runAsync(
+                () -> {
+                  try {
+                    var _ = resolve(host);
+                  } catch (UnknownHostException e) {
+                    LOG.log(System.Logger.Level.DEBUG, "cannot resolve " + host, e);
+                  }
+                },
+                task -> Thread.ofPlatform().daemon().name("resolve-proxy").start(task))
+            .completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .join();
   }
 
   private void resolveFirst(String host) throws UnknownHostException {

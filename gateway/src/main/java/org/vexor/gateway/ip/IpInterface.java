@@ -45,9 +45,10 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private boolean isConfigured;
 
   /// @param name of an existing interface
-  /// @param killSwitch engaged when the proxy advertises a default route
+  /// @param killSwitch blocks from now on, unless the proxy advertises no default route
   /// @param logger receives state changes
   /// @throws KernelException if policy routing cannot be set up
+  /// @throws IllegalStateException if the kill switch cannot be installed
   public IpInterface(
       String name,
       RouteOptions options,
@@ -63,7 +64,12 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     nameServers = new NameServers(name, options.dns());
     routes = new TunnelRoutes(name, options);
     host = new HostState(warnings);
-    killSwitch.ifPresent(each -> each.keep(host));
+    try {
+      killSwitch.ifPresent(each -> each.keep(host));
+    } catch (IllegalStateException e) {
+      close();
+      throw e;
+    }
     host.keep("the policy rules", HostState.ON_CHANGE, routes::restoreRules);
     host.keep(
         "the rules for replies",
@@ -86,7 +92,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   @Override
   public void configured(IpConfiguration configuration) {
-    if (isFull(configuration) && !killSwitch.orElseThrow().engage()) {
+    if (isFull(configuration) && !killSwitch.orElseThrow().confirm()) {
       return;
     }
     outage = Optional.empty();
@@ -128,6 +134,9 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     }
     String summary = routes.apply(next);
     updateGuard();
+    if (!isFull(next)) {
+      killSwitch.ifPresent(each -> each.lift(host));
+    }
     pending.compareAndSet(next, null);
     boolean ipv6 =
         next.addresses().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));

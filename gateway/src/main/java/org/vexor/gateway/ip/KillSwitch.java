@@ -12,6 +12,9 @@ import org.vexor.linux.socket.NamespaceLock;
 /// Blocks the traffic that would bypass a full tunnel, with an nftables table that outlives the
 /// process unless it stops in order. The next start replaces the table atomically. Of several full
 /// tunnels in a network namespace, one maintains it.
+///
+/// It blocks from [#keep] on, before an IP tunnel learns from its proxy whether it is full. The
+/// tunnel then calls [#confirm] or [#lift].
 public final class KillSwitch implements AutoCloseable {
   static final String TABLE = "inet vexor_kill_switch";
 
@@ -26,7 +29,7 @@ public final class KillSwitch implements AutoCloseable {
 
   private final BypassResolver resolver;
   private final KillSwitchRules rules;
-  private volatile boolean isEngaged;
+  private volatile boolean isFull;
   private volatile Optional<String> refusal = Optional.empty();
   private volatile boolean isProxyInLaterVpn;
 
@@ -34,6 +37,7 @@ public final class KillSwitch implements AutoCloseable {
   private final List<NftTable> tables = new ArrayList<>();
   private Optional<NamespaceLock> lock = Optional.empty();
   private boolean isInherited;
+  private boolean isLifted;
   private boolean hasBeenOutsideVpn;
 
   private boolean hasStarted;
@@ -50,18 +54,35 @@ public final class KillSwitch implements AutoCloseable {
         && !Nft.listRules("table " + OWNED_TABLE).succeeded();
   }
 
-  /// Declares that the tunnel is full, so that the next check installs the rules. Thread-safe.
+  /// Declares that the tunnel is full. After [#lift], the next check installs the rules again.
+  /// Thread-safe.
   ///
   /// @return false if the tunnel must not start; see [#throwIfRefused]
-  public boolean engage() {
-    if (!isEngaged && refusal.isEmpty()) {
+  public boolean confirm() {
+    if (!isFull && refusal.isEmpty()) {
       refusal = rules.problem(resolver.lastAddresses());
-      isEngaged = refusal.isEmpty();
+      isFull = refusal.isEmpty();
     }
-    return isEngaged;
+    return isFull;
   }
 
-  /// Throws an [IllegalStateException] if [#engage] has failed. Thread-safe.
+  /// Removes the rules, unless the tunnel has been full. The table of a crashed tunnel stays. Call
+  /// it on the thread of `host`.
+  void lift(HostState host) {
+    if (isFull) {
+      return;
+    }
+    if (!tables.isEmpty() && !isInherited) {
+      boolean _ = NftTable.deleteStale(TABLE);
+    }
+    isLifted = true;
+    tables.forEach(host::remove);
+    tables.clear();
+    lock.ifPresent(NamespaceLock::close);
+    lock = Optional.empty();
+  }
+
+  /// Throws an [IllegalStateException] if [#confirm] has failed. Thread-safe.
   public void throwIfRefused() {
     refusal.ifPresent(KillSwitch::fail);
   }
@@ -70,20 +91,29 @@ public final class KillSwitch implements AutoCloseable {
     throw new IllegalStateException(problem);
   }
 
-  /// Has `host` keep the rules, and check that the host can resolve names with them.
+  /// Adapts the rules to the host's routes at once. Call it before `host` starts.
   ///
-  /// @throws IllegalStateException if the switch is engaged, and `nft` fails
+  /// @throws IllegalStateException if `nft` fails
+  public void refresh(HostState host) {
+    boolean _ = update(host);
+  }
+
+  /// Installs the rules. Has `host` keep them, and check that the host can resolve names with them.
+  ///
+  /// @throws IllegalStateException if `nft` fails
   public void keep(HostState host) {
     boolean _ = update(host);
     host.keep("the kill switch", HostState.ON_CHANGE, () -> update(host));
     host.keep(
-        "the takeover of the kill switch", TAKEOVER_INTERVAL, () -> lock.isEmpty() && update(host));
+        "the takeover of the kill switch",
+        TAKEOVER_INTERVAL,
+        () -> tables.isEmpty() && update(host));
     host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
     if (rules.dnsRemedy().isPresent()) {
       host.keep(
           "the host's DNS queries",
           POLL_INTERVAL,
-          new ResolverCheck(List.of(), () -> isEngaged, KillSwitch::hasBlockedQueries));
+          new ResolverCheck(List.of(), () -> isFull, KillSwitch::hasBlockedQueries));
     }
   }
 
@@ -97,7 +127,7 @@ public final class KillSwitch implements AutoCloseable {
   }
 
   private boolean requireNoProblem() {
-    rules.problem(resolver.lastAddresses()).filter(_ -> isEngaged).ifPresent(KillSwitch::fail);
+    rules.problem(resolver.lastAddresses()).filter(_ -> isFull).ifPresent(KillSwitch::fail);
     return false;
   }
 
@@ -107,7 +137,7 @@ public final class KillSwitch implements AutoCloseable {
   }
 
   private boolean update(HostState host) {
-    if (!isEngaged || !tryLock()) {
+    if ((isLifted && !isFull) || !tryLock()) {
       return false;
     }
     boolean takesVpn = resolver.lastAddresses().stream().anyMatch(KillSwitchRules::takesVpn);
@@ -116,6 +146,10 @@ public final class KillSwitch implements AutoCloseable {
     List<String> current = rules.current(resolver);
     if (tables.isEmpty()) {
       isInherited = Nft.listRules("table " + TABLE).succeeded();
+      // The crashed tunnel's table may be the only source of the proxy's addresses.
+      if (isInherited && resolver.lastAddresses().isEmpty()) {
+        return false;
+      }
       tables.add(NftTable.openPersistent(host, TABLE, current));
       if (NftTable.openOwned(host, OWNED_TABLE, current)
           instanceof NftTable.Attempt.Done(NftTable owned)) {
@@ -147,7 +181,8 @@ public final class KillSwitch implements AutoCloseable {
   public void close() {
     try {
       boolean isOwn = !tables.isEmpty();
-      if (isOwn ? hasStopped || !(hasStarted || isInherited) : hasStopped && isLeftOver()) {
+      boolean isFailedStart = !hasStarted || refusal.isPresent();
+      if (isOwn ? hasStopped || (isFailedStart && !isInherited) : hasStopped && isLeftOver()) {
         boolean _ = NftTable.deleteStale(TABLE);
       }
     } finally {

@@ -59,7 +59,7 @@ public final class IpMode implements TunnelMode {
               killSwitch,
               logger.apply(Level.INFO),
               logger.apply(Level.WARNING));
-    } catch (KernelException e) {
+    } catch (KernelException | IllegalStateException e) {
       device.close();
       throw new IllegalStateException(e.getMessage(), e);
     }

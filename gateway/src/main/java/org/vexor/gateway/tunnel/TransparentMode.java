@@ -47,20 +47,9 @@ public final class TransparentMode implements TunnelMode {
       ProxyResolver resolver,
       Optional<KillSwitch> killSwitch) {
     this.events = events;
-    killSwitch.filter(each -> !each.engage()).ifPresent(KillSwitch::throwIfRefused);
+    killSwitch.filter(each -> !each.confirm()).ifPresent(KillSwitch::throwIfRefused);
     UriTemplate template = proxy.client().options().template();
     List<Network> only = selection.only();
-    List<Network> fixed =
-        Stream.concat(hosts(resolve(resolver, template.host())), selection.outside().stream())
-            .toList();
-    Supplier<RedirectRules> traffic =
-        () ->
-            new RedirectRules(
-                only,
-                Stream.concat(
-                        hosts(killSwitch.isPresent() ? List.of() : NameServers.ofHost()),
-                        fixed.stream())
-                    .toList());
     listener = TransparentProxy.start(proxy.client(), limits, events);
     host = new HostState(warning -> report(Level.WARNING, warning));
     // IPv6 destinations are selected, but there is no IPv6 listener.
@@ -68,7 +57,20 @@ public final class TransparentMode implements TunnelMode {
         listener.tcp().stream().allMatch(Endpoint::isIpv4)
             && (only.isEmpty()
                 || only.stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low())));
+    Supplier<RedirectRules> traffic;
     try {
+      killSwitch.ifPresent(each -> each.keep(host));
+      List<Network> fixed =
+          Stream.concat(hosts(resolve(resolver, template.host())), selection.outside().stream())
+              .toList();
+      traffic =
+          () ->
+              new RedirectRules(
+                  only,
+                  Stream.concat(
+                          hosts(killSwitch.isPresent() ? List.of() : NameServers.ofHost()),
+                          fixed.stream())
+                      .toList());
       if (missesIpv6) {
         boolean _ = requireNoIpv6();
         host.keep(
@@ -88,7 +90,7 @@ public final class TransparentMode implements TunnelMode {
             .ifPresent(
                 reason -> report(Level.WARNING, "containers' traffic" + uncaptured + reason));
       }
-      killSwitch.ifPresent(each -> each.keep(host));
+      killSwitch.ifPresent(each -> each.refresh(host));
     } catch (IllegalStateException e) {
       close();
       throw e;

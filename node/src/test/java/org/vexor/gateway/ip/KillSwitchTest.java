@@ -135,6 +135,58 @@ final class KillSwitchTest {
     assertBlocked(lab.laptop, SERVER_V6, PORT);
   }
 
+  /// Starts a tunnel while the router drops the packets to the proxy, until its table is deleted.
+  private VexorProcess startWithoutTheProxy(String mode) throws IOException {
+    sh(
+        lab.router,
+        """
+        nft 'add table ip hotel; add chain ip hotel f { type filter hook forward priority 0; }
+          add rule ip hotel f th dport 443 drop'
+        """);
+    VexorProcess tunnel = lab.spawnTunnel(mode + " --metrics 9100");
+    var _ = tunnel.awaitErr(line -> line.contains("/metrics"));
+    return tunnel;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void nothingGoesDirectBeforeTheFirstConnection(String mode) throws Exception {
+    var _ = lab.startProxyWithRoutes("0.0.0.0/1", "128.0.0.0/1");
+    var _ = startWithoutTheProxy(mode);
+    for (Host host : List.of(lab.laptop, lab.container)) {
+      assertBlocked(host, SERVER, PORT);
+      assertBlocked(host, SERVER_V6, PORT);
+    }
+    sh(lab.router, "nft delete table ip hotel");
+    awaitTunneled();
+    assertTrue(sh(lab.laptop, "nft list tables").contains(KillSwitch.TABLE));
+  }
+
+  @Test
+  void aProxyWithoutADefaultRouteLiftsTheKillSwitch() throws Exception {
+    useNameServer("192.0.2.1");
+    var _ = lab.startProxyWithRoutes("0.0.0.0/1");
+    VexorProcess split = startWithoutTheProxy("ip");
+    assertBlocked(lab.laptop, SERVER, PORT);
+    sh(lab.router, "nft delete table ip hotel");
+    split.await(() -> split.out().toString().contains(": addresses"));
+    assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
+    assertFalse(sh(lab.laptop, "nft list tables").contains("kill_switch"));
+
+    useNameServer(DNS);
+    kill(lab.startTunnel("transparent"));
+    assertBlocked(lab.laptop, SERVER, PORT);
+  }
+
+  @Test
+  void aRefusedStartLeavesTheKillSwitchOfACrashedTunnel() throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    kill(lab.startTunnel("ip"));
+    useNameServer("192.0.2.1");
+    assertEquals(2, lab.spawnTunnel("ip").awaitExit());
+    assertBlocked(lab.laptop, SERVER, PORT);
+  }
+
   @Test
   void aRawIpUplinkIsNotTakenForATunnel() throws Exception {
     sh(

@@ -228,6 +228,12 @@ final class NetworkLab implements AutoCloseable {
     return awaitReady(spawnProxy("198.51.100.2", "--ip-pool 10.99.0.0/24"), "IP tunnels");
   }
 
+  /// Starts a proxy on 198.51.100.2 that advertises only these routes.
+  VexorProcess startProxyWithRoutes(String... routes) throws IOException {
+    String options = "--ip-pool 10.99.0.0/24 --ip-route " + String.join(" --ip-route ", routes);
+    return awaitReady(spawnProxy("198.51.100.2", options), "IP tunnels");
+  }
+
   private VexorProcess spawnProxy(String address, String pools) throws IOException {
     return spawnVexor(
         proxyHost,

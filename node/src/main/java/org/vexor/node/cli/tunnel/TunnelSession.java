@@ -107,7 +107,10 @@ final class TunnelSession {
       }
       return run(
           modeFactory.apply(resolver, killSwitch),
-          options -> ProxyClient.start(options, sockets, resolver),
+          options -> {
+            killSwitch.ifPresent(_ -> resolver.prefetch(options.template().host()));
+            return ProxyClient.start(options, sockets, resolver);
+          },
           killSwitch);
     } catch (IllegalStateException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
