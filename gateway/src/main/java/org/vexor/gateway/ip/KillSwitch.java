@@ -36,6 +36,7 @@ public final class KillSwitch implements AutoCloseable {
   // Confined to the thread of the `HostState` while that runs.
   private final List<NftTable> tables = new ArrayList<>();
   private Optional<NamespaceLock> lock = Optional.empty();
+  private List<String> outbound = List.of();
   private boolean isInherited;
   private boolean isLifted;
   private boolean hasBeenOutsideVpn;
@@ -143,21 +144,26 @@ public final class KillSwitch implements AutoCloseable {
     boolean takesVpn = resolver.lastAddresses().stream().anyMatch(KillSwitchRules::takesVpn);
     hasBeenOutsideVpn |= !takesVpn;
     isProxyInLaterVpn = takesVpn && hasBeenOutsideVpn;
-    List<String> current = rules.current(resolver);
     if (tables.isEmpty()) {
       isInherited = Nft.listRules("table " + TABLE).succeeded();
       // The crashed tunnel's table may be the only source of the proxy's addresses.
       if (isInherited && resolver.lastAddresses().isEmpty()) {
         return false;
       }
-      tables.add(NftTable.openPersistent(host, TABLE, current));
-      if (NftTable.openOwned(host, OWNED_TABLE, current)
+      tables.add(NftTable.openPersistent(host, TABLE, currentRules()));
+      outbound = OpenSockets.outboundMatches(); // complete, now that no more can open
+      if (NftTable.openOwned(host, OWNED_TABLE, currentRules())
           instanceof NftTable.Attempt.Done(NftTable owned)) {
         tables.add(owned);
       }
     }
+    List<String> current = currentRules();
     tables.forEach(table -> table.update(current));
     return false;
+  }
+
+  private List<String> currentRules() {
+    return rules.current(resolver, outbound, isFull);
   }
 
   private boolean tryLock() {

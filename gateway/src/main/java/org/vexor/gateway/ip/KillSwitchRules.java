@@ -119,11 +119,15 @@ public record KillSwitchRules(
   }
 
   /// Returns the rules for the host's current routes, each with `%s` for the table's name.
-  List<String> current(BypassResolver resolver) {
+  ///
+  /// @param outbound matches the connections that the host had opened before the rules
+  /// @param isFull false while the rules may be lifted, so that those connections only stall
+  List<String> current(BypassResolver resolver, List<String> outbound, boolean isFull) {
     var rules = new ArrayList<String>();
     rules.add("add set %s queries { type inet_service; flags dynamic; timeout 15s; }");
     rules.add("add chain %s allowed");
-    allowed(resolver).forEach(rule -> rules.add("add rule %s allowed " + rule));
+    Stream.concat(allowed(resolver).stream(), inbound(outbound, isFull).stream())
+        .forEach(rule -> rules.add("add rule %s allowed " + rule));
     rules.add("add chain %s block");
     rules.add("add rule %s block jump allowed");
     rules.add("add rule %s block drop");
@@ -147,7 +151,6 @@ public record KillSwitchRules(
     var rules = new ArrayList<String>();
     rules.add("oif lo accept");
     rules.add(LeakGuard.toTunnel(routes.uplinks()) + " accept");
-    rules.add("ct direction reply accept");
     // A mark exempts a packet only if a policy rule routes by it.
     List<String> marks = new ArrayList<>(List.of("== " + BypassResolver.MARK));
     routes
@@ -160,7 +163,8 @@ public record KillSwitchRules(
     // Queries may go only to containers, and to a service address that is translated to one.
     rules.add(
         QUERY + "meta oifkind \"bridge\" " + LeakGuard.notUplink(routes.uplinks()) + "accept");
-    rules.add(QUERY + "ct status & dnat == 0 update @queries { th dport } return");
+    rules.add(
+        QUERY + "ct direction original ct status & dnat == 0 update @queries { th dport } return");
     rules.add(QUERY + "ct state untracked,invalid return");
     // A VPN's networks are open only through its interface, so they close when it stops.
     routes
@@ -179,11 +183,17 @@ public record KillSwitchRules(
     rules.add("fib daddr type { broadcast, multicast } accept");
     rules.add("udp sport 68 udp dport 67 accept");
     rules.add("icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept");
-    // Connections that were open before the tunnel, even if conntrack has not seen their start.
+    return rules;
+  }
+
+  private static List<String> inbound(List<String> outbound, boolean isFull) {
+    var rules = new ArrayList<String>();
+    outbound.forEach(
+        match -> rules.add(match + " fib saddr type local " + (isFull ? "return" : "drop")));
+    rules.add("ct direction reply accept");
+    // An inbound connection whose start conntrack has not seen.
     rules.add("ct mark " + RedirectRules.MARK + " return");
     rules.add("fib saddr type local tcp flags & (syn | ack) != syn accept");
-    rules.add("fib saddr type local ct state established accept");
-    rules.add("iif != 0 ct state established accept");
     return rules;
   }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.vexor.gateway.ip.DefaultRoute;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
@@ -67,8 +68,12 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     rules.add("add chain %s capture");
     rules.add(rule + "meta l4proto != { tcp, udp } return");
     rules.add(rule + "meta mark != 0 return");
-    // Skips inbound and pre-existing connections. Conntrack never confirms a captured one.
-    rules.add(rule + "ct status confirmed,dnat return");
+    rules.add(rule + "ct direction reply return");
+    rules.add(rule + "ct status dnat return");
+    if (!DefaultRoute.isSelectedBy(only)) {
+      // Skips the connections that were already open. Conntrack never confirms a captured one.
+      rules.add(rule + "ct status confirmed return");
+    }
     // Frames that are only bridged, and a bridge that is the uplink. nftables cannot compare
     // two variables, so a set holds each input interface paired with itself.
     rules.add("add set %s same { type ifname . ifname; flags dynamic; timeout 1m; }");

@@ -2,8 +2,8 @@
 /// Start with [TransparentRules], which one thread opens and maintains.
 ///
 /// Packets are marked on output, routed to the loopback, and diverted there by TPROXY; without
-/// TPROXY, TCP uses REDIRECT. Only Vexor's own tables are changed. Inbound and already open
-/// connections are unaffected.
+/// TPROXY, TCP uses REDIRECT. Only Vexor's own tables are changed. Inbound connections are
+/// unaffected.
 @NullMarked
 package org.vexor.gateway.transparent;
 

@@ -166,10 +166,13 @@ final class KillSwitchTest {
   void aProxyWithoutADefaultRouteLiftsTheKillSwitch() throws Exception {
     useNameServer("192.0.2.1");
     var _ = lab.startProxyWithRoutes("0.0.0.0/1");
+    Socket open = lab.connect(lab.laptop, SERVER, PORT);
     VexorProcess split = startWithoutTheProxy("ip");
+    open.getOutputStream().write(0);
     assertBlocked(lab.laptop, SERVER, PORT);
     sh(lab.router, "nft delete table ip hotel");
     split.await(() -> split.out().toString().contains(": addresses"));
+    assertEquals(LAPTOP, sourceAddressSeen(open));
     assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
     assertFalse(sh(lab.laptop, "nft list tables").contains("kill_switch"));
 

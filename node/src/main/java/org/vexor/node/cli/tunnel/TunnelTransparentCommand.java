@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     description = {
       "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
       "Example: vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
-      "The LAN, and inbound and already open connections bypass the tunnel. Needs root and nft; the rules are removed on exit."
+      "LAN traffic and inbound connections such as SSH bypass the tunnel. Needs root and nft; the rules are removed on exit."
     })
 final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   @Option(
