@@ -110,7 +110,7 @@ public final class KillSwitch implements AutoCloseable {
         TAKEOVER_INTERVAL,
         () -> tables.isEmpty() && update(host));
     host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
-    if (rules.dnsRemedy().isPresent()) {
+    if (!rules.redirectsQueries()) {
       host.keep(
           "the host's DNS queries",
           POLL_INTERVAL,

@@ -20,11 +20,11 @@ import org.vexor.packet.Endpoint;
 ///
 /// @param excluded the networks that the user has excluded from the tunnel
 /// @param forwarded matches the forwarded packets that belong in the tunnel; empty for none
-/// @param dnsRemedy what to do about a private name server; empty if queries are redirected
+/// @param redirectsQueries whether the tunnel sends all DNS queries to a `--dns` server
 public record KillSwitchRules(
     List<Network> excluded,
     Optional<String> forwarded,
-    Optional<String> dnsRemedy,
+    boolean redirectsQueries,
     boolean isTransparent) {
   private static final String QUERY = "meta l4proto { tcp, udp } th dport { 53, 853 } ";
 
@@ -33,23 +33,17 @@ public record KillSwitchRules(
       List.of(InetAddress.ofLiteral("203.0.113.255"), InetAddress.ofLiteral("3fff::1"));
 
   /// The rules for an IP tunnel, which carries all forwarded packets.
-  public static KillSwitchRules ofIpTunnel(boolean hasNameServers) {
-    return new KillSwitchRules(
-        List.of(),
-        Optional.of("iif != 0"),
-        Optional.of("set --dns to a name server that the proxy reaches")
-            .filter(_ -> !hasNameServers),
-        false);
+  public static KillSwitchRules ofIpTunnel(boolean redirectsQueries) {
+    return new KillSwitchRules(List.of(), Optional.of("iif != 0"), redirectsQueries, false);
   }
 
   /// The rules for a transparent tunnel.
   public static KillSwitchRules ofTransparentTunnel(
-      List<Network> excluded, boolean capturesBridges) {
+      List<Network> excluded, boolean capturesBridges, boolean redirectsQueries) {
     return new KillSwitchRules(
         excluded,
         Optional.of("meta iifkind \"bridge\"").filter(_ -> capturesBridges),
-        Optional.of(
-            "give the host only public name servers, or query that one directly with --except"),
+        redirectsQueries,
         true);
   }
 
@@ -70,6 +64,9 @@ public record KillSwitchRules(
                 .formatted(each instanceof Inet4Address ? "" : "-6 ", each.getHostAddress()));
       }
     }
+    if (redirectsQueries) {
+      return Optional.empty();
+    }
     List<Network> local =
         Stream.concat(DefaultRoute.PRIVATE.stream(), networks(routes).stream()).toList();
     return NameServers.ofHost().stream()
@@ -81,14 +78,11 @@ public record KillSwitchRules(
         .filter(server -> covers(local, server) && !covers(excluded, server))
         .findFirst()
         .map(server -> Endpoint.address(server.high(), server.low()).getHostAddress())
-        .flatMap(
+        .map(
             server ->
-                dnsRemedy.map(
-                    remedy ->
-                        "a full tunnel blocks DNS queries to the private name server "
-                            + server
-                            + "; "
-                            + remedy));
+                "a full tunnel blocks DNS queries to the private name server "
+                    + server
+                    + "; set --dns to a name server that the proxy reaches");
   }
 
   private static boolean hasSpecificRoute(InetAddress address, TunnelRouting.HostRoutes routes) {

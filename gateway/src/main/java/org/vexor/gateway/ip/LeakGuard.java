@@ -14,7 +14,7 @@ import org.vexor.linux.netlink.TunnelRouting;
 
 /// The nftables rules that keep an IP tunnel's connections and DNS queries off the other
 /// interfaces, whatever the host's routing and resolver are changed to.
-final class LeakGuard {
+public final class LeakGuard {
   private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
 
   /// Matches this host's queries, also over TLS, and records them.
@@ -131,15 +131,24 @@ final class LeakGuard {
   private static void addExemptions(
       List<String> rules, String chain, Collection<Integer> uplinks, List<InetAddress> dns) {
     var matches = new ArrayList<>(List.of(toTunnel(uplinks), "oif lo", "meta mark != 0"));
-    for (String family : FAMILIES) {
-      // Containers. The LAN may be on a bridge too, so uplinks and name servers stay guarded.
-      matches.add(
-          "meta oifkind \"bridge\" "
-              + notUplink(uplinks)
-              + (family.equals("ip") ? PRIVATE_IPV4 : "ip6 daddr fc00::/7")
-              + set(family, dns).map(set -> " " + family + " daddr != " + set).orElse(""));
-    }
+    FAMILIES.forEach(family -> matches.add(toContainer(family, uplinks, dns)));
     matches.forEach(match -> rules.add("add rule %s " + chain + " " + match + " return"));
+  }
+
+  /// Matches the queries that keep their server despite `--dns`: those to containers and to VPNs.
+  ///
+  /// @param family `ip` or `ip6`
+  public static List<String> exemptQueries(String family, Collection<Integer> uplinks) {
+    return List.of(toTunnel(uplinks), toContainer(family, uplinks, NameServers.ofHost()));
+  }
+
+  /// The LAN may be on a bridge too, so uplinks and name servers do not match.
+  private static String toContainer(
+      String family, Collection<Integer> uplinks, List<InetAddress> dns) {
+    return "meta oifkind \"bridge\" "
+        + notUplink(uplinks)
+        + (family.equals("ip") ? PRIVATE_IPV4 : "ip6 daddr fc00::/7")
+        + set(family, dns).map(set -> " " + family + " daddr != " + set).orElse("");
   }
 
   /// Matches this tunnel and other VPNs. A raw-IP modem also has the type 65534, ARPHRD_NONE.

@@ -1,21 +1,37 @@
 package org.vexor.gateway.transparent;
 
+import static org.vexor.gateway.masque.RequestHealth.DNS_PORT;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.gateway.ip.DefaultRoute;
+import org.vexor.gateway.ip.LeakGuard;
+import org.vexor.linux.netlink.TunnelRouting;
 import org.vexor.masque.proxy.policy.Network;
+import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
 /// Generates the nftables rules that select traffic for the transparent proxy.
 ///
 /// @param only the destinations to capture; empty for all
 /// @param outside destinations that are never captured
-public record RedirectRules(List<Network> only, List<Network> outside) {
+/// @param dns the name server that receives all DNS queries, whatever their destination
+public record RedirectRules(List<Network> only, List<Network> outside, Optional<InetAddress> dns) {
   /// The packet and connection mark of captured traffic. It avoids the bits that kube-proxy
   /// (0x4000), kubelet (0x8000) and CNI's portmap (0x2000) act on.
   public static final int MARK = 0x7678_0003;
+
+  /// Addresses that take the default route; nothing leaves the host for them.
+  static final List<Network> SAMPLE_DESTINATIONS =
+      List.of(Network.parse("192.88.99.1"), Network.parse("3fff::1"));
+
+  private static final String SET_MARKS = "ct mark set " + MARK + " meta mark set " + MARK;
+  private static final String QUERY = "meta l4proto { tcp, udp } th dport " + DNS_PORT + " ";
 
   public RedirectRules {
     only = List.copyOf(only);
@@ -23,8 +39,15 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
   }
 
   /// Returns a copy that does not capture these destinations either.
-  RedirectRules except(List<Network> networks) {
-    return new RedirectRules(only, Stream.concat(outside.stream(), networks.stream()).toList());
+  public RedirectRules except(List<Network> networks) {
+    return new RedirectRules(
+        only, Stream.concat(outside.stream(), networks.stream()).toList(), dns);
+  }
+
+  /// The target of the tunnel for a captured flow.
+  public UdpTarget target(InetSocketAddress destination) {
+    int port = destination.getPort();
+    return UdpTarget.of(dns.filter(_ -> port == DNS_PORT).orElse(destination.getAddress()), port);
   }
 
   /// Rules that mark local traffic, which policy routing sends to the loopback, and divert it there
@@ -41,11 +64,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     rules.add("add rule %s leave meta mark != 0 return");
     rules.add("add rule %s leave ct mark != 0 return");
     rules.addAll(selectionRules());
-    rules.add(
-        "add rule %s leave meta l4proto { tcp, udp } ct mark set "
-            + MARK
-            + " meta mark set "
-            + MARK);
+    rules.add("add rule %s leave meta l4proto { tcp, udp } " + SET_MARKS);
     // A connection whose SYN took a specific route stays direct. A captured one never leaves, even
     // if its policy rule is deleted. kube-proxy may have changed the mark of the SYN.
     String leaving = "add rule %s guard ct mark " + MARK + " oif != lo tcp flags & (syn | ack) ";
@@ -55,7 +74,36 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     rules.add("add chain %s arrive { type filter hook prerouting priority mangle; }");
     tcp.forEach(each -> rules.add(tproxyRule("tcp", each)));
     udp.forEach(each -> rules.add(tproxyRule("udp", each)));
+    if (dns.isPresent()) {
+      rules.addAll(queryRules());
+    }
     return rules;
+  }
+
+  /// Captures the host's DNS queries. A marked packet still takes a specific route, such as the
+  /// LAN's, so they are translated to an address without one.
+  private static List<String> queryRules() {
+    String rule = "add rule %s queries ";
+    var rules = new ArrayList<String>();
+    // After other programs' DNAT, so that a Kubernetes service keeps its queries.
+    rules.add("add chain %s queries { type nat hook output priority -90; }");
+    rules.add(rule + "fib daddr type != unicast return");
+    rules.add(rule + "fib saddr type != local return");
+    rules.add(rule + "meta mark != { 0, " + MARK + " } return");
+    for (Network sample : SAMPLE_DESTINATIONS) {
+      String family = family(sample);
+      String address = Endpoint.address(sample.high(), sample.low()).getHostAddress();
+      String version = family.equals("ip") ? "meta nfproto ipv4 " : "meta nfproto ipv6 ";
+      exemptQueries(family).forEach(match -> rules.add(rule + version + match + " return"));
+      rules.add(rule + version + QUERY + SET_MARKS + " dnat " + family + " to " + address);
+      // A socket that is bound to an interface avoids the route to the loopback.
+      rules.add("add rule %s guard oif != lo " + family + " daddr " + address + " drop");
+    }
+    return rules;
+  }
+
+  private static List<String> exemptQueries(String family) {
+    return LeakGuard.exemptQueries(family, TunnelRouting.hostRoutes().uplinks());
   }
 
   /// Captures packets that are forwarded from a bridge, after the host's firewall has accepted
@@ -80,11 +128,17 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     rules.add(rule + "update @same { iifname . iifname }");
     rules.add(rule + "iifname . oifname @same return");
     rules.add(rule + "fib daddr type != unicast return");
+    String mark = "meta mark set " + MARK;
+    String divert = mark + " dup to " + (ipv4 ? "127.0.0.1" : "::1") + " device lo drop";
+    if (dns.isPresent()) {
+      rules.add("add chain %s queries");
+      exemptQueries(family).forEach(match -> rules.add("add rule %s queries " + match + " return"));
+      rules.add("add rule %s queries " + divert);
+      rules.add(rule + QUERY + "jump queries");
+    }
     outside.stream()
         .filter(each -> family(each).equals(family))
         .forEach(each -> rules.add(rule + family + " daddr " + each + " return"));
-    String mark = "meta mark set " + MARK;
-    String divert = mark + " dup to " + (ipv4 ? "127.0.0.1" : "::1") + " device lo drop";
     if (only.isEmpty()) {
       if (ipv4) {
         // With the mark, only destinations with a specific route have an output interface.

@@ -33,10 +33,6 @@ public final class TransparentRules implements AutoCloseable {
 
   private static final int IPV4_PREFIX_BITS = 96;
 
-  /// Addresses that take the default route; nothing is sent to them.
-  private static final List<Network> SAMPLE_DESTINATIONS =
-      List.of(Network.parse("192.88.99.1"), Network.parse("3fff::1"));
-
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final String TABLE = "inet vexor_transparent";
   private static final String ALREADY_RUNNING =
@@ -94,8 +90,14 @@ public final class TransparentRules implements AutoCloseable {
       throw new IllegalStateException(e.getMessage(), e);
     }
     try {
-      if (openTable(host, TABLE, () -> traffic.get().tproxy(proxy.tcp(), proxy.udp()))
-          instanceof NftTable.Attempt.Done) {
+      NftTable.Attempt attempt =
+          openTable(host, TABLE, () -> traffic.get().tproxy(proxy.tcp(), proxy.udp()));
+      if (attempt instanceof NftTable.Attempt.Refused(String reason)
+          && traffic.get().dns().isPresent()) {
+        throw new IllegalStateException(
+            "--dns needs TPROXY and NAT for nftables (modules nft_tproxy, nft_nat): " + reason);
+      }
+      if (attempt instanceof NftTable.Attempt.Done) {
         host.keep("the policy routing", HostState.ON_CHANGE, () -> restore(routes));
         host.keep(
             "the capture of new connections",
@@ -149,7 +151,7 @@ public final class TransparentRules implements AutoCloseable {
 
   /// Another program's rule is left alone, because it may also select routes that must stay.
   private static boolean requireNoOverride(MarkedRoutes routes, RedirectRules traffic) {
-    var destinations = new ArrayList<>(SAMPLE_DESTINATIONS);
+    var destinations = new ArrayList<>(RedirectRules.SAMPLE_DESTINATIONS);
     destinations.removeIf(
         sample ->
             !traffic.only().isEmpty()

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.ip.KillSwitch;
@@ -50,7 +49,7 @@ public final class TransparentMode implements TunnelMode {
     killSwitch.filter(each -> !each.confirm()).ifPresent(KillSwitch::throwIfRefused);
     UriTemplate template = proxy.client().options().template();
     List<Network> only = selection.only();
-    listener = TransparentProxy.start(proxy.client(), limits, events);
+    listener = TransparentProxy.start(proxy.client(), limits, events, selection::target);
     host = new HostState(warning -> report(Level.WARNING, warning));
     // IPv6 destinations are selected, but there is no IPv6 listener.
     boolean missesIpv6 =
@@ -60,17 +59,8 @@ public final class TransparentMode implements TunnelMode {
     Supplier<RedirectRules> traffic;
     try {
       killSwitch.ifPresent(each -> each.keep(host));
-      List<Network> fixed =
-          Stream.concat(hosts(resolve(resolver, template.host())), selection.outside().stream())
-              .toList();
-      traffic =
-          () ->
-              new RedirectRules(
-                  only,
-                  Stream.concat(
-                          hosts(killSwitch.isPresent() ? List.of() : NameServers.ofHost()),
-                          fixed.stream())
-                      .toList());
+      RedirectRules fixed = selection.except(hosts(resolve(resolver, template.host())));
+      traffic = () -> killSwitch.isPresent() ? fixed : fixed.except(hosts(NameServers.ofHost()));
       if (missesIpv6) {
         boolean _ = requireNoIpv6();
         host.keep(
@@ -112,10 +102,11 @@ public final class TransparentMode implements TunnelMode {
     host.start();
   }
 
-  private static Stream<Network> hosts(List<InetAddress> addresses) {
+  private static List<Network> hosts(List<InetAddress> addresses) {
     return addresses.stream()
         .map(each -> Endpoint.of(each, 0))
-        .map(each -> new Network(each.high(), each.low(), 128));
+        .map(each -> new Network(each.high(), each.low(), 128))
+        .toList();
   }
 
   /// The addresses of the proxy's host, which refuses tunnels to itself.

@@ -21,6 +21,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.link.HalfCloseEpollHandler;
@@ -48,8 +49,14 @@ public final class TransparentProxy implements AutoCloseable {
   private final MasqueClient client;
   private final ListenerLimits limits;
   private final TunnelObserver listener;
+  private final Function<InetSocketAddress, UdpTarget> targets;
 
-  private TransparentProxy(MasqueClient client, ListenerLimits limits, TunnelObserver listener) {
+  private TransparentProxy(
+      MasqueClient client,
+      ListenerLimits limits,
+      TunnelObserver listener,
+      Function<InetSocketAddress, UdpTarget> targets) {
+    this.targets = targets;
     this.client = client;
     this.limits = limits;
     this.listener = listener;
@@ -63,10 +70,14 @@ public final class TransparentProxy implements AutoCloseable {
   /// Binds the ports and starts serving, also over IPv6 if the loopback interface has it.
   ///
   /// @param client the MASQUE client, which [#close] does not close
+  /// @param targets gives the target of the tunnel for an original destination
   /// @throws IllegalStateException if the loopback interface is down, or Netty's epoll transport or
   ///   CAP_NET_ADMIN is missing
   public static TransparentProxy start(
-      MasqueClient client, ListenerLimits limits, TunnelObserver listener) {
+      MasqueClient client,
+      ListenerLimits limits,
+      TunnelObserver listener,
+      Function<InetSocketAddress, UdpTarget> targets) {
     NetworkInterface loopback =
         activeLoopback()
             .orElseThrow(
@@ -76,7 +87,7 @@ public final class TransparentProxy implements AutoCloseable {
       throw new IllegalStateException(
           "Netty's epoll transport is not available: " + Epoll.unavailabilityCause().getMessage());
     }
-    var proxy = new TransparentProxy(client, limits, listener);
+    var proxy = new TransparentProxy(client, limits, listener, targets);
     try {
       proxy.listen(IPV4_LOOPBACK);
       // With IP_TRANSPARENT, binding ::1 would succeed even where IPv6 is disabled.
@@ -100,7 +111,8 @@ public final class TransparentProxy implements AutoCloseable {
   }
 
   private void listen(Endpoint address) {
-    udpListeners.add(new TransparentUdp(address, loops.next(), client, limits, counters, listener));
+    udpListeners.add(
+        new TransparentUdp(address, loops.next(), client, limits, counters, listener, targets));
     ChannelFuture bindFuture =
         new ServerBootstrap()
             .group(loops)
@@ -160,7 +172,7 @@ public final class TransparentProxy implements AutoCloseable {
       counters.connectionsOpened.increment();
       channel.closeFuture().addListener(_ -> counters.connectionsClosed.increment());
       connections.add(channel);
-      UdpTarget destination = UdpTarget.of(target.get().getAddress(), target.get().getPort());
+      UdpTarget destination = targets.apply(target.get());
       var handler = new TransparentConnection(channel, destination, counters, listener);
       channel.pipeline().addLast(handler);
       client.connectTcp(destination.toString(), handler.responseHandler());

@@ -13,6 +13,7 @@ import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import org.vexor.base.Shutdown;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
@@ -46,6 +47,7 @@ final class TransparentUdp implements AutoCloseable {
   private final MasqueClient client;
   private final ListenerCounters counters;
   private final TunnelObserver listener;
+  private final Function<InetSocketAddress, UdpTarget> targets;
   private final TunnelTable<Flow> tunnels;
   private final Arena arena = Arena.ofShared();
   private final ReceiveBatch batch = new ReceiveBatch(arena, BATCH_SIZE, MAX_DATAGRAM_BYTES);
@@ -68,7 +70,8 @@ final class TransparentUdp implements AutoCloseable {
       MasqueClient client,
       ListenerLimits limits,
       ListenerCounters counters,
-      TunnelObserver listener) {
+      TunnelObserver listener,
+      Function<InetSocketAddress, UdpTarget> targets) {
     boolean isIpv4 = Endpoint.isIpv4(address.high(), address.low());
     socket = UdpSocket.open(isIpv4 ? AddressFamily.INET : AddressFamily.INET6);
     try {
@@ -84,6 +87,7 @@ final class TransparentUdp implements AutoCloseable {
     this.client = client;
     this.counters = counters;
     this.listener = listener;
+    this.targets = targets;
     tunnels = new TunnelTable<>(loop, limits, counters);
     rawReplies = RawReplies.open(socket.family(), counters, listener);
     pollThread =
@@ -139,7 +143,7 @@ final class TransparentUdp implements AutoCloseable {
   }
 
   private UdpTunnel openTunnel(Flow flow) {
-    UdpTarget target = UdpTarget.of(flow.target().getAddress(), flow.target().getPort());
+    UdpTarget target = targets.apply(flow.target());
     if (rawReplies.isPresent()) {
       return client.open(
           target,

@@ -123,7 +123,11 @@ final class EndingsTest {
   void theTransparentFrontResetsAConnectionThatItDoesNotRelay() throws Exception {
     try (ListenerLab lab = lab(HttpVersion.HTTP_2, false);
         var front =
-            TransparentProxy.start(lab.client, ListenerLimits.DEFAULT, TunnelObserver.NONE)) {
+            TransparentProxy.start(
+                lab.client,
+                ListenerLimits.DEFAULT,
+                TunnelObserver.NONE,
+                to -> UdpTarget.of(to.getAddress(), to.getPort()))) {
       // The reset can arrive before `connect` returns.
       assertThrows(
           SocketException.class,

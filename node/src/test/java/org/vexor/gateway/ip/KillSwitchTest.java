@@ -360,7 +360,7 @@ final class KillSwitchTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ip, --dns " + DNS, "transparent, --except 192.0.2.1"})
+  @CsvSource({"ip, --dns " + DNS, "transparent, --dns " + DNS, "transparent, --except 192.0.2.1"})
   void aPrivateNameServerIsRefused(String mode, String remedy) throws Exception {
     useNameServer("192.0.2.1");
     var _ = lab.startProxy(PROXY, 99);

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.node.VexorProcess;
+import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
@@ -76,6 +79,37 @@ final class LeakGuardTest {
       await(
           "direct queries after the cleanup",
           () -> lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53).equals("192.0.2.2"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --except 192.0.2.0/24", " --route 198.18.0.0/24"})
+  @EffectOf("tunnel transparent --dns")
+  void aTransparentTunnelSendsAllQueriesToItsNameServer(String options) throws IOException {
+    try (var lab = new NetworkLab(directory)) {
+      // Only the tunnel's name server has a listener.
+      sh(
+          lab.router,
+          "ip addr add %s dev lan; ip addr add 2001:db8:1::53 dev lan; ip addr add %s dev lo"
+              .formatted(LAN_DNS, TUNNEL_DNS));
+      sh(lab.laptop, "sysctl -qw net.ipv4.conf.all.rp_filter=1");
+      lab.startServer(lab.router, TUNNEL_DNS, 53);
+      lab.startServer(lab.router, LAN_DNS, 80);
+      lab.startServer(lab.container, "172.17.0.2", 53);
+      Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 192.0.2.1\n");
+      var _ = lab.startProxy(PROXY, 99);
+      VexorProcess tunnel = lab.startTunnel("transparent --dns " + TUNNEL_DNS + options);
+      await("a tunnel", () -> tunnel.out().toString().contains("proxy ready"));
+      for (Host host : List.of(lab.laptop, lab.container)) {
+        for (String server : List.of(LAN_DNS, "2001:db8:1::53", "10.0.0.2", TUNNEL_DNS)) {
+          assertEquals(PROXY, lab.sourceSeenOverTcp(host, server, 53), server);
+          await(
+              "a response from " + server + " on " + host,
+              () -> NetworkLab.sourceSeenOverUdp(host, server, 53, 64).equals(PROXY));
+        }
+        assertEquals("192.0.2.2", lab.sourceSeenOverTcp(host, LAN_DNS, 80));
+      }
+      assertEquals("172.17.0.1", lab.sourceSeenOverTcp(lab.laptop, "172.17.0.2", 53));
     }
   }
 

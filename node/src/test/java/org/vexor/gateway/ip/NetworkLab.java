@@ -381,12 +381,17 @@ final class NetworkLab implements AutoCloseable {
   /// Sends a datagram of `bytes` bytes, with [#PORT] as both source and destination port. Returns
   /// the client address that the server sees, or the error text.
   static String sourceSeenOverUdp(Host host, String address, int bytes) {
+    return sourceSeenOverUdp(host, address, PORT, bytes);
+  }
+
+  /// Like [#sourceSeenOverUdp(Host, String, int)], to another destination port.
+  static String sourceSeenOverUdp(Host host, String address, int port, int bytes) {
     return runOn(
             host,
             () -> {
               try (var socket = new DatagramSocket(PORT)) {
                 socket.setSoTimeout(1_000);
-                socket.connect(InetAddress.ofLiteral(address), PORT);
+                socket.connect(InetAddress.ofLiteral(address), port);
                 var packet = new DatagramPacket(new byte[bytes], bytes);
                 socket.send(packet);
                 socket.receive(packet);

@@ -61,7 +61,7 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
       names = "--dns",
       paramLabel = "ADDR",
       description =
-          "Name server to query through the tunnel, set with systemd-resolved; repeatable. A full tunnel needs it if the host has a private name server")
+          "Name server to query through the tunnel, set with systemd-resolved; repeatable. A full tunnel needs it if the host's name server is private or refuses the proxy")
   private List<String> nameServers = List.of();
 
   @Option(

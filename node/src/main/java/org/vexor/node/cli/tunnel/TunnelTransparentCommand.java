@@ -1,8 +1,10 @@
 package org.vexor.node.cli.tunnel;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.ip.DefaultRoute;
 import org.vexor.gateway.ip.KillSwitchRules;
 import org.vexor.gateway.transparent.RedirectRules;
@@ -38,6 +40,13 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   private List<String> excludedDestinations = List.of();
 
   @Option(
+      names = "--dns",
+      paramLabel = "ADDR",
+      description =
+          "Name server that receives all DNS queries through the tunnel. A full tunnel needs it if the host's name server is private or refuses the proxy")
+  private @Nullable String nameServer;
+
+  @Option(
       names = "--tunnels",
       paramLabel = "N",
       defaultValue = "4096",
@@ -64,7 +73,7 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
             "", () -> new ListenerLimits(maxTunnels, maxTunnels, ListenerLimits.DEFAULT.idle()));
     session.checkOpenFileLimit(maxTunnels);
     return session.runWithMarkedSockets(
-        List.of(),
+        rules.dns().stream().toList(),
         killSwitchRules(rules),
         (resolver, killSwitch) ->
             (proxy, events) ->
@@ -73,11 +82,16 @@ final class TunnelTransparentCommand implements Callable<Integer>, Validated {
   }
 
   private RedirectRules selection() {
-    return new RedirectRules(parse(includedDestinations), parse(excludedDestinations));
+    return new RedirectRules(
+        parse(includedDestinations),
+        parse(excludedDestinations),
+        Optional.ofNullable(nameServer).map(InetAddress::ofLiteral));
   }
 
   private Optional<KillSwitchRules> killSwitchRules(RedirectRules selection) {
-    return Optional.of(KillSwitchRules.ofTransparentTunnel(selection.outside(), !noContainers))
+    return Optional.of(
+            KillSwitchRules.ofTransparentTunnel(
+                selection.outside(), !noContainers, selection.dns().isPresent()))
         .filter(_ -> DefaultRoute.isSelectedBy(selection.only()));
   }
 
