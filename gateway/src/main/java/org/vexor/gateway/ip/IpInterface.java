@@ -22,7 +22,6 @@ import org.vexor.runtime.health.Problem;
 /// and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
 public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration RESOLVER_INTERVAL = Duration.ofSeconds(5);
   private static final String OUTAGE_ACTION =
       "check --auth and the proxy's --ip-pool, or run vexor doctor --proxy";
 
@@ -32,6 +31,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private final HostState host;
   private final TunnelRoutes routes;
   private final NameServers nameServers;
+  private final ResolverCheck resolverCheck;
   private final Consumer<String> logger;
   private final Consumer<String> warnings;
   private final AtomicReference<@Nullable IpConfiguration> pending = new AtomicReference<>();
@@ -78,15 +78,9 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     host.keep("the link and routes", HostState.ON_CHANGE, this::restoreRoutes);
     host.keep("the precedence of the routes", HostState.ON_CHANGE, routes::requireNoOverride);
     host.keep("the DNS settings", POLL_INTERVAL, this::restoreNameServers);
-    if (!options.dns().isEmpty()) {
-      host.keep(
-          "the host's DNS queries",
-          RESOLVER_INTERVAL,
-          new ResolverCheck(
-              options.dns(),
-              () -> guard.isPresent() && outage.isEmpty(),
-              () -> LeakGuard.hasOnlyUnansweredQueries(guardTable)));
-    }
+    resolverCheck =
+        ResolverCheck.keep(
+            host, options.dns(), () -> carriesQueries() && isConfigured && outage.isEmpty());
     host.start();
   }
 
@@ -113,7 +107,13 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   /// Why the interface carries no traffic, or not all of it; empty while it does.
   public Optional<Problem> problem() {
-    return host.problem().or(() -> outage.map(reason -> new Problem(reason, OUTAGE_ACTION)));
+    return host.problem()
+        .or(() -> outage.map(reason -> new Problem(reason, OUTAGE_ACTION)))
+        .or(() -> resolverCheck.problem().filter(_ -> carriesQueries()));
+  }
+
+  private boolean carriesQueries() {
+    return !options.dns().isEmpty() || killSwitch.filter(KillSwitch::isFull).isPresent();
   }
 
   private void report(String line) {

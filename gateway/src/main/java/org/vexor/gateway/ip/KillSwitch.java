@@ -67,6 +67,11 @@ public final class KillSwitch implements AutoCloseable {
     return isFull;
   }
 
+  /// Whether [#confirm] has succeeded. Thread-safe.
+  boolean isFull() {
+    return isFull;
+  }
+
   /// Removes the rules, unless the tunnel has been full. The table of a crashed tunnel stays. Call
   /// it on the thread of `host`.
   void lift(HostState host) {
@@ -99,7 +104,7 @@ public final class KillSwitch implements AutoCloseable {
     boolean _ = update(host);
   }
 
-  /// Installs the rules. Has `host` keep them, and check that the host can resolve names with them.
+  /// Installs the rules. Has `host` keep them, and check that the host can work with them.
   ///
   /// @throws IllegalStateException if `nft` fails
   public void keep(HostState host) {
@@ -110,12 +115,6 @@ public final class KillSwitch implements AutoCloseable {
         TAKEOVER_INTERVAL,
         () -> tables.isEmpty() && update(host));
     host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
-    if (!rules.redirectsQueries()) {
-      host.keep(
-          "the host's DNS queries",
-          POLL_INTERVAL,
-          new ResolverCheck(List.of(), () -> isFull, KillSwitch::hasBlockedQueries));
-    }
   }
 
   /// What to do if the proxy does not respond, while the route to it takes a VPN that started
@@ -130,11 +129,6 @@ public final class KillSwitch implements AutoCloseable {
   private boolean requireNoProblem() {
     rules.problem(resolver.lastAddresses()).filter(_ -> isFull).ifPresent(KillSwitch::fail);
     return false;
-  }
-
-  private static boolean hasBlockedQueries() {
-    return LeakGuard.hasElements(TABLE + " queries")
-        || LeakGuard.hasElements(OWNED_TABLE + " queries");
   }
 
   private boolean update(HostState host) {

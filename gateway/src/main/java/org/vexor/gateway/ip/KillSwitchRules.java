@@ -118,7 +118,6 @@ public record KillSwitchRules(
   /// @param isFull false while the rules may be lifted, so that those connections only stall
   List<String> current(BypassResolver resolver, List<String> outbound, boolean isFull) {
     var rules = new ArrayList<String>();
-    rules.add("add set %s queries { type inet_service; flags dynamic; timeout 15s; }");
     rules.add("add chain %s allowed");
     Stream.concat(allowed(resolver).stream(), inbound(outbound, isFull).stream())
         .forEach(rule -> rules.add("add rule %s allowed " + rule));
@@ -157,8 +156,7 @@ public record KillSwitchRules(
     // Queries may go only to containers, and to a service address that is translated to one.
     rules.add(
         QUERY + "meta oifkind \"bridge\" " + LeakGuard.notUplink(routes.uplinks()) + "accept");
-    rules.add(
-        QUERY + "ct direction original ct status & dnat == 0 update @queries { th dport } return");
+    rules.add(QUERY + "ct direction original ct status & dnat == 0 return");
     rules.add(QUERY + "ct state untracked,invalid return");
     // A VPN's networks are open only through its interface, so they close when it stops.
     routes

@@ -9,17 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.vexor.gateway.host.Nft;
 import org.vexor.linux.netlink.TunnelRouting;
 
 /// The nftables rules that keep an IP tunnel's connections and DNS queries off the other
 /// interfaces, whatever the host's routing and resolver are changed to.
 public final class LeakGuard {
   private static final String TO_PORT = "meta l4proto { tcp, udp } th dport ";
-
-  /// Matches this host's queries, also over TLS, and records them.
-  private static final String OWN_QUERY =
-      TO_PORT + "{ 53, 853 } fib saddr type local update @asked { th dport }";
 
   private static final String PRIVATE_IPV4 =
       "ip daddr { 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 }";
@@ -43,9 +38,6 @@ public final class LeakGuard {
     List<InetAddress> allDns = Stream.concat(dns.stream(), hostDns.stream()).toList();
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type filter hook postrouting priority filter; }");
-    if (!dns.isEmpty()) {
-      addQueryRecords(rules, deviceIndex);
-    }
     addExemptions(rules, "leave", uplinks, allDns);
     for (String family : FAMILIES) {
       set(family, sources)
@@ -95,7 +87,8 @@ public final class LeakGuard {
 
     rules.add("add rule %s leave ct status dnat return");
     rules.add("add rule %s leave ct direction reply return");
-    rules.add("add rule %s leave " + OWN_QUERY + " drop");
+    // This host's other queries, also over TLS.
+    rules.add("add rule %s leave " + TO_PORT + "{ 53, 853 } fib saddr type local drop");
     return rules;
   }
 
@@ -105,27 +98,6 @@ public final class LeakGuard {
     return TO_PORT
         + "53 "
         + (servers.isEmpty() ? "drop" : "dnat " + family + " to " + servers.getFirst());
-  }
-
-  private static void addQueryRecords(List<String> rules, int deviceIndex) {
-    for (String name : List.of("asked", "answered")) {
-      rules.add("add set %s " + name + " { type inet_service; flags dynamic; timeout 15s; }");
-    }
-    rules.add("add rule %s leave oif " + deviceIndex + " " + OWN_QUERY);
-    rules.add("add chain %s responses { type filter hook input priority filter; }");
-    rules.add(
-        "add rule %s responses meta iiftype 65534 meta l4proto { tcp, udp } th sport { 53, 853 }"
-            + " update @answered { th sport }");
-  }
-
-  /// Whether this host has recently sent queries that were tunneled or dropped, and none was
-  /// answered.
-  static boolean hasOnlyUnansweredQueries(String table) {
-    return hasElements(table + " asked") && !hasElements(table + " answered");
-  }
-
-  static boolean hasElements(String set) {
-    return Nft.run("list set " + set).output().contains("elements");
   }
 
   private static void addExemptions(

@@ -1,114 +1,126 @@
 package org.vexor.gateway.ip;
 
-import static org.vexor.gateway.masque.RequestHealth.DNS_PORT;
-
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
-import java.nio.channels.UnsupportedAddressTypeException;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.vexor.gateway.host.HostState;
+import org.vexor.runtime.health.Problem;
 
-/// Fails while the host's DNS queries get no response through the tunnel. Unanswered queries alone
-/// do not show that: they may be for another server, and a local resolver backs off. So they start
-/// probes of all listed servers, which continue until one succeeds. Not thread-safe.
-final class ResolverCheck implements HostState.Setting {
-  private static final int HEADER_BYTES = 12;
-  private static final int NAME_ERROR = 3;
-  private static final int MAX_RESPONSES = 64;
+/// Checks that the host resolves names while a tunnel carries its DNS queries. It probes the
+/// servers of `/etc/resolv.conf` when the tunnel connects, when they change, and periodically. One
+/// conclusive response suffices. Only [#problem] is thread-safe.
+public final class ResolverCheck implements HostState.Setting {
+  private static final long TIMEOUT_NS = Duration.ofSeconds(10).toNanos();
+  private static final long INTERVAL_NS = Duration.ofSeconds(30).toNanos();
 
   private final List<InetAddress> tunnelServers;
-  private final BooleanSupplier isConnected;
-  private final BooleanSupplier hasOnlyUnansweredQueries;
+  private final BooleanSupplier isActive;
+  private final List<ResolverProbe> probes = new ArrayList<>();
+  private List<InetAddress> servers = List.of();
+  private long startedNs;
+  private Optional<String> failure = Optional.empty();
+  private volatile boolean hasResolved;
 
-  /// Open while probes are being sent.
-  private Optional<DatagramSocket> socket = Optional.empty();
-
-  ResolverCheck(
-      List<InetAddress> tunnelServers,
-      BooleanSupplier isConnected,
-      BooleanSupplier hasOnlyUnansweredQueries) {
+  private ResolverCheck(List<InetAddress> tunnelServers, BooleanSupplier isActive) {
     this.tunnelServers = tunnelServers;
-    this.isConnected = isConnected;
-    this.hasOnlyUnansweredQueries = hasOnlyUnansweredQueries;
+    this.isActive = isActive;
+  }
+
+  /// Has `host` run a check, and report its failures.
+  ///
+  /// @param tunnelServers those of `--dns`
+  /// @param isActive whether the tunnel is connected, and carries the host's queries
+  public static ResolverCheck keep(
+      HostState host, List<InetAddress> tunnelServers, BooleanSupplier isActive) {
+    var check = new ResolverCheck(tunnelServers, isActive);
+    host.keep("the host's DNS queries", Duration.ZERO, check);
+    return check;
+  }
+
+  /// Present until the first name has resolved.
+  public Optional<Problem> problem() {
+    return hasResolved
+        ? Optional.empty()
+        : Optional.of(new Problem("waiting for the first DNS response", action()));
   }
 
   @Override
   public boolean restore() throws IOException {
-    if (NameServers.listed().isEmpty() || !isConnected.getAsBoolean() || hasSucceeded()) {
+    if (isActive.getAsBoolean()) {
+      poll();
+    } else {
       close();
-    } else if (socket.isPresent()) {
-      NameServers.listed().forEach(this::probe);
-      if (tunnelServers.isEmpty()) {
-        throw new IOException(
-            "they are blocked outside the tunnel; have the host's resolver use a name server that the proxy reaches");
-      }
-      throw new IOException(
-          "no response through the tunnel from %s; check that the proxy allows that server%s"
-              .formatted(
-                  tunnelServers.stream()
-                      .map(InetAddress::getHostAddress)
-                      .collect(Collectors.joining(", ")),
-                  NameServers.usesLocalResolver()
-                      ? ", and that the local resolver forwards to it"
-                      : ""));
-    } else if (hasOnlyUnansweredQueries.getAsBoolean()) {
-      socket = Optional.of(new DatagramSocket());
-      socket.get().setSoTimeout(1);
-      NameServers.listed().forEach(this::probe);
+    }
+    if (failure.isPresent()) {
+      throw new IOException(failure.get());
     }
     return false;
   }
 
-  /// Asks for the address of a name that no cache has (RFC 1035 §4.1).
-  private void probe(InetAddress server) {
-    int random = ThreadLocalRandom.current().nextInt();
-    ByteBuffer query = ByteBuffer.allocate(64);
-    query.putShort((short) random).putShort((short) 0x0100).putShort((short) 1); // RD, one question
-    query.position(HEADER_BYTES);
-    for (String label : List.of("vexor-" + Integer.toHexString(random), "example", "com", "")) {
-      query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
+  private void poll() {
+    List<InetAddress> listed = NameServers.listed();
+    if (!listed.equals(servers) || (probes.isEmpty() && hasElapsed(INTERVAL_NS))) {
+      start(listed);
     }
-    query.putShort((short) 1).putShort((short) 1); // type A, class IN
-    try {
-      socket
-          .orElseThrow()
-          .send(new DatagramPacket(query.array(), query.position(), server, DNS_PORT));
-    } catch (IOException | UnsupportedAddressTypeException _) {
-      // An unreachable server gives no response, which the next check reports.
+    probes.forEach(ResolverProbe::send);
+    if (probes.stream().anyMatch(ResolverProbe::hasResolved) || hasNoResolver()) {
+      failure = Optional.empty();
+      hasResolved = true;
+      closeProbes();
+    } else if (hasElapsed(TIMEOUT_NS)) {
+      failure = Optional.of(reason() + "; " + action());
+      start(listed);
     }
   }
 
-  /// Reads the responses so far, and returns whether any came through the tunnel. A local resolver
-  /// responds by itself, so its RCODE must be conclusive.
-  private boolean hasSucceeded() throws IOException {
-    var response = new DatagramPacket(new byte[HEADER_BYTES], HEADER_BYTES);
-    try {
-      for (int i = 0; i < MAX_RESPONSES && socket.isPresent(); i++) {
-        socket.get().receive(response);
-        int code = response.getData()[3] & 0xf;
-        if (response.getPort() == DNS_PORT
-            && (!response.getAddress().isLoopbackAddress() || code == 0 || code == NAME_ERROR)) {
-          return true;
-        }
-      }
-    } catch (SocketTimeoutException _) {
-      // No more responses.
-    }
-    return false;
+  private boolean hasElapsed(long durationNs) {
+    return System.nanoTime() - startedNs >= durationNs;
+  }
+
+  /// A host that lists no server, or only local ones that do not run, has no queries to carry.
+  private boolean hasNoResolver() {
+    return probes.stream().allMatch(each -> tunnelServers.isEmpty() && each.isNotRunning());
+  }
+
+  /// Opens new sockets, since the source address may have changed.
+  private void start(List<InetAddress> listed) {
+    closeProbes();
+    servers = listed;
+    startedNs = System.nanoTime();
+    listed.forEach(server -> probes.add(new ResolverProbe(server)));
+  }
+
+  private String reason() {
+    List<InetAddress> asked = tunnelServers.isEmpty() ? servers : tunnelServers;
+    return probes.stream()
+        .flatMap(each -> each.error().stream())
+        .findFirst()
+        .orElse(
+            asked.stream()
+                .map(InetAddress::getHostAddress)
+                .collect(Collectors.joining(", ", "no response through the tunnel from ", "")));
+  }
+
+  private String action() {
+    return (tunnelServers.isEmpty()
+            ? "set --dns to a name server that the proxy reaches"
+            : "check that the proxy allows the --dns server, and that it serves the proxy's address")
+        + (NameServers.usesLocalResolver() ? "; the local resolver must forward to it" : "");
+  }
+
+  private void closeProbes() {
+    probes.forEach(ResolverProbe::close);
+    probes.clear();
   }
 
   @Override
   public void close() {
-    socket.ifPresent(DatagramSocket::close);
-    socket = Optional.empty();
+    closeProbes();
+    servers = List.of();
   }
 }

@@ -12,6 +12,7 @@ import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.NameServers;
+import org.vexor.gateway.ip.ResolverCheck;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
 import org.vexor.masque.ProxyClient;
@@ -31,6 +32,7 @@ public final class TransparentMode implements TunnelMode {
   private final TransparentRules rules;
 
   private final HostState host;
+  private final Optional<ResolverCheck> resolverCheck;
 
   /// @param selection what to capture; the proxy is excluded, and in a split tunnel the host's name
   ///   servers are too
@@ -99,6 +101,13 @@ public final class TransparentMode implements TunnelMode {
           Level.WARNING,
           "UDP" + uncaptured + "this kernel has no TPROXY; try `modprobe nft_tproxy`");
     }
+    resolverCheck =
+        Optional.of(selection.dns().stream().toList())
+            .filter(servers -> !servers.isEmpty() || killSwitch.isPresent())
+            .map(
+                servers ->
+                    ResolverCheck.keep(
+                        host, servers, () -> proxy.client().status().version().isPresent()));
     host.start();
   }
 
@@ -147,7 +156,7 @@ public final class TransparentMode implements TunnelMode {
 
   @Override
   public Optional<Problem> problem() {
-    return host.problem();
+    return host.problem().or(() -> resolverCheck.flatMap(ResolverCheck::problem));
   }
 
   @Override

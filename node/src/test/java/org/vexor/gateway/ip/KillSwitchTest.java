@@ -99,7 +99,7 @@ final class KillSwitchTest {
     sh(
         lab.laptop,
         "set $(ip -6 route show default); ! bash -c \"echo query > /dev/udp/$3%eth0/53\"");
-    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("blocked outside the tunnel"));
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("set --dns"));
     Socket tunneled = lab.connect(lab.laptop, SERVER_V6, PORT);
     assertTrue(sourceAddressSeen(tunneled).startsWith("2001:db8:2:"));
 

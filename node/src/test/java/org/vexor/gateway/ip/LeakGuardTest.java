@@ -64,7 +64,7 @@ final class LeakGuardTest {
       // Neither a local resolver's private upstream server nor another address family is
       // redirected.
       Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver 127.0.0.1\n");
-      awaitUnansweredQueries(lab, tunnel);
+      awaitUnansweredQueries(tunnel);
       var _ =
           lab.spawn(
               lab.laptop,
@@ -121,7 +121,7 @@ final class LeakGuardTest {
       VexorProcess tunnel = lab.startTunnel("ip --dns " + TUNNEL_DNS);
       Files.writeString(
           directory.resolve("etc/resolv.conf"), "nameserver ::1\nnameserver 127.0.0.1\n");
-      awaitUnansweredQueries(lab, tunnel);
+      awaitUnansweredQueries(tunnel);
     }
   }
 
@@ -130,7 +130,7 @@ final class LeakGuardTest {
     try (var lab = new NetworkLab(directory)) {
       var _ = lab.startProxy(PROXY, 99);
       VexorProcess tunnel = lab.startTunnel("ip --dns 10.20.0.53");
-      awaitUnansweredQueries(lab, tunnel);
+      awaitUnansweredQueries(tunnel);
       assertTrue((tunnel.out() + " " + tunnel.err()).contains("from 10.20.0.53; check"));
     }
   }
@@ -277,13 +277,8 @@ final class LeakGuardTest {
     assertEquals(0, tunnel.terminate());
   }
 
-  private static void awaitUnansweredQueries(NetworkLab lab, VexorProcess tunnel) {
-    await(
-        "a report of the unanswered queries",
-        () -> {
-          var _ = lab.sourceSeenOverTcp(lab.laptop, "10.0.0.2", 53);
-          return (tunnel.out() + " " + tunnel.err())
-              .contains("no response through the tunnel from");
-        });
+  private static void awaitUnansweredQueries(VexorProcess tunnel) {
+    tunnel.await(
+        () -> (tunnel.out() + " " + tunnel.err()).contains("no response through the tunnel from"));
   }
 }

@@ -122,7 +122,7 @@ final class NetworkLab implements AutoCloseable {
         spawn(
             router,
             "dnsmasq",
-            "dnsmasq -d -C /dev/null -R -h -z --local=/test/ --leasefile-ro -H "
+            "dnsmasq -d -C /dev/null -R -h -z --local=/test/example.com/ --leasefile-ro -H "
                 + hostsFile
                 + " --ra-param=*,4,1800 -F 2001:db8:1::,ra-only -F 2001:db8:2::,ra-only");
     await(

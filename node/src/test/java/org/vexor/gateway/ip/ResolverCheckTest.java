@@ -1,0 +1,97 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.vexor.gateway.ip.NetworkLab.DNS;
+import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.gateway.ip.NetworkLab.runOn;
+import static org.vexor.gateway.ip.NetworkLab.sh;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+
+/// Verifies that a full tunnel is ready only while the host resolves names.
+@RequiresRoot
+final class ResolverCheckTest {
+  private static final String PROXY = "198.51.100.2";
+  private static final String REFUSING = "203.0.113.54";
+  private static final String SILENT = "203.0.113.55";
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void readinessFollowsTheHostsNameServers(String mode) throws Exception {
+    try (var lab = new NetworkLab(directory)) {
+      // Without an upstream server, dnsmasq refuses every query.
+      sh(lab.router, "ip addr add %s dev lo".formatted(REFUSING));
+      var _ =
+          lab.spawn(
+              lab.router, "provider", "dnsmasq -d -C /dev/null -R -h -z -I lo -a " + REFUSING);
+      await("the name server", () -> sh(lab.router, "ss -lun").contains(REFUSING + ":53"));
+      var _ = lab.startProxy(PROXY, 99);
+      Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
+      useNameServers(REFUSING);
+      VexorProcess tunnel = lab.startTunnel(mode + " --metrics 9100");
+      var _ = tunnel.awaitErr(line -> line.contains("/metrics"));
+      await(
+          "a report of the refusal",
+          () -> {
+            assertFalse(isReady(lab));
+            return output(tunnel).contains(REFUSING + " responds with Refused(5); set --dns");
+          });
+
+      useNameServers(REFUSING, DNS);
+      await("readiness", () -> isReady(lab));
+
+      useNameServers(SILENT);
+      tunnel.await(() -> output(tunnel).contains("no response through the tunnel from " + SILENT));
+      await("the loss of readiness", () -> !isReady(lab));
+      assertEquals(0, tunnel.terminate());
+
+      var _ =
+          lab.startTunnel(mode + " --metrics 9100 --dns " + DNS)
+              .awaitErr(line -> line.contains("/metrics"));
+      await("readiness with --dns", () -> isReady(lab));
+    }
+  }
+
+  private void useNameServers(String... addresses) throws IOException {
+    Files.writeString(
+        directory.resolve("etc/resolv.conf"),
+        "nameserver " + String.join("\nnameserver ", addresses) + "\n");
+  }
+
+  private static String output(VexorProcess process) {
+    return process.out() + " " + process.err();
+  }
+
+  private static boolean isReady(NetworkLab lab) {
+    return runOn(
+            lab.laptop,
+            () -> {
+              var connection =
+                  (HttpURLConnection)
+                      URI.create("http://127.0.0.1:9100/readyz")
+                          .toURL()
+                          .openConnection(Proxy.NO_PROXY);
+              connection.setConnectTimeout(60_000);
+              connection.setReadTimeout(60_000);
+              try {
+                return connection.getResponseCode() == 200;
+              } finally {
+                connection.disconnect();
+              }
+            })
+        .join();
+  }
+}
