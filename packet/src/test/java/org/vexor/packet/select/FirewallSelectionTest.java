@@ -134,6 +134,25 @@ final class FirewallSelectionTest {
     assertProspect(named);
   }
 
+  /// iptables omits other base chains and sets from its listing, and fails on some rules of `nft`.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          add chain ip filter c { type filter hook input priority 0; policy drop; }  | policy drop
+          add chain ip filter c { type filter hook output priority 0; policy drop; } | outgoing
+          insert rule ip filter INPUT ip saddr { 192.0.2.1, 192.0.2.7 } accept; add rule ip filter INPUT drop | drop
+          insert rule ip filter INPUT tcp dport { 22, 80 } drop                      |
+          add chain ip filter c; add rule ip filter c meta mark set meta mark & 0xff or 0x100 |
+          add rule ip filter INPUT meta mark set meta mark & 0xff or 0x100           | conntrack
+          """)
+  void followsNativeRulesInATableOfIptables(String commands, String named) {
+    hosts.left().run("iptables-nft -A INPUT -m conntrack --ctstate INVALID -j DROP".split(" ", -1));
+    hosts.left().run("nft", commands);
+    assertProspect(named);
+  }
+
   /// firewalld 2.2 and Vexor's tunnels own their tables.
   @ParameterizedTest
   @CsvSource({"9004,", "9005, policy drop"})
@@ -220,6 +239,8 @@ final class FirewallSelectionTest {
           -N D -t nat; -t nat -A OUTPUT ! -d 127.0.0.0/8 -m addrtype --dst-type LOCAL -j D; -t nat -A D -p udp --dport 53 -j DNAT --to 172.17.0.2 |
           -A INPUT ! -i tailscale0 -s 100.64.0.0/10 -j DROP                    |
           -A OUTPUT ! -o wg0 -m addrtype ! --dst-type LOCAL -j REJECT          | outgoing
+          -t mangle -A OUTPUT -j CONNMARK --restore-mark                       | restore-mark
+          -t mangle -A OUTPUT -j CONNMARK --save-mark                          |
           -A INPUT -m comment --comment -j -j DROP                             | DROP
           -t raw -A PREROUTING -m rpfilter --validmark -j RETURN; -t raw -A PREROUTING -j DROP |
           """)

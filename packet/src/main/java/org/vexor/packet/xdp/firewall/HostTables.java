@@ -1,23 +1,32 @@
 package org.vexor.packet.xdp.firewall;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.host.Reading;
 import org.vexor.linux.netlink.Nftables;
 
 /// Reads the firewall's tables in the calling thread's network namespace with the host's tools.
 final class HostTables {
+  private static final System.Logger LOG = System.getLogger(HostTables.class.getName());
   private static final List<String> TOOL_DIRECTORIES = List.of("/usr/sbin", "/sbin", "/usr/bin");
   private static final int MAX_OUTPUT_BYTES = 16 << 20;
   private static final int TIMEOUT_SECONDS = 5;
+  private static final int MAX_SINGLE_CHAINS = 64;
+
+  private final Map<Table, Map<String, List<Rule>>> listedTables = new HashMap<>();
+  private int singleChains;
 
   private HostTables() {}
 
@@ -27,32 +36,40 @@ final class HostTables {
   static List<Table> read() throws IOException {
     List<Table> tables = new ArrayList<>();
     if (Nftables.hasBaseChain()) {
-      var listing = new NftablesListing(output("nft", "--json", "--stateless", "list", "ruleset"));
-      for (Table table : listing.tables()) {
-        tables.add(listing.hasExtensions(table) ? withOptions(table) : table);
-      }
+      String listing = output("nft", "--json", "--stateless", "list", "ruleset");
+      tables.addAll(NftablesListing.tables(listing, new HostTables()::iptablesRules));
     }
     for (String family : List.of("ip", "ip6")) {
       for (String table : List.of("raw", "mangle", "nat", "filter", "security")) {
         if (hasLegacyTable(family, table)) {
-          tables.addAll(
-              IptablesListing.parse(family, output(family + "tables-legacy-save", "-t", table)));
+          String listing = output(family + "tables-legacy-save", "-t", table);
+          tables.add(IptablesListing.table(family, table, listing));
         }
       }
     }
     return tables;
   }
 
-  /// Reads a table of iptables-nft again with the options of its extensions. Returns `table` if
-  /// iptables is missing, or does not list it because `nft` has added rules.
-  private static Table withOptions(Table table) throws IOException {
-    String tool = table.family + "tables-nft-save";
-    if (find(tool).isEmpty()) {
-      return table;
+  /// Lists a chain of iptables-nft. One rule that `nft` has added can make iptables refuse a whole
+  /// table, so a limited number of chains are then listed on their own.
+  private List<Rule> iptablesRules(Table table, String chain) {
+    Map<String, List<Rule>> all = listedTables.computeIfAbsent(table, HostTables::listRules);
+    if (!all.containsKey(chain) && ++singleChains <= MAX_SINGLE_CHAINS) {
+      return listRules(table, chain).getOrDefault(chain, List.of());
     }
-    return IptablesListing.parse(table.family, output(tool, "-t", table.name)).stream()
-        .findFirst()
-        .orElse(table);
+    return all.getOrDefault(chain, List.of());
+  }
+
+  /// Returns no rules if iptables fails, so that their extensions count as not understood.
+  private static Map<String, List<Rule>> listRules(Table table, String... chain) {
+    Stream<String> command = Stream.of(table.family + "tables-nft", "-t", table.name, "-S");
+    try {
+      return IptablesListing.rules(
+          table, output(Stream.concat(command, Stream.of(chain)).toArray(String[]::new)));
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "cannot list table " + table.name + " with iptables", e);
+      return Map.of();
+    }
   }
 
   /// Listing a legacy table creates it, and only root can read which exist. Other users infer that

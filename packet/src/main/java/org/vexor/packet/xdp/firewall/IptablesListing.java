@@ -3,6 +3,7 @@ package org.vexor.packet.xdp.firewall;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.vexor.packet.xdp.firewall.Rule.Action;
 import org.vexor.packet.xdp.firewall.Rule.Condition;
 import org.vexor.packet.xdp.firewall.Rule.Field;
 
-/// Parses the output of `iptables-save`.
+/// Parses the output of `iptables-save` and `iptables -S`.
 final class IptablesListing {
   private static final Pattern WORD = Pattern.compile("\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"|\\S+");
 
@@ -41,33 +42,40 @@ final class IptablesListing {
 
   private IptablesListing() {}
 
-  /// Returns the listed tables.
+  /// Returns the table that `iptables-save -t` has listed.
   ///
   /// @param family `ip` or `ip6`
   /// @throws IOException if a line is not understood
-  static List<Table> parse(String family, String listing) throws IOException {
-    List<Table> tables = new ArrayList<>();
+  static Table table(String family, String name, String listing) throws IOException {
+    var table = new Table(family, name);
+    for (String line : listing.lines().filter(each -> each.matches(":\\S+ .+")).toList()) {
+      String[] words = line.substring(1).split(" ", 3);
+      var _ = table.chain(words[0]);
+      if (!words[1].equals("-")) {
+        table.attach(words[0], words[0].toLowerCase(Locale.ROOT), words[1]);
+      }
+    }
+    rules(table, listing).forEach((chain, rules) -> table.chain(chain).addAll(rules));
+    return table;
+  }
+
+  /// Returns the listed rules by chain.
+  ///
+  /// @param table has the chains to which they can jump
+  /// @throws IOException if a line is not understood
+  static Map<String, List<Rule>> rules(Table table, String listing) throws IOException {
+    Map<String, List<Rule>> rules = new HashMap<>();
     for (String line : listing.lines().toList()) {
-      String[] words = line.split(" ", 3);
-      boolean isInTable = words.length == 3 && !tables.isEmpty();
-      if (line.startsWith("*")) {
-        tables.add(new Table(family, line.substring(1)));
-      } else if (line.startsWith(":") && isInTable) {
-        addChain(tables.getLast(), words[0].substring(1), words[1]);
-      } else if (line.startsWith("-A ") && isInTable) {
-        tables.getLast().chain(words[1]).add(rule(tables.getLast(), words[1], words[2]));
-      } else if (!line.matches("#.*|COMMIT|-A \\S+ ?|")) {
+      if (line.startsWith("-A ")) {
+        String[] words = line.split(" ", 3);
+        rules
+            .computeIfAbsent(words[1], _ -> new ArrayList<>())
+            .add(rule(table, words[1], words.length == 3 ? words[2] : ""));
+      } else if (!line.matches("([#*:]|-[NP] ).*|COMMIT|")) {
         throw new IOException("iptables lists a line that is not understood: " + line);
       }
     }
-    return tables;
-  }
-
-  private static void addChain(Table table, String chain, String policy) {
-    var _ = table.chain(chain);
-    if (!policy.equals("-")) {
-      table.attach(chain, chain.toLowerCase(Locale.ROOT), policy);
-    }
+    return rules;
   }
 
   private static Rule rule(Table table, String chain, String text) {
@@ -84,8 +92,8 @@ final class IptablesListing {
       } else if (option.equals("-j") || option.equals("-g")) {
         String target = next(words);
         Action jump = option.equals("-j") ? Action.JUMP : Action.GOTO;
-        return new Rule(
-            conditions, table.hasChain(target) ? jump : Action.ofTarget(target), target, source);
+        Action action = words.contains("--restore-mark") ? Action.MARK : Action.ofTarget(target);
+        return new Rule(conditions, table.hasChain(target) ? jump : action, target, source);
       } else if (option.equals("-m")) {
         addModule(conditions, next(words), words);
       } else if (option.equals("--comment")) {

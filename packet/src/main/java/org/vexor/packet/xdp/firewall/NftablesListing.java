@@ -7,11 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.vexor.packet.xdp.firewall.Rule.Action;
 import org.vexor.packet.xdp.firewall.Rule.Condition;
 
@@ -20,12 +18,34 @@ import org.vexor.packet.xdp.firewall.Rule.Condition;
 final class NftablesListing {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final Map<String, Table> tables = new LinkedHashMap<>();
-  private final Map<Table, NftablesMatches> matches = new HashMap<>();
-  private final Set<Table> withExtensions = new HashSet<>();
+  /// Lists a chain with the options of the extensions of iptables, which `nft` omits.
+  @FunctionalInterface
+  interface Iptables {
+    /// Returns one element for each rule of the chain, or none if it cannot be listed.
+    List<Rule> rules(Table table, String chain);
+  }
 
+  /// A rule of the listing.
+  ///
+  /// @param parts one for each statement with an action, and for each element of a verdict map
+  private record Listed(List<Rule> parts, boolean hasExtension) {}
+
+  private record ListedTable(
+      Table table, NftablesMatches matches, Map<String, List<Listed>> chains) {
+    ListedTable(String family, String name) {
+      this(new Table(family, name), new NftablesMatches(family), new HashMap<>());
+    }
+  }
+
+  private final Map<String, ListedTable> tables = new LinkedHashMap<>();
+
+  private NftablesListing() {}
+
+  /// Returns the listed tables.
+  ///
   /// @throws IOException if `listing` does not have the documented format
-  NftablesListing(String listing) throws IOException {
+  static List<Table> tables(String listing, Iptables iptables) throws IOException {
+    var ruleset = new NftablesListing();
     // One object at a time, since the tree of a large ruleset would take much of a small heap.
     try (JsonParser parser = JSON.createParser(listing)) {
       if (parser.nextToken() != JsonToken.START_OBJECT
@@ -35,18 +55,24 @@ final class NftablesListing {
       }
       while (parser.nextToken() != JsonToken.END_ARRAY) {
         JsonNode object = JSON.readTree(parser);
-        object.properties().forEach(entry -> add(entry.getKey(), entry.getValue()));
+        object.properties().forEach(entry -> ruleset.add(entry.getKey(), entry.getValue()));
       }
     }
+    for (ListedTable each : ruleset.tables.values()) {
+      each.chains().forEach((chain, rules) -> fill(each.table(), chain, rules, iptables));
+    }
+    return ruleset.tables.values().stream().map(ListedTable::table).toList();
   }
 
-  List<Table> tables() {
-    return List.copyOf(tables.values());
-  }
-
-  /// Returns whether a table uses extensions of iptables, whose options `nft` does not list.
-  boolean hasExtensions(Table table) {
-    return withExtensions.contains(table);
+  /// Takes only the rules with extensions from iptables, which has created them. It lists other
+  /// rules incompletely, for example without their sets.
+  private static void fill(Table table, String chain, List<Listed> rules, Iptables iptables) {
+    List<Rule> detailed =
+        rules.stream().anyMatch(Listed::hasExtension) ? iptables.rules(table, chain) : List.of();
+    for (int i = 0; i < rules.size(); i++) {
+      boolean isPaired = rules.get(i).hasExtension() && detailed.size() == rules.size();
+      table.chain(chain).addAll(isPaired ? List.of(detailed.get(i)) : rules.get(i).parts());
+    }
   }
 
   private void add(String kind, JsonNode object) {
@@ -55,14 +81,19 @@ final class NftablesListing {
     }
     String family = object.path("family").asText();
     String tableName = object.path("table").asText();
-    Table table =
-        tables.computeIfAbsent(family + " " + tableName, _ -> new Table(family, tableName));
-    NftablesMatches parser = matches.computeIfAbsent(table, _ -> new NftablesMatches(family));
+    ListedTable listed =
+        tables.computeIfAbsent(family + " " + tableName, _ -> new ListedTable(family, tableName));
+    Table table = listed.table();
     String name = object.path("name").asText();
     switch (kind) {
-      case "set", "map" -> parser.declareSet(name, object.path("elem"));
-      case "rule" -> addRule(table, parser, object);
+      case "set", "map" -> listed.matches().declareSet(name, object.path("elem"));
+      case "rule" ->
+          listed
+              .chains()
+              .computeIfAbsent(object.path("chain").asText(), _ -> new ArrayList<>())
+              .add(parseRule(table, listed.matches(), object));
       case "chain" -> {
+        var _ = table.chain(name);
         if (object.has("hook")) {
           // Not every version lists the devices of a chain, so it counts for all of them.
           table.attach(name, object.path("hook").asText(), object.path("policy").asText("accept"));
@@ -72,11 +103,10 @@ final class NftablesListing {
     }
   }
 
-  /// Adds one rule for each statement with an action, and for each element of a verdict map.
-  private void addRule(Table table, NftablesMatches parser, JsonNode rule) {
+  private static Listed parseRule(Table table, NftablesMatches parser, JsonNode rule) {
     String chain = rule.path("chain").asText();
     String source = table.describe(chain, NftablesText.of(rule.path("expr")));
-    List<Rule> rules = table.chain(chain);
+    List<Rule> rules = new ArrayList<>();
     List<Condition> conditions = new ArrayList<>();
     for (JsonNode statement : rule.path("expr")) {
       JsonNode body = statement.path(keyword(statement));
@@ -97,9 +127,6 @@ final class NftablesListing {
           }
         }
         default -> {
-          if (statement.has("xt")) {
-            withExtensions.add(table);
-          }
           if (body.path("type").asText().equals("match")) {
             conditions.add(Condition.UNKNOWN);
           } else {
@@ -108,6 +135,7 @@ final class NftablesListing {
         }
       }
     }
+    return new Listed(rules, rule.path("expr").valueStream().anyMatch(each -> each.has("xt")));
   }
 
   private static Rule rule(List<Condition> conditions, JsonNode statement, String source) {

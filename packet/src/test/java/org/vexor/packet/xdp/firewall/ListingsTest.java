@@ -37,7 +37,7 @@ final class ListingsTest {
   @Property(tries = 1000)
   void noIptablesRulesetThrows(@ForAll("iptablesRules") List<String> rules) throws IOException {
     String listing = "*filter\n:INPUT ACCEPT [0:0]\n:c - [0:0]\n" + String.join("\n", rules);
-    assertTrue(drops(IptablesListing.parse("ip", listing)).stream().noneMatch(String::isBlank));
+    assertTrue(drops(iptables(listing)).stream().noneMatch(String::isBlank));
   }
 
   @Property(tries = 300)
@@ -55,22 +55,21 @@ final class ListingsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "table inet f {}", "[]", "{\"nftables\": [", "{\"nftables\": [{}, }"})
   void anotherFormatIsUnreadable(String listing) {
-    assertThrows(IOException.class, () -> new NftablesListing(listing));
+    assertThrows(IOException.class, () -> NftablesListing.tables(listing, (_, _) -> List.of()));
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"-A INPUT -j DROP", "*filter\n-A INPUT -m comment --comment \"a\nb\" -j DROP"})
+      strings = {"-I INPUT -j DROP", "*filter\n-A INPUT -m comment --comment \"a\nb\" -j DROP"})
   void anIptablesLineThatIsNotUnderstoodIsUnreadable(String listing) {
-    assertThrows(IOException.class, () -> IptablesListing.parse("ip", listing));
+    assertThrows(IOException.class, () -> iptables(listing));
   }
 
   @FuzzTest
   void anyTextIsReadOrRefused(byte[] data) {
     String text = new String(data, StandardCharsets.ISO_8859_1);
     try {
-      List<Table> tables =
-          text.startsWith("*") ? IptablesListing.parse("ip", text) : nftables(CHAIN + text);
+      List<Table> tables = text.startsWith("*") ? iptables(text) : nftables(CHAIN + text);
       assertEquals(drops(tables), drops(tables));
     } catch (IOException e) {
       assertFalse(String.valueOf(e.getMessage()).isEmpty());
@@ -78,7 +77,12 @@ final class ListingsTest {
   }
 
   private static List<Table> nftables(String objects) throws IOException {
-    return new NftablesListing(("{'nftables': [" + objects + "]}").replace('\'', '"')).tables();
+    return NftablesListing.tables(
+        ("{'nftables': [" + objects + "]}").replace('\'', '"'), (_, _) -> List.of());
+  }
+
+  private static List<Table> iptables(String listing) throws IOException {
+    return List.of(IptablesListing.table("ip", "filter", listing));
   }
 
   private static String rule(String statements) {
