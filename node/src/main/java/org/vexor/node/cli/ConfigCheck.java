@@ -32,7 +32,6 @@ final class ConfigCheck {
 
   private final ConfiguredCommandLine commandLine;
   private final TomlTable rootTable;
-  private final Consumer<String> notes;
   private final List<Object> parsedValues = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -42,9 +41,7 @@ final class ConfigCheck {
   /// The directory in which the proxy generates its certificate.
   private Optional<Path> selfSignedDirectory = Optional.empty();
 
-  private ConfigCheck(
-      ConfiguredCommandLine commandLine, TomlTable rootTable, Consumer<String> notes) {
-    this.notes = notes;
+  private ConfigCheck(ConfiguredCommandLine commandLine, TomlTable rootTable) {
     this.commandLine = commandLine;
     this.rootTable = rootTable;
   }
@@ -57,7 +54,7 @@ final class ConfigCheck {
   static Validation run(CommandSpec rootCommand, Path file, Consumer<String> notes)
       throws ConfigException, InterruptedException {
     var commandLine = (ConfiguredCommandLine) rootCommand.commandLine();
-    var check = new ConfigCheck(commandLine, commandLine.inspect(file), notes);
+    var check = new ConfigCheck(commandLine, commandLine.inspect(file));
     check.validateMasque();
     for (OptionTable table : OptionTable.all(rootCommand)) {
       Settings settings = Settings.of(table, check.rootTable, Map.of());
@@ -73,6 +70,11 @@ final class ConfigCheck {
     }
     for (String table : check.tables) {
       check.validateTable(table);
+    }
+    // The environment alone can configure a node.
+    if (commandLine.resolve(check.rootTable, List.of("run")).commandSpec().userObject()
+        instanceof RunCommand run) {
+      run.describeDefaultGossipPort().ifPresent(notes);
     }
     return new Validation(check.parsedValues, List.copyOf(check.warnings));
   }
@@ -103,9 +105,6 @@ final class ConfigCheck {
       Validation result = Validation.of(parsed, SERVICE_TABLES.contains(table));
       parsedValues.addAll(result.values());
       warnings.addAll(result.warnings());
-      if (parsed.commandSpec().userObject() instanceof RunCommand run) {
-        run.describeDefaultGossipPort().ifPresent(notes);
-      }
     } catch (ConfigException e) {
       throw errorInTable(table, String.valueOf(e.getMessage()), e);
     }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,5 +36,13 @@ final class GossipPortNoteTest {
     CliRun check = CliRun.of("config", "check", file.toString());
     assertEquals(0, check.exitCode(), check.err());
     assertTrue(check.out().startsWith(note == null ? file + " is valid" : note), check.out());
+  }
+
+  @Test
+  void reportsTheGossipPortOfANodeThatOnlyTheEnvironmentConfigures() throws Exception {
+    Path file = Files.createFile(directory.resolve("vexor.toml"));
+    var environment = Map.of("VEXOR_RUN_ENTRYPOINT", "127.0.0.1:1", "VEXOR_RUN_RPC", "localhost");
+    CliRun check = CliRun.of(environment, "config", "check", file.toString());
+    assertTrue(check.out().startsWith("gossip takes UDP port 9002"), check.out() + check.err());
   }
 }

@@ -101,13 +101,13 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
 
   /// Describes the gossip port if no option sets it, since a firewall has to admit it.
   Optional<String> describeDefaultGossipPort() throws ConfigException {
+    if (!node.cluster.hasEntrypoints() || !hasLocalPorts()) {
+      return Optional.empty();
+    }
     Endpoint tvu = node.tvu().bind();
     ClusterConfig cluster = node.clusterConfig(tvu);
     int port = cluster.gossip(tvu).port();
-    if (!node.cluster.hasEntrypoints()
-        || !hasLocalPorts()
-        || cluster.gossipBind().isPresent()
-        || port == 0) {
+    if (cluster.gossipBind().isPresent() || port == 0) {
       return Optional.empty();
     }
     return Optional.of(
