@@ -25,36 +25,47 @@ public final class DefaultRoute {
           span(Network.parse("0.0.0.0"), Network.parse("223.255.255.255")),
           IpRange.of(Network.parse("2000::/3"), 0));
 
-  /// A proxy omits its own addresses from the routes that it advertises.
-  private static final BigInteger MAX_GAP_ADDRESSES = BigInteger.valueOf(256);
+  /// A user's routes may omit the proxy, and small reserved blocks. A larger gap is meant to be
+  /// direct.
+  private static final int SELECTED_GAP_BITS = 8;
+
+  /// A proxy omits its own networks from the routes that it advertises: up to a /12, or a /32.
+  private static final int IPV4_GAP_BITS = 20;
+
+  private static final int IPV6_GAP_BITS = 96;
 
   private DefaultRoute() {}
 
   /// Whether the networks of `--route` select a default route. No networks select all traffic.
   public static boolean isSelectedBy(List<Network> networks) {
-    return networks.isEmpty() || isCoveredBy(ranges(networks).toList());
+    List<IpRange> routes = ranges(networks).toList();
+    return routes.isEmpty()
+        || UNICAST.stream().anyMatch(all -> covers(routes, all, SELECTED_GAP_BITS));
   }
 
+  /// Whether the routes that a proxy advertises are a default route.
   static boolean isCoveredBy(List<IpRange> routes) {
+    return UNICAST.stream()
+        .anyMatch(all -> covers(routes, all, all.isIpv4() ? IPV4_GAP_BITS : IPV6_GAP_BITS));
+  }
+
+  /// @param gapBits the logarithm of the number of addresses in the largest permitted gap
+  private static boolean covers(List<IpRange> routes, IpRange all, int gapBits) {
     List<IpRange> covered =
         Stream.concat(routes.stream(), Stream.concat(ranges(PRIVATE), ranges(RESERVED)))
             .sorted(Comparator.comparing(DefaultRoute::start))
             .toList();
-    return UNICAST.stream().anyMatch(all -> covers(covered, all));
-  }
-
-  private static boolean covers(List<IpRange> sorted, IpRange all) {
     BigInteger next = start(all);
-    for (IpRange each : sorted) {
-      if (each.within(all).isPresent() && isNear(next, start(each))) {
+    for (IpRange each : covered) {
+      if (each.within(all).isPresent() && isNear(next, start(each), gapBits)) {
         next = next.max(limit(each));
       }
     }
-    return isNear(next, limit(all));
+    return isNear(next, limit(all), gapBits);
   }
 
-  private static boolean isNear(BigInteger from, BigInteger to) {
-    return to.subtract(from).compareTo(MAX_GAP_ADDRESSES) <= 0;
+  private static boolean isNear(BigInteger from, BigInteger to, int gapBits) {
+    return to.subtract(from).compareTo(BigInteger.TWO.pow(gapBits)) <= 0;
   }
 
   private static BigInteger start(IpRange range) {

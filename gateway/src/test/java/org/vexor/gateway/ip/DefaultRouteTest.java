@@ -57,4 +57,19 @@ final class DefaultRouteTest {
     assertTrue(DefaultRoute.isCoveredBy(routes));
     assertFalse(DefaultRoute.isCoveredBy(routes.subList(0, 1)));
   }
+
+  @ParameterizedTest
+  @CsvSource({"0.0.0.0/0, 198.51.0.0/16", "::/0, 2001:db8::/48"})
+  void onlyAdvertisedRoutesMayOmitANetwork(String route, String omitted) {
+    IpRange gap = IpRange.of(Network.parse(omitted), 0);
+    IpRange all = IpRange.of(Network.parse(route), 0);
+    List<IpRange> routes =
+        List.of(
+            all.without(gap.startHigh(), gap.startLow()).getFirst(),
+            all.without(gap.endHigh(), gap.endLow()).getLast());
+    assertTrue(DefaultRoute.isCoveredBy(routes));
+    assertFalse(
+        DefaultRoute.isSelectedBy(
+            routes.stream().flatMap(each -> each.networks().stream()).toList()));
+  }
 }
