@@ -86,7 +86,8 @@ final class FirewallSelectionTest {
           drop   | iifname "eth1" accept                                      | policy drop
           drop   | iifname "v*" jump open; drop                               |
           drop   | udp sport 53 return; accept                                | policy drop
-          drop   | ct state vmap { invalid : drop, new : jump open }          |
+          drop   | ct state vmap { invalid : drop, new : jump open, established : accept } |
+          drop   | ct state established limit rate 9/second accept; ct state new accept | policy drop
           drop   | fib saddr . iif oif missing drop; jump open                |
           accept | udp dport 9004 jump { counter; drop; }                     | jump
           accept | tcp dport 22 jump { accept; }; udp dport 9004 drop         | udp dport 9004
@@ -227,7 +228,7 @@ final class FirewallSelectionTest {
           """
           -P INPUT DROP                                                        | policy
           -P INPUT DROP; -A INPUT -p udp -m multiport --dports 53,9000:9010 -j ACCEPT |
-          -P INPUT DROP; -A INPUT -i v+ -m conntrack --ctstate NEW -m comment --comment x -j ACCEPT |
+          -P INPUT DROP; -A INPUT -i v+ -m conntrack --ctstate NEW,ESTABLISHED -m comment --comment x -j ACCEPT |
           -P INPUT DROP; -A INPUT -s 10.0.0.0/8 -j ACCEPT                      | policy
           -N c; -A c -m addrtype --dst-type LOCAL -j RETURN; -A c -j DROP; -A INPUT -j c |
           -N c; -A c -p udp --dport 9004 -j REJECT; -A INPUT ! -i lo -g c      | 9004
@@ -240,6 +241,8 @@ final class FirewallSelectionTest {
           -A INPUT ! -i tailscale0 -s 100.64.0.0/10 -j DROP                    |
           -A OUTPUT ! -o wg0 -m addrtype ! --dst-type LOCAL -j REJECT          | outgoing
           -t mangle -A OUTPUT -j CONNMARK --restore-mark                       | restore-mark
+          -A INPUT -m state --state UNTRACKED -j DROP; -t raw -A PREROUTING -p udp --dport 9004 -j CT --notrack | UNTRACKED
+          -A INPUT -m state --state UNTRACKED -j DROP; -t raw -A PREROUTING -p udp --dport 9005 -j NOTRACK |
           -t mangle -A OUTPUT -j CONNMARK --save-mark                          |
           -A INPUT -m comment --comment -j -j DROP                             | DROP
           -t raw -A PREROUTING -m rpfilter --validmark -j RETURN; -t raw -A PREROUTING -j DROP |

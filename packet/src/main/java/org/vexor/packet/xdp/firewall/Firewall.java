@@ -3,6 +3,7 @@ package org.vexor.packet.xdp.firewall;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
@@ -80,9 +81,16 @@ public final class Firewall {
             .toList();
     return (own.isEmpty() ? List.of(local) : own)
         .stream()
-            .map(address -> new RuleMatcher(isIncoming, address, upper.name(), isBridge))
+            .map(address -> new RuleMatcher(isIncoming, address, upper.name(), isBridge, "new"))
+            .flatMap(this::inEveryState)
             .flatMap(datagram -> tables.stream().flatMap(t -> t.droppingRule(datagram).stream()))
             .findFirst();
+  }
+
+  private Stream<RuleMatcher> inEveryState(RuleMatcher first) {
+    return tables.stream().anyMatch(table -> table.canUntrack(first))
+        ? Stream.of(first, first.inState("established"), first.inState("untracked"))
+        : Stream.of(first, first.inState("established"));
   }
 
   private static PortException inputRefusal(String rule, int port) {

@@ -92,7 +92,7 @@ final class IptablesListing {
       } else if (option.equals("-j") || option.equals("-g")) {
         String target = next(words);
         Action jump = option.equals("-j") ? Action.JUMP : Action.GOTO;
-        Action action = words.contains("--restore-mark") ? Action.MARK : Action.ofTarget(target);
+        Action action = action(target, words);
         return new Rule(conditions, table.hasChain(target) ? jump : action, target, source);
       } else if (option.equals("-m")) {
         addModule(conditions, next(words), words);
@@ -103,6 +103,13 @@ final class IptablesListing {
       }
     }
     return new Rule(conditions, Action.CONTINUE, "", source);
+  }
+
+  private static Action action(String target, Queue<String> options) {
+    if (options.contains("--restore-mark")) {
+      return Action.MARK;
+    }
+    return options.contains("--notrack") ? Action.NOTRACK : Action.ofTarget(target);
   }
 
   private static void addModule(List<Condition> conditions, String module, Queue<String> words) {

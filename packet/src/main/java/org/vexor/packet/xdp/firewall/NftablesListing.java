@@ -142,7 +142,8 @@ final class NftablesListing {
     JsonNode body = statement.path(keyword(statement));
     Action action =
         switch (keyword(statement)) {
-          case "continue", "counter", "log", "notrack", "last" -> Action.CONTINUE;
+          case "continue", "counter", "log", "last" -> Action.CONTINUE;
+          case "notrack" -> Action.NOTRACK;
           case "accept", "masquerade" -> Action.ACCEPT;
           case "return" -> Action.RETURN;
           case "jump" -> Action.JUMP;

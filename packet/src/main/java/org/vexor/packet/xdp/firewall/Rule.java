@@ -16,11 +16,13 @@ record Rule(List<Condition> conditions, Action action, String target, String sou
     GOTO,
     /// Sets the packet's mark, which can select another route for an outgoing datagram.
     MARK,
+    /// Exempts the packet from connection tracking.
+    NOTRACK,
     /// Drops, rejects or diverts the datagram, or is not understood.
     DROP;
 
     private static final Set<String> PASSIVE_TARGETS =
-        Set.of("LOG NFLOG AUDIT TRACE CONNMARK CT NOTRACK CHECKSUM CLASSIFY DSCP TOS".split(" "));
+        Set.of("LOG NFLOG AUDIT TRACE CONNMARK CT CHECKSUM CLASSIFY DSCP TOS".split(" "));
 
     /// Returns the action of an iptables target that is not a chain.
     static Action ofTarget(String target) {
@@ -28,6 +30,7 @@ record Rule(List<Condition> conditions, Action action, String target, String sou
         case "ACCEPT", "MASQUERADE" -> ACCEPT;
         case "RETURN" -> RETURN;
         case "MARK" -> MARK;
+        case "NOTRACK" -> NOTRACK;
         default -> PASSIVE_TARGETS.contains(target) ? CONTINUE : DROP;
       };
     }

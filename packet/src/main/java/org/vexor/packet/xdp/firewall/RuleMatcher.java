@@ -10,12 +10,14 @@ import org.vexor.packet.xdp.firewall.Rule.Action;
 import org.vexor.packet.xdp.firewall.Rule.Condition;
 import org.vexor.packet.xdp.firewall.Rule.Field;
 
-/// Evaluates rules for the first UDP datagram between `local` and any remote host. A condition that
-/// is not understood gives [Match#MAYBE].
+/// Evaluates rules for a UDP datagram between `local` and any remote host. A condition that is not
+/// understood gives [Match#MAYBE].
 ///
 /// @param local has port 0 if the rules must admit every port
 /// @param link the name of the interface that has the address
-record RuleMatcher(boolean isIncoming, Endpoint local, String link, boolean isBridge) {
+/// @param state in connection tracking, such as `new`
+record RuleMatcher(
+    boolean isIncoming, Endpoint local, String link, boolean isBridge, String state) {
   enum Match {
     NEVER,
     MAYBE,
@@ -40,6 +42,10 @@ record RuleMatcher(boolean isIncoming, Endpoint local, String link, boolean isBr
 
   private static List<Subnet> subnets(String... texts) {
     return Stream.of(texts).map(Subnet::parse).toList();
+  }
+
+  RuleMatcher inState(String other) {
+    return new RuleMatcher(isIncoming, local, link, isBridge, other);
   }
 
   /// Returns whether the datagram passes a base chain.
@@ -104,7 +110,7 @@ record RuleMatcher(boolean isIncoming, Endpoint local, String link, boolean isBr
       case DESTINATION_PORT -> matchPort(isIncoming ? local.port() : 0, value);
       case INPUT_INTERFACE -> matchInterface(isIncoming ? link : "", value);
       case OUTPUT_INTERFACE -> matchInterface(isIncoming ? "" : link, value);
-      case STATE -> matchName(value, "new");
+      case STATE -> matchName(value, state);
       case DESTINATION_TYPE -> matchName(value, isIncoming ? "local" : "unicast");
       case PACKET_TYPE -> matchName(value, "host|unicast");
       case REVERSE_PATH -> isIncoming ? matchName(value, "true") : Match.MAYBE;

@@ -47,6 +47,13 @@ final class Table {
     return "'" + shown + "' in chain " + family + " " + name + " " + chain;
   }
 
+  /// Returns whether any rule can exempt the datagram from connection tracking.
+  boolean canUntrack(RuleMatcher datagram) {
+    return chains.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(rule -> rule.action() == Action.NOTRACK && datagram.match(rule) != Match.NEVER);
+  }
+
   /// Returns the first rule or policy that can drop the datagram.
   Optional<String> droppingRule(RuleMatcher datagram) {
     var walk = new Walk(datagram);
@@ -82,7 +89,7 @@ final class Table {
         if (match != Match.NEVER) {
           continues = match == Match.MAYBE;
           switch (depth < MAX_DEPTH ? datagram.effect(rule.action()) : Action.DROP) {
-            case CONTINUE, MARK -> continues = true;
+            case CONTINUE, MARK, NOTRACK -> continues = true;
             case ACCEPT -> {}
             case RETURN -> returns = true;
             case JUMP -> continues |= canReturn(rule.target(), depth + 1);

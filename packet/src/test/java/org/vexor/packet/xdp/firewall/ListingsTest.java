@@ -91,7 +91,7 @@ final class ListingsTest {
 
   private static List<String> drops(List<Table> tables) {
     return Stream.of("10.0.0.1:9004", "[fd00::1]:9004")
-        .map(local -> new RuleMatcher(true, Endpoint.parse(local), "eth0", false))
+        .map(local -> new RuleMatcher(true, Endpoint.parse(local), "eth0", false, "new"))
         .flatMap(datagram -> tables.stream().flatMap(each -> each.droppingRule(datagram).stream()))
         .toList();
   }
