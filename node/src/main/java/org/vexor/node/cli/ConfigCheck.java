@@ -71,12 +71,19 @@ final class ConfigCheck {
     for (String table : check.tables) {
       check.validateTable(table);
     }
-    // The environment alone can configure a node.
-    if (commandLine.resolve(check.rootTable, List.of("run")).commandSpec().userObject()
-        instanceof RunCommand run) {
-      run.describeDefaultGossipPort().ifPresent(notes);
-    }
+    check.describeGossipPort().ifPresent(notes);
     return new Validation(check.parsedValues, List.copyOf(check.warnings));
+  }
+
+  /// The environment alone can configure a node, but its errors do not make the file invalid.
+  private Optional<String> describeGossipPort() {
+    try {
+      Object run = commandLine.resolve(rootTable, List.of("run")).commandSpec().userObject();
+      return ((RunCommand) run).describeDefaultGossipPort();
+    } catch (ConfigException e) {
+      warnings.add(String.valueOf(e.getMessage()));
+      return Optional.empty();
+    }
   }
 
   /// Validates the `[masque]` table, which configures the MASQUE client that several commands
