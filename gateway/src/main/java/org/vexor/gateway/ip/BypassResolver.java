@@ -67,8 +67,8 @@ public final class BypassResolver implements ProxyResolver {
     return lastAddresses;
   }
 
-  /// Starts the first lookup, and waits briefly for it. Call it before a [KillSwitch] blocks the
-  /// queries of a local resolver, whose upstream servers may be unknown.
+  /// Starts the first lookup, and waits briefly for it. Call it before a tunnel blocks the queries
+  /// of a local resolver, whose upstream servers may be unknown.
   public void prefetch(String host) {
     var _ =
         CompletableFuture.runAsync(
@@ -101,7 +101,8 @@ public final class BypassResolver implements ProxyResolver {
     return lastHost;
   }
 
-  List<InetAddress> lastAddresses() {
+  /// The proxy's addresses; empty until a lookup has succeeded.
+  public List<InetAddress> lastAddresses() {
     return lastAddresses;
   }
 

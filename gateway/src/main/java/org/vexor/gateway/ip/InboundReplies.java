@@ -51,6 +51,7 @@ final class InboundReplies implements HostState.Setting {
     rules.add("add chain %s inbound { type filter hook input priority 200; }");
     rules.add("add rule %s inbound meta l4proto != udp return");
     rules.add("add rule %s inbound iif lo return");
+    rules.add("add rule %s inbound ct direction reply return");
     // This tunnel or another one; 65534 is ARPHRD_NONE, which excludes TAP devices.
     rules.add("add rule %s inbound meta iifkind \"tun\" meta iiftype 65534 return");
     rules.add("add chain %s replies { type route hook output priority raw; }");

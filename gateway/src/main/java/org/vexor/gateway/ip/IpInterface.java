@@ -42,13 +42,13 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private final Set<InetAddress> hostNameServers = new HashSet<>();
   private Optional<NftTable> guard = Optional.empty();
   private Set<Integer> uplinks = Set.of();
+  private boolean hasTriedGuard;
   private boolean isConfigured;
 
   /// @param name of an existing interface
   /// @param killSwitch blocks from now on, unless the proxy advertises no default route
   /// @param logger receives state changes
   /// @throws KernelException if policy routing cannot be set up
-  /// @throws IllegalStateException if the kill switch cannot be installed
   public IpInterface(
       String name,
       RouteOptions options,
@@ -64,12 +64,11 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     nameServers = new NameServers(name, options.dns());
     routes = new TunnelRoutes(name, options);
     host = new HostState(warnings);
-    try {
-      killSwitch.ifPresent(each -> each.keep(host));
-    } catch (IllegalStateException e) {
-      close();
-      throw e;
-    }
+    killSwitch
+        .flatMap(each -> each.blockUntilDecided(host, "inet vexor_start_" + tableSuffix))
+        .ifPresent(
+            reason -> warnings.accept("traffic goes direct until the proxy responds: " + reason));
+    killSwitch.ifPresent(each -> each.keep(host));
     host.keep("the policy rules", HostState.ON_CHANGE, routes::restoreRules);
     host.keep(
         "the rules for replies",
@@ -133,9 +132,10 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
       routes.setFull();
     }
     String summary = routes.apply(next);
+    isConfigured = true;
     updateGuard();
-    if (!isFull(next)) {
-      killSwitch.ifPresent(each -> each.lift(host));
+    if (!isFull(next) && killSwitch.isPresent() && killSwitch.get().lift(host)) {
+      warnings.accept(KillSwitch.ABANDONED);
     }
     pending.compareAndSet(next, null);
     boolean ipv6 =
@@ -150,25 +150,24 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   private boolean restoreNameServers() throws IOException {
     routes.followNameServers();
-    if (!isConfigured || options.dns().isEmpty()) {
+    if (options.dns().isEmpty()) {
       return false;
     }
     updateGuard();
-    return nameServers.restore(guard.isPresent());
+    return isConfigured && nameServers.restore(guard.isPresent());
   }
 
-  /// Installs the guard with the first configuration, because the proxy's name is resolved before.
   private void updateGuard() {
     hostNameServers.addAll(NameServers.ofHost());
     options.dns().forEach(hostNameServers::remove);
     List<String> rules =
         LeakGuard.rules(
             routes.interfaceIndex(), uplinks, routes.sources(), options.dns(), hostNameServers);
-    if (isConfigured) {
+    if (hasTriedGuard) {
       guard.ifPresent(table -> table.update(rules));
       return;
     }
-    isConfigured = true;
+    hasTriedGuard = true;
     String consequence = "no nftables rules guard against leaks: ";
     try {
       switch (NftTable.openOwned(host, guardTable, rules)) {
@@ -178,11 +177,19 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     } catch (IllegalStateException e) {
       warnings.accept(consequence + e.getMessage());
     }
+    resetQueries();
+  }
+
+  private void resetQueries() {
+    if (guard.isPresent() && !options.dns().isEmpty()) {
+      NameServers.resetQueryFlows();
+    }
   }
 
   @Override
   public void close() {
     host.close();
     routes.close();
+    resetQueries();
   }
 }

@@ -13,13 +13,17 @@ import org.vexor.linux.socket.NamespaceLock;
 /// process unless it stops in order. The next start replaces the table atomically. Of several full
 /// tunnels in a network namespace, one maintains it.
 ///
-/// It blocks from [#keep] on, before an IP tunnel learns from its proxy whether it is full. The
-/// tunnel then calls [#confirm] or [#lift].
+/// An IP tunnel learns from its proxy whether it is full, and calls [#blockUntilDecided] first.
 public final class KillSwitch implements AutoCloseable {
   static final String TABLE = "inet vexor_kill_switch";
 
   /// Opens the direct path after a crash.
   public static final String CLEANUP_COMMAND = "nft delete table " + TABLE;
+
+  /// The warning of a split tunnel if [#isAbandoned].
+  public static final String ABANDONED =
+      "a full tunnel has crashed, so traffic outside this tunnel is blocked; to allow it, run: sudo "
+          + CLEANUP_COMMAND;
 
   /// A copy that ends with the process, and that a firewall reload cannot delete.
   private static final String OWNED_TABLE = TABLE + "_owned";
@@ -35,10 +39,10 @@ public final class KillSwitch implements AutoCloseable {
 
   // Confined to the thread of the `HostState` while that runs.
   private final List<NftTable> tables = new ArrayList<>();
+  private Optional<NftTable> provisional = Optional.empty();
   private Optional<NamespaceLock> lock = Optional.empty();
   private List<String> outbound = List.of();
   private boolean isInherited;
-  private boolean isLifted;
   private boolean hasBeenOutsideVpn;
 
   private boolean hasStarted;
@@ -55,8 +59,7 @@ public final class KillSwitch implements AutoCloseable {
         && !Nft.listRules("table " + OWNED_TABLE).succeeded();
   }
 
-  /// Declares that the tunnel is full. After [#lift], the next check installs the rules again.
-  /// Thread-safe.
+  /// Declares that the tunnel is full, so that the next check installs the rules. Thread-safe.
   ///
   /// @return false if the tunnel must not start; see [#throwIfRefused]
   public boolean confirm() {
@@ -72,20 +75,37 @@ public final class KillSwitch implements AutoCloseable {
     return isFull;
   }
 
-  /// Removes the rules, unless the tunnel has been full. The table of a crashed tunnel stays. Call
-  /// it on the thread of `host`.
-  void lift(HostState host) {
-    if (isFull) {
-      return;
+  /// Blocks until [#confirm] or [#lift], with a table that ends with the process.
+  ///
+  /// @param table its name, with its family
+  /// @return the reason if the host cannot
+  Optional<String> blockUntilDecided(HostState host, String table) {
+    try {
+      return switch (NftTable.openOwned(host, table, currentRules())) {
+        case NftTable.Attempt.Refused(String reason) -> Optional.of(reason);
+        case NftTable.Attempt.Done(NftTable opened) -> {
+          provisional = Optional.of(opened);
+          outbound = OpenSockets.outboundMatches();
+          yield Optional.empty();
+        }
+      };
+    } catch (IllegalStateException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
-    if (!tables.isEmpty() && !isInherited) {
-      boolean _ = NftTable.deleteStale(TABLE);
-    }
-    isLifted = true;
-    tables.forEach(host::remove);
-    tables.clear();
-    lock.ifPresent(NamespaceLock::close);
-    lock = Optional.empty();
+  }
+
+  /// Declares that the tunnel is split, unless it has been full. Call it on the thread of `host`.
+  ///
+  /// @return whether the host now stays blocked only by the table of a crashed tunnel
+  boolean lift(HostState host) {
+    return !isFull && removeProvisional(host) && isAbandoned();
+  }
+
+  private boolean removeProvisional(HostState host) {
+    boolean wasPresent = provisional.isPresent();
+    provisional.ifPresent(host::remove);
+    provisional = Optional.empty();
+    return wasPresent;
   }
 
   /// Throws an [IllegalStateException] if [#confirm] has failed. Thread-safe.
@@ -104,7 +124,7 @@ public final class KillSwitch implements AutoCloseable {
     boolean _ = update(host);
   }
 
-  /// Installs the rules. Has `host` keep them, and check that the host can work with them.
+  /// Has `host` keep the rules of a full tunnel, and check that the host can work with them.
   ///
   /// @throws IllegalStateException if `nft` fails
   public void keep(HostState host) {
@@ -113,7 +133,7 @@ public final class KillSwitch implements AutoCloseable {
     host.keep(
         "the takeover of the kill switch",
         TAKEOVER_INTERVAL,
-        () -> tables.isEmpty() && update(host));
+        () -> isFull && tables.isEmpty() && update(host));
     host.keep("the routes and name servers", POLL_INTERVAL, this::requireNoProblem);
   }
 
@@ -132,9 +152,18 @@ public final class KillSwitch implements AutoCloseable {
   }
 
   private boolean update(HostState host) {
-    if ((isLifted && !isFull) || !tryLock()) {
+    if (!isFull) {
+      provisional.ifPresent(table -> table.update(currentRules()));
       return false;
     }
+    if (tryLock()) {
+      maintainTables(host);
+    }
+    boolean _ = removeProvisional(host);
+    return false;
+  }
+
+  private void maintainTables(HostState host) {
     boolean takesVpn = resolver.lastAddresses().stream().anyMatch(KillSwitchRules::takesVpn);
     hasBeenOutsideVpn |= !takesVpn;
     isProxyInLaterVpn = takesVpn && hasBeenOutsideVpn;
@@ -142,7 +171,7 @@ public final class KillSwitch implements AutoCloseable {
       isInherited = Nft.listRules("table " + TABLE).succeeded();
       // The crashed tunnel's table may be the only source of the proxy's addresses.
       if (isInherited && resolver.lastAddresses().isEmpty()) {
-        return false;
+        return;
       }
       tables.add(NftTable.openPersistent(host, TABLE, currentRules()));
       outbound = OpenSockets.outboundMatches(); // complete, now that no more can open
@@ -153,7 +182,6 @@ public final class KillSwitch implements AutoCloseable {
     }
     List<String> current = currentRules();
     tables.forEach(table -> table.update(current));
-    return false;
   }
 
   private List<String> currentRules() {
@@ -181,8 +209,7 @@ public final class KillSwitch implements AutoCloseable {
   public void close() {
     try {
       boolean isOwn = !tables.isEmpty();
-      boolean isFailedStart = !hasStarted || refusal.isPresent();
-      if (isOwn ? hasStopped || (isFailedStart && !isInherited) : hasStopped && isLeftOver()) {
+      if (isOwn ? hasStopped || !(hasStarted || isInherited) : hasStopped && isLeftOver()) {
         boolean _ = NftTable.deleteStale(TABLE);
       }
     } finally {

@@ -1,5 +1,7 @@
 package org.vexor.gateway.ip;
 
+import static org.vexor.gateway.masque.RequestHealth.DNS_PORT;
+
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -12,12 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.vexor.gateway.host.CommandResult;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.Conntrack;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Verdict;
 
 /// The host's DNS configuration. An instance keeps it at a tunnel's name servers, and is not
 /// thread-safe. systemd-resolved drops an interface's settings with the interface.
 public final class NameServers {
+  private static final System.Logger LOG = System.getLogger(NameServers.class.getName());
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
 
   /// The upstream servers of systemd-resolved.
@@ -137,5 +142,18 @@ public final class NameServers {
     return result.succeeded()
         ? CommandResult.run("", List.of("resolvectl", "domain", device, "~."))
         : result;
+  }
+
+  /// Makes the current NAT rules apply to a resolver that keeps its socket. Call it after a
+  /// redirection of queries has been installed or removed.
+  public static void resetQueryFlows() {
+    try {
+      Conntrack.deleteUdpFlows(DNS_PORT);
+    } catch (KernelException e) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot reset the DNS flows; restart a resolver that has a fixed source port: "
+              + e.getMessage());
+    }
   }
 }

@@ -12,17 +12,20 @@ import java.util.stream.Collectors;
 /// of a connection that is older than the first rule that uses it.
 final class OpenSockets {
   private static final String TIME_WAIT = "06";
+  private static final Path PORT_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
   /// @param remotePort 0 if the socket listens, or is not connected
   private record Socket(int localPort, int remotePort) {}
 
   private OpenSockets() {}
 
-  /// Returns nftables matches for the connected sockets whose local port has no listener.
+  /// Returns nftables matches for the connected sockets whose local port has no listener. A low
+  /// port with a higher remote port is that of a server that has closed its listener.
   ///
   /// @throws IllegalStateException if the kernel's lists of sockets cannot be read
   static List<String> outboundMatches() {
     var matches = new ArrayList<String>();
+    int firstEphemeral = Integer.parseInt(lines(PORT_RANGE).getFirst().split("\\s")[0]);
     for (String protocol : List.of("tcp", "udp")) {
       var sockets = new ArrayList<>(read(protocol));
       sockets.addAll(read(protocol + "6"));
@@ -34,6 +37,7 @@ final class OpenSockets {
       String ports =
           sockets.stream()
               .filter(each -> !listening.contains(each.localPort()))
+              .filter(each -> each.localPort() >= Math.min(firstEphemeral, each.remotePort()))
               .map(each -> each.localPort() + " . " + each.remotePort())
               .distinct()
               .collect(Collectors.joining(", "));
@@ -50,13 +54,17 @@ final class OpenSockets {
     if (name.endsWith("6") && !Files.exists(file)) {
       return List.of(); // a kernel without IPv6
     }
+    return lines(file).stream()
+        .skip(1)
+        .map(line -> line.strip().split("\\s+"))
+        .filter(fields -> !fields[3].equals(TIME_WAIT))
+        .map(fields -> new Socket(port(fields[1]), port(fields[2])))
+        .toList();
+  }
+
+  private static List<String> lines(Path file) {
     try {
-      return Files.readAllLines(file).stream()
-          .skip(1)
-          .map(line -> line.strip().split("\\s+"))
-          .filter(fields -> !fields[3].equals(TIME_WAIT))
-          .map(fields -> new Socket(port(fields[1]), port(fields[2])))
-          .toList();
+      return Files.readAllLines(file);
     } catch (IOException e) {
       throw new IllegalStateException("cannot read " + file + ": " + e + "; mount /proc", e);
     }

@@ -139,7 +139,7 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
     outside.stream()
         .filter(each -> family(each).equals(family))
         .forEach(each -> rules.add(rule + family + " daddr " + each + " return"));
-    if (only.isEmpty()) {
+    if (DefaultRoute.isSelectedBy(only)) {
       if (ipv4) {
         // With the mark, only destinations with a specific route have an output interface.
         rules.add(rule + mark + " fib daddr . mark oif exists meta mark set 0 return");
@@ -150,6 +150,8 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
             .filter(each -> family(each).equals(family))
             .forEach(each -> rules.add(rule + "ip6 daddr " + each + " return"));
       }
+    }
+    if (only.isEmpty()) {
       rules.add(rule + divert);
     }
     only.stream()

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.host.NftTable;
+import org.vexor.gateway.ip.DefaultRoute;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.IpPrefix;
@@ -76,7 +77,7 @@ public final class TransparentRules implements AutoCloseable {
     if (!NftTable.deleteStale(TABLE)) {
       throw new IllegalStateException(ALREADY_RUNNING);
     }
-    boolean ownRoutes = traffic.get().only().isEmpty();
+    boolean ownRoutes = DefaultRoute.isSelectedBy(traffic.get().only());
     MarkedRoutes routes;
     try {
       routes =

@@ -3,20 +3,19 @@ package org.vexor.gateway.tunnel;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
+import org.vexor.gateway.ip.BypassResolver;
 import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.NameServers;
 import org.vexor.gateway.ip.ResolverCheck;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
 import org.vexor.masque.ProxyClient;
-import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.local.ListenerCounters;
 import org.vexor.masque.local.ListenerLimits;
 import org.vexor.masque.local.TransparentProxy;
@@ -32,6 +31,7 @@ public final class TransparentMode implements TunnelMode {
   private final TransparentRules rules;
 
   private final HostState host;
+  private final boolean redirectsQueries;
   private final Optional<ResolverCheck> resolverCheck;
 
   /// @param selection what to capture; the proxy is excluded, and in a split tunnel the host's name
@@ -45,9 +45,10 @@ public final class TransparentMode implements TunnelMode {
       ListenerLimits limits,
       RedirectRules selection,
       boolean captureBridges,
-      ProxyResolver resolver,
+      BypassResolver resolver,
       Optional<KillSwitch> killSwitch) {
     this.events = events;
+    redirectsQueries = selection.dns().isPresent();
     killSwitch.filter(each -> !each.confirm()).ifPresent(KillSwitch::throwIfRefused);
     UriTemplate template = proxy.client().options().template();
     List<Network> only = selection.only();
@@ -58,11 +59,14 @@ public final class TransparentMode implements TunnelMode {
         listener.tcp().stream().allMatch(Endpoint::isIpv4)
             && (only.isEmpty()
                 || only.stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low())));
-    Supplier<RedirectRules> traffic;
+    // The proxy refuses tunnels to its own host.
+    Supplier<RedirectRules> traffic =
+        () ->
+            selection
+                .except(hosts(resolver.lastAddresses()))
+                .except(killSwitch.isPresent() ? List.of() : hosts(NameServers.ofHost()));
     try {
       killSwitch.ifPresent(each -> each.keep(host));
-      RedirectRules fixed = selection.except(hosts(resolve(resolver, template.host())));
-      traffic = () -> killSwitch.isPresent() ? fixed : fixed.except(hosts(NameServers.ofHost()));
       if (missesIpv6) {
         boolean _ = requireNoIpv6();
         host.keep(
@@ -83,6 +87,7 @@ public final class TransparentMode implements TunnelMode {
                 reason -> report(Level.WARNING, "containers' traffic" + uncaptured + reason));
       }
       killSwitch.ifPresent(each -> each.refresh(host));
+      resetQueries();
     } catch (IllegalStateException e) {
       close();
       throw e;
@@ -116,15 +121,6 @@ public final class TransparentMode implements TunnelMode {
         .map(each -> Endpoint.of(each, 0))
         .map(each -> new Network(each.high(), each.low(), 128))
         .toList();
-  }
-
-  /// The addresses of the proxy's host, which refuses tunnels to itself.
-  private static List<InetAddress> resolve(ProxyResolver resolver, String proxy) {
-    try {
-      return resolver.resolve(proxy);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("cannot resolve the host of --proxy: " + e.getMessage(), e);
-    }
   }
 
   private void report(Level level, String text) {
@@ -163,5 +159,12 @@ public final class TransparentMode implements TunnelMode {
   public void close() {
     rules.close();
     listener.close();
+    resetQueries();
+  }
+
+  private void resetQueries() {
+    if (redirectsQueries) {
+      NameServers.resetQueryFlows();
+    }
   }
 }

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.socket.SocketAddress;
@@ -53,6 +54,10 @@ final class Bytes {
 
   int length() {
     return length;
+  }
+
+  byte[] toArray() {
+    return Arrays.copyOfRange(array, from, from + length);
   }
 
   private boolean has(int at, int size) {

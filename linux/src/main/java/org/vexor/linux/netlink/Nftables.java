@@ -5,10 +5,10 @@ import org.vexor.linux.KernelException;
 
 /// Queries nftables in the calling thread's network namespace.
 public final class Nftables {
-  private static final int NETLINK_NETFILTER = 12;
+  static final int NETLINK_NETFILTER = 12;
   private static final int NFT_MSG_GETCHAIN = 0xA04;
   private static final int NFTA_CHAIN_TYPE = 7;
-  private static final int NFGENMSG_BYTES = 4;
+  static final int NFGENMSG_BYTES = 4;
 
   private Nftables() {}
 

@@ -127,12 +127,48 @@ final class KillSwitchTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ip", "transparent"})
-  void routesThatCoverAllAddressesMakeAFullTunnel(String mode) throws Exception {
+  @ValueSource(
+      strings = {
+        "ip --route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/2",
+        "transparent --route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/2",
+        "ip --target 0.0.0.0/0"
+      })
+  void routesThatCoverAllAddressesMakeAFullTunnel(String arguments) throws Exception {
+    lab.startServer(lab.router, "192.0.2.50", 631);
     var _ = lab.startProxy(PROXY, 99);
-    var _ = lab.startTunnel(mode + " --route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/2");
+    var _ = lab.startTunnel(arguments);
     awaitTunneled();
-    assertBlocked(lab.laptop, SERVER_V6, PORT);
+    for (Host host : List.of(lab.laptop, lab.container)) {
+      assertBlocked(host, SERVER_V6, PORT);
+      assertEquals(LAPTOP, lab.sourceSeenOverTcp(host, "192.0.2.50", 631));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void nothingGoesDirectWhileTheProxyNameDoesNotResolve(String mode) throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    sh(
+        lab.router,
+        """
+        nft 'add table ip hotel; add chain ip hotel i { type filter hook input priority 0; }
+          add rule ip hotel i udp dport 53 reject'
+        """);
+    var _ = lab.spawnTunnel(mode + " --metrics 9100").awaitErr(line -> line.contains("/metrics"));
+    assertBlocked(lab.laptop, SERVER, PORT);
+    sh(lab.router, "nft delete table ip hotel");
+    awaitTunneled();
+  }
+
+  @Test
+  void aSplitTunnelSendsNoQueryDirectBeforeTheFirstConnection() throws Exception {
+    sh(lab.router, "ip addr add %s dev lan".formatted(LAN_DNS));
+    lab.startServer(lab.router, LAN_DNS, 53);
+    var _ = lab.startProxy(PROXY, 99);
+    var _ = startWithoutTheProxy("ip --route 203.0.113.0/24 --dns " + DNS);
+    await("the guard", () -> lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53).contains("Exception"));
+    sh(lab.router, "nft delete table ip hotel");
+    awaitTunneled();
   }
 
   /// Starts a tunnel while the router drops the packets to the proxy, until its table is deleted.
@@ -166,6 +202,9 @@ final class KillSwitchTest {
   void aProxyWithoutADefaultRouteLiftsTheKillSwitch() throws Exception {
     useNameServer("192.0.2.1");
     var _ = lab.startProxyWithRoutes("0.0.0.0/1");
+    kill(startWithoutTheProxy("ip"));
+    sh(lab.router, "nft delete table ip hotel");
+    await("the direct path", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(LAPTOP));
     Socket open = lab.connect(lab.laptop, SERVER, PORT);
     VexorProcess split = startWithoutTheProxy("ip");
     open.getOutputStream().write(0);
@@ -174,7 +213,7 @@ final class KillSwitchTest {
     split.await(() -> split.out().toString().contains(": addresses"));
     assertEquals(LAPTOP, sourceAddressSeen(open));
     assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
-    assertFalse(sh(lab.laptop, "nft list tables").contains("kill_switch"));
+    assertFalse(sh(lab.laptop, "nft list tables").matches("(?s).*(kill_switch|vexor_start).*"));
 
     useNameServer(DNS);
     kill(lab.startTunnel("transparent"));

@@ -15,17 +15,21 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 
 /// Verifies that outbound connections from before a full tunnel do not bypass it.
@@ -94,8 +98,61 @@ final class OpenConnectionsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"ip", "transparent"})
+  void theDirectionDoesNotDependOnAListener(String mode) throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    var listener = runOn(lab.laptop, () -> new ServerSocket(22)).join();
+    var server = new InetSocketAddress(InetAddress.ofLiteral(SERVER), PORT);
+    try (Socket session = lab.connect(lab.router, LAPTOP, 22);
+        Socket shell = listener.accept();
+        var unconnected = runOn(lab.laptop, () -> new DatagramSocket()).join();
+        var feed = runOn(lab.router, () -> new DatagramSocket(7000, server.getAddress())).join()) {
+      listener.close();
+      var request = new DatagramPacket(new byte[1], 1, feed.getLocalSocketAddress());
+      var subscriber = new DatagramPacket(new byte[1], 1);
+      feed.setSoTimeout(2_000);
+      unconnected.setSoTimeout(2_000);
+      unconnected.send(request);
+      feed.receive(subscriber);
+      feed.send(subscriber);
+      var _ = lab.startTunnel(mode);
+      await("the tunnel", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(PROXY));
+
+      shell.getOutputStream().write(1);
+      assertEquals(1, session.getInputStream().read());
+      feed.send(subscriber);
+      unconnected.receive(new DatagramPacket(new byte[1], 1));
+      unconnected.receive(new DatagramPacket(new byte[1], 1));
+      unconnected.send(request);
+      feed.receive(subscriber);
+      assertEquals(PROXY, subscriber.getAddress().getHostAddress());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ip", "transparent", "transparent --route 203.0.113.0/24"})
+  void aResolverThatKeepsItsSocketFollowsTheTunnel(String mode) throws Exception {
+    sh(lab.router, "ip addr add 192.0.2.53 dev lan; ip addr add 203.0.113.54 dev lo");
+    lab.startServer(lab.router, "192.0.2.53", 53);
+    lab.startServer(lab.router, "203.0.113.54", 53);
+    Files.writeString(
+        directory.resolve("etc/resolv.conf"), "nameserver 192.0.2.53", StandardOpenOption.APPEND);
+    var _ = lab.startProxy(PROXY, 99);
+    try (var resolver = runOn(lab.laptop, () -> new DatagramSocket()).join()) {
+      resolver.connect(InetAddress.ofLiteral("192.0.2.53"), 53);
+      resolver.setSoTimeout(1_000);
+      assertEquals(LAPTOP, sourceSeenBy(resolver));
+      VexorProcess tunnel = lab.startTunnel(mode + " --dns 203.0.113.54");
+      await("a tunneled query", () -> sourceSeenBy(resolver).equals(PROXY));
+      assertEquals(0, tunnel.terminate());
+      await("a direct query", () -> sourceSeenBy(resolver).equals(LAPTOP));
+    }
+  }
+
   private static String sourceSeenBy(DatagramSocket socket) {
     var packet = new DatagramPacket(new byte[64], 64);
+    packet.getData()[2] = 1; // as a DNS query, it asks for recursion
     try {
       socket.send(packet);
       socket.receive(packet);

@@ -120,8 +120,11 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
   }
 
   private Optional<KillSwitchRules> killSwitchRules() {
+    boolean targetsAll =
+        target.equals("*")
+            || (target.contains("/") && DefaultRoute.isSelectedBy(List.of(Network.parse(target))));
     return Optional.of(KillSwitchRules.ofIpTunnel(!nameServers.isEmpty()))
-        .filter(_ -> target.equals("*") && DefaultRoute.isSelectedBy(includedNetworks()));
+        .filter(_ -> targetsAll && DefaultRoute.isSelectedBy(includedNetworks()));
   }
 
   private List<Network> includedNetworks() {

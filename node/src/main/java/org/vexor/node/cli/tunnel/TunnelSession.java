@@ -100,15 +100,12 @@ final class TunnelSession {
       var resolver = new BypassResolver(sockets, nameServers);
       Optional<KillSwitch> killSwitch = rules.map(each -> new KillSwitch(resolver, each));
       if (killSwitch.isEmpty() && KillSwitch.isAbandoned()) {
-        ProcessLog.of(command.commandLine().getErr())
-            .warn(
-                "a full tunnel has crashed, so traffic outside this tunnel is blocked; to allow it, run: sudo "
-                    + KillSwitch.CLEANUP_COMMAND);
+        ProcessLog.of(command.commandLine().getErr()).warn(KillSwitch.ABANDONED);
       }
       return run(
           modeFactory.apply(resolver, killSwitch),
           options -> {
-            killSwitch.ifPresent(_ -> resolver.prefetch(options.template().host()));
+            resolver.prefetch(options.template().host());
             return ProxyClient.start(options, sockets, resolver);
           },
           killSwitch);
