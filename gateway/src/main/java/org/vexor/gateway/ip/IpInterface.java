@@ -24,9 +24,14 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final String OUTAGE_ACTION =
       "check --auth and the proxy's --ip-pool, or run vexor doctor --proxy";
+  private static final Problem MISSING_ROUTES =
+      new Problem(
+          "--route selects all traffic, but the proxy advertises only a part, so the rest is blocked",
+          "narrow --route, or check the proxy's --ip-pool and --ip-route");
 
   private final String guardTable;
   private final RouteOptions options;
+  private final BypassResolver resolver;
   private final Optional<KillSwitch> killSwitch;
   private final HostState host;
   private final TunnelRoutes routes;
@@ -37,6 +42,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private final AtomicReference<@Nullable IpConfiguration> pending = new AtomicReference<>();
   private final AtomicReference<String> reported = new AtomicReference<>("");
   private volatile Optional<String> outage = Optional.of("waiting for the proxy");
+  private volatile boolean lacksRoutes;
 
   // Confined to the thread of `host`.
   private final Set<InetAddress> hostNameServers = new HashSet<>();
@@ -46,17 +52,24 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private boolean isConfigured;
 
   /// @param name of an existing interface
-  /// @param killSwitch blocks from now on, unless the proxy advertises no default route
+  /// @param killSwitch blocks from now on. If `options` has no routes, it ends when the proxy
+  ///   advertises no default route
   /// @param logger receives state changes
   /// @throws KernelException if policy routing cannot be set up
+  /// @throws IllegalStateException if the routes of `options` need a kill switch, and it fails
   public IpInterface(
       String name,
       RouteOptions options,
+      BypassResolver resolver,
       Optional<KillSwitch> killSwitch,
       Consumer<String> logger,
       Consumer<String> warnings) {
     this.options = options;
+    this.resolver = resolver;
     this.killSwitch = killSwitch;
+    killSwitch
+        .filter(each -> requestsAll() && !each.confirm())
+        .ifPresent(KillSwitch::throwIfRefused);
     this.logger = logger;
     this.warnings = warnings;
     String tableSuffix = name.replaceAll("\\W", "_");
@@ -65,10 +78,16 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     routes = new TunnelRoutes(name, options);
     host = new HostState(warnings);
     killSwitch
+        .filter(_ -> !requestsAll())
         .flatMap(each -> each.blockUntilDecided(host, "inet vexor_start_" + tableSuffix))
         .ifPresent(
             reason -> warnings.accept("traffic goes direct until the proxy responds: " + reason));
-    killSwitch.ifPresent(each -> each.keep(host));
+    try {
+      killSwitch.ifPresent(each -> each.keep(host));
+    } catch (IllegalStateException e) {
+      close();
+      throw e;
+    }
     host.keep("the policy rules", HostState.ON_CHANGE, routes::restoreRules);
     host.keep(
         "the rules for replies",
@@ -89,8 +108,14 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
       return;
     }
     outage = Optional.empty();
+    lacksRoutes = requestsAll() && !isFull(configuration);
     pending.set(configuration);
     host.wake();
+  }
+
+  /// Whether the user's routes make the tunnel full, whatever the proxy advertises.
+  private boolean requestsAll() {
+    return killSwitch.isPresent() && !options.only().isEmpty();
   }
 
   private boolean isFull(IpConfiguration configuration) {
@@ -106,7 +131,9 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   /// Why the interface carries no traffic, or not all of it; empty while it does.
   public Optional<Problem> problem() {
-    return host.problem()
+    return Optional.of(MISSING_ROUTES)
+        .filter(_ -> lacksRoutes)
+        .or(host::problem)
         .or(() -> outage.map(reason -> new Problem(reason, OUTAGE_ACTION)))
         .or(() -> resolverCheck.problem().filter(_ -> carriesQueries()));
   }
@@ -150,7 +177,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   private boolean restoreNameServers() throws IOException {
     routes.followNameServers();
-    if (options.dns().isEmpty()) {
+    // The guard would block a local resolver that has yet to look up the proxy's name.
+    if (options.dns().isEmpty() || (!isConfigured && resolver.lastAddresses().isEmpty())) {
       return false;
     }
     updateGuard();

@@ -69,6 +69,11 @@ public final class LeakGuard {
       set(family, hostDns)
           .map(set -> "meta iifkind \"bridge\" " + family + " daddr " + set + routed + redirect)
           .ifPresent(rule -> rules.add("add rule %s containers " + rule));
+      String version = family.equals("ip") ? "ipv4" : "ipv6";
+      for (int uplink : uplinks.stream().sorted().toList()) {
+        String leaving = "meta nfproto " + version + " fib daddr oif " + uplink;
+        rules.add("add rule %s containers meta iifkind \"bridge\" " + leaving + routed + redirect);
+      }
       if (servers.isPresent()) {
         String toServers = family + " daddr " + servers.get() + " " + TO_PORT + "53";
         rules.add("add rule %s queries " + redirect);

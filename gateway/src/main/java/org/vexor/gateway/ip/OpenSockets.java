@@ -19,8 +19,8 @@ final class OpenSockets {
 
   private OpenSockets() {}
 
-  /// Returns nftables matches for the connected sockets whose local port has no listener. A low
-  /// port with a higher remote port is that of a server that has closed its listener.
+  /// Returns nftables matches for the connected sockets whose local port has no listener. A fixed
+  /// port with an ephemeral remote port is that of a server that has closed its listener.
   ///
   /// @throws IllegalStateException if the kernel's lists of sockets cannot be read
   static List<String> outboundMatches() {
@@ -37,7 +37,8 @@ final class OpenSockets {
       String ports =
           sockets.stream()
               .filter(each -> !listening.contains(each.localPort()))
-              .filter(each -> each.localPort() >= Math.min(firstEphemeral, each.remotePort()))
+              .filter(
+                  each -> each.localPort() >= firstEphemeral || each.remotePort() < firstEphemeral)
               .map(each -> each.localPort() + " . " + each.remotePort())
               .distinct()
               .collect(Collectors.joining(", "));

@@ -18,6 +18,10 @@ public final class ResolverCheck implements HostState.Setting {
   private static final long TIMEOUT_NS = Duration.ofSeconds(10).toNanos();
   private static final long INTERVAL_NS = Duration.ofSeconds(30).toNanos();
 
+  /// The C library queries this server if none is listed (resolv.conf(5)).
+  private static final List<InetAddress> DEFAULT_SERVERS =
+      List.of(InetAddress.ofLiteral("127.0.0.1"));
+
   private final List<InetAddress> tunnelServers;
   private final BooleanSupplier isActive;
   private final List<ResolverProbe> probes = new ArrayList<>();
@@ -63,7 +67,8 @@ public final class ResolverCheck implements HostState.Setting {
   }
 
   private void poll() {
-    List<InetAddress> listed = NameServers.listed();
+    List<InetAddress> listed =
+        Optional.of(NameServers.listed()).filter(all -> !all.isEmpty()).orElse(DEFAULT_SERVERS);
     if (!listed.equals(servers) || (probes.isEmpty() && hasElapsed(INTERVAL_NS))) {
       start(listed);
     }
@@ -82,7 +87,7 @@ public final class ResolverCheck implements HostState.Setting {
     return System.nanoTime() - startedNs >= durationNs;
   }
 
-  /// A host that lists no server, or only local ones that do not run, has no queries to carry.
+  /// A host whose only servers are local ones that do not run has no queries to carry.
   private boolean hasNoResolver() {
     return probes.stream().allMatch(each -> tunnelServers.isEmpty() && each.isNotRunning());
   }

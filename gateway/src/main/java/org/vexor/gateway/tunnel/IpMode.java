@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.vexor.base.Metrics;
+import org.vexor.gateway.ip.BypassResolver;
 import org.vexor.gateway.ip.IpInterface;
 import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.gateway.ip.RouteOptions;
@@ -36,6 +37,7 @@ public final class IpMode implements TunnelMode {
       UriTemplate template,
       IpScope scope,
       RouteOptions options,
+      BypassResolver resolver,
       Optional<KillSwitch> killSwitch) {
     TunDevice device;
     try {
@@ -56,6 +58,7 @@ public final class IpMode implements TunnelMode {
           new IpInterface(
               device.name(),
               options,
+              resolver,
               killSwitch,
               logger.apply(Level.INFO),
               logger.apply(Level.WARNING));

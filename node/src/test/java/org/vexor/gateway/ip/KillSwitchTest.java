@@ -161,14 +161,16 @@ final class KillSwitchTest {
   }
 
   @Test
-  void aSplitTunnelSendsNoQueryDirectBeforeTheFirstConnection() throws Exception {
-    sh(lab.router, "ip addr add %s dev lan".formatted(LAN_DNS));
+  void aSplitTunnelSendsNoQueryDirect() throws Exception {
+    sh(lab.router, "ip addr add %s dev lan; ip addr add 203.0.113.54 dev lo".formatted(LAN_DNS));
     lab.startServer(lab.router, LAN_DNS, 53);
+    lab.startServer(lab.router, "203.0.113.54", 53);
     var _ = lab.startProxy(PROXY, 99);
-    var _ = startWithoutTheProxy("ip --route 203.0.113.0/24 --dns " + DNS);
+    var _ = startWithoutTheProxy("ip --route 203.0.113.0/24 --dns 203.0.113.54");
     await("the guard", () -> lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53).contains("Exception"));
     sh(lab.router, "nft delete table ip hotel");
     awaitTunneled();
+    assertEquals(PROXY, lab.sourceSeenOverTcp(lab.container, LAN_DNS, 53));
   }
 
   /// Starts a tunnel while the router drops the packets to the proxy, until its table is deleted.
@@ -196,6 +198,41 @@ final class KillSwitchTest {
     sh(lab.router, "nft delete table ip hotel");
     awaitTunneled();
     assertTrue(sh(lab.laptop, "nft list tables").contains(KillSwitch.TABLE));
+  }
+
+  @Test
+  void routesThatSelectAllTrafficStayClosedWhateverTheProxyAdvertises() throws Exception {
+    var _ = lab.startProxyWithRoutes("0.0.0.0/1");
+    kill(startWithoutTheProxy("ip --route 0.0.0.0/0"));
+    assertBlocked(lab.laptop, SERVER, PORT);
+    sh(lab.router, "nft delete table ip hotel");
+    var _ = lab.startTunnel("ip --route 0.0.0.0/0 --metrics 9100");
+    assertBlocked(lab.laptop, SERVER, PORT);
+    await(
+        "the reason",
+        () -> sh(lab.laptop, "curl -s 127.0.0.1:9100/readyz").contains("advertises only a part"));
+  }
+
+  @Test
+  void aSplitTunnelLetsALocalResolverLookUpTheProxy() throws Exception {
+    sh(
+        lab.router,
+        """
+        nft 'add table ip boot; add chain ip boot i { type filter hook input priority 0; }
+          add rule ip boot i udp dport 53 reject'
+        """);
+    var _ =
+        lab.spawn(
+            lab.laptop,
+            "resolver",
+            "dnsmasq -d -C /dev/null -R -h -c 0 -z -a 127.0.0.1 -S 192.0.2.1");
+    await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.1:53"));
+    useNameServer("127.0.0.1");
+    var _ = lab.startProxy(PROXY, 99);
+    VexorProcess tunnel = lab.spawnTunnel("ip --route 203.0.113.0/24 --dns 203.0.113.54");
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("does not resolve"));
+    sh(lab.router, "nft delete table ip boot");
+    awaitTunneled();
   }
 
   @Test

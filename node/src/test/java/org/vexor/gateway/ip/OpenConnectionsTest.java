@@ -66,7 +66,11 @@ final class OpenConnectionsTest {
     }
     outbound.add(lab.connect(lab.laptop, SERVER, PORT));
     outbound.add(lab.connect(lab.laptop, SERVER_V6, PORT));
-    try (var sshd = runOn(lab.laptop, () -> new ServerSocket(22)).join();
+    // From a reserved port, as an NFS client connects.
+    Socket mount = runOn(lab.laptop, () -> new Socket(SERVER, PORT, null, 800)).join();
+    outbound.add(mount);
+    try (mount;
+        var sshd = runOn(lab.laptop, () -> new ServerSocket(22)).join();
         var feed = runOn(lab.router, () -> new ServerSocket(80)).join();
         Socket session = lab.connect(lab.router, LAPTOP, 22);
         Socket shell = sshd.accept();

@@ -62,6 +62,8 @@ final class ResolverCheckTest {
           lab.startTunnel(mode + " --metrics 9100 --dns " + DNS)
               .awaitErr(line -> line.contains("/metrics"));
       await("readiness with --dns", () -> isReady(lab));
+      Files.writeString(directory.resolve("etc/resolv.conf"), "");
+      await("the loss of readiness without a name server", () -> !isReady(lab));
     }
   }
 

@@ -114,9 +114,10 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
     return session.runWithMarkedSockets(
         options.dns(),
         killSwitchRules(),
-        (_, killSwitch) ->
+        (resolver, killSwitch) ->
             (proxy, events) ->
-                new IpMode(proxy, events, interfaceName, template, scope, options, killSwitch));
+                new IpMode(
+                    proxy, events, interfaceName, template, scope, options, resolver, killSwitch));
   }
 
   private Optional<KillSwitchRules> killSwitchRules() {
