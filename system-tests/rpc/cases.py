@@ -49,6 +49,10 @@ def sized(version, size):
     return dict(version=version, payer=UNFUNDED, instructions=[(2, b"", bytes(size - overhead))])
 
 
+def with_accounts(count):
+    return dict(version=1, payer=UNFUNDED, accounts=[address(str(i)) for i in range(count - 1)])
+
+
 def transactions():
     """Yields the name, the arguments of signed(), and the attributes of the case."""
     for version in "legacy", 0, 1:
@@ -76,8 +80,7 @@ def transactions():
     yield "a surplus signature", dict(signatures=2), {}
     for count in 12, 13:
         yield "%d signatures" % count, dict(version=1, payer=UNFUNDED, header=(count, 0, 0), signatures=count, accounts=[address(str(i)) for i in range(count - 1)]), {}
-    for count in 64, 65, 97:
-        yield "%d accounts" % count, dict(version=1, payer=UNFUNDED, accounts=[address(str(i)) for i in range(count - 1)]), dict(forwarded=count > 64)
+    yield "64 accounts", with_accounts(64), {}
     for size in 31 << 10, 32 << 10, (32 << 10) + 1, 256 << 10, 257 << 10:
         yield "a heap of %d bytes" % size, dict(version=1, payer=UNFUNDED, config={4: size}), {}
     yield "an empty lookup", dict(version=0, lookups=[(address("table"), b"")]), {}
@@ -93,6 +96,10 @@ def send_transaction():
     for name, arguments, attributes in transactions():
         yield case(name, in_base64(**arguments), **attributes)
         yield case(name + ", without preflight", in_base64({"skipPreflight": True}, **arguments), **attributes)
+    for count in 65, 97:
+        limit = "the limit depends on the cluster's features"
+        yield case("%d accounts" % count, in_base64(**with_accounts(count)), localnet_differs=limit)
+        yield case("%d accounts, without preflight" % count, in_base64({"skipPreflight": True}, **with_accounts(count)), proxy_differs=limit, localnet_differs=limit)
     yield case("insufficient funds", in_base64(payer=IDLE, lamports=100 * SOL))
     yield case("a recipient below the rent minimum", in_base64(payer=IDLE, lamports=1, accounts=[address("new"), SYSTEM]))
     yield case("invalid instruction data", in_base64(payer=IDLE, instructions=[(2, b"", b"\xff" * 4)]))
