@@ -15,15 +15,11 @@ import static org.vexor.gateway.ip.NetworkLab.sh;
 import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
 import static org.vexor.gateway.ip.NetworkLab.sourceSeenOverUdp;
 
-import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,39 +29,7 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Verifies that nothing bypasses a full tunnel, while it runs and after it has crashed.
 @RequiresRoot
-final class KillSwitchTest {
-  private static final String PROXY = "198.51.100.2";
-  private static final String LAPTOP = "192.0.2.2";
-  private static final String LAN_DNS = "192.0.2.53";
-
-  @TempDir private Path directory;
-  private NetworkLab lab;
-
-  @BeforeEach
-  void open() throws IOException {
-    lab = new NetworkLab(directory);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    if (lab != null) {
-      lab.close();
-    }
-  }
-
-  private void useNameServer(String address) throws IOException {
-    Files.writeString(directory.resolve("etc/resolv.conf"), "nameserver " + address + "\n");
-  }
-
-  private void assertBlocked(Host host, String address, int port) {
-    String seen = lab.sourceSeenOverTcp(host, address, port);
-    assertTrue(seen.contains("Exception"), address + " saw " + seen);
-  }
-
-  private void awaitTunneled() {
-    await("the tunnel", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(PROXY));
-  }
-
+final class KillSwitchTest extends FullTunnelLab {
   /// The proxy's name is known only to a local resolver, whose upstream server no file names.
   @ParameterizedTest
   @ValueSource(strings = {"ip", "transparent"})
@@ -124,146 +88,6 @@ final class KillSwitchTest {
     assertTrue(leaks.contains("packets 0 "), leaks);
     assertEquals(0, next.terminate());
     assertEquals(initialState, networkState(lab.laptop));
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "ip --route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/2",
-        "transparent --route 0.0.0.0/1 --route 128.0.0.0/2 --route 192.0.0.0/2",
-        "ip --target 0.0.0.0/0"
-      })
-  void routesThatCoverAllAddressesMakeAFullTunnel(String arguments) throws Exception {
-    lab.startServer(lab.router, "192.0.2.50", 631);
-    var _ = lab.startProxy(PROXY, 99);
-    var _ = lab.startTunnel(arguments);
-    awaitTunneled();
-    for (Host host : List.of(lab.laptop, lab.container)) {
-      assertBlocked(host, SERVER_V6, PORT);
-      assertEquals(LAPTOP, lab.sourceSeenOverTcp(host, "192.0.2.50", 631));
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ip", "transparent"})
-  void nothingGoesDirectWhileTheProxyNameDoesNotResolve(String mode) throws Exception {
-    var _ = lab.startProxy(PROXY, 99);
-    sh(
-        lab.router,
-        """
-        nft 'add table ip hotel; add chain ip hotel i { type filter hook input priority 0; }
-          add rule ip hotel i udp dport 53 reject'
-        """);
-    var _ = lab.spawnTunnel(mode + " --metrics 9100").awaitErr(line -> line.contains("/metrics"));
-    assertBlocked(lab.laptop, SERVER, PORT);
-    sh(lab.router, "nft delete table ip hotel");
-    awaitTunneled();
-  }
-
-  @Test
-  void aSplitTunnelSendsNoQueryDirect() throws Exception {
-    sh(lab.router, "ip addr add %s dev lan; ip addr add 203.0.113.54 dev lo".formatted(LAN_DNS));
-    lab.startServer(lab.router, LAN_DNS, 53);
-    lab.startServer(lab.router, "203.0.113.54", 53);
-    var _ = lab.startProxy(PROXY, 99);
-    var _ = startWithoutTheProxy("ip --route 203.0.113.0/24 --dns 203.0.113.54");
-    await("the guard", () -> lab.sourceSeenOverTcp(lab.laptop, LAN_DNS, 53).contains("Exception"));
-    sh(lab.router, "nft delete table ip hotel");
-    awaitTunneled();
-    assertEquals(PROXY, lab.sourceSeenOverTcp(lab.container, LAN_DNS, 53));
-  }
-
-  /// Starts a tunnel while the router drops the packets to the proxy, until its table is deleted.
-  private VexorProcess startWithoutTheProxy(String mode) throws IOException {
-    sh(
-        lab.router,
-        """
-        nft 'add table ip hotel; add chain ip hotel f { type filter hook forward priority 0; }
-          add rule ip hotel f th dport 443 drop'
-        """);
-    VexorProcess tunnel = lab.spawnTunnel(mode + " --metrics 9100");
-    var _ = tunnel.awaitErr(line -> line.contains("/metrics"));
-    return tunnel;
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ip", "transparent"})
-  void nothingGoesDirectBeforeTheFirstConnection(String mode) throws Exception {
-    var _ = lab.startProxyWithRoutes("0.0.0.0/1", "128.0.0.0/1");
-    var _ = startWithoutTheProxy(mode);
-    for (Host host : List.of(lab.laptop, lab.container)) {
-      assertBlocked(host, SERVER, PORT);
-      assertBlocked(host, SERVER_V6, PORT);
-    }
-    sh(lab.router, "nft delete table ip hotel");
-    awaitTunneled();
-    assertTrue(sh(lab.laptop, "nft list tables").contains(KillSwitch.TABLE));
-  }
-
-  @Test
-  void routesThatSelectAllTrafficStayClosedWhateverTheProxyAdvertises() throws Exception {
-    var _ = lab.startProxyWithRoutes("0.0.0.0/1");
-    kill(startWithoutTheProxy("ip --route 0.0.0.0/0"));
-    assertBlocked(lab.laptop, SERVER, PORT);
-    sh(lab.router, "nft delete table ip hotel");
-    var _ = lab.startTunnel("ip --route 0.0.0.0/0 --metrics 9100");
-    assertBlocked(lab.laptop, SERVER, PORT);
-    await(
-        "the reason",
-        () -> sh(lab.laptop, "curl -s 127.0.0.1:9100/readyz").contains("advertises only a part"));
-  }
-
-  @Test
-  void aSplitTunnelLetsALocalResolverLookUpTheProxy() throws Exception {
-    sh(
-        lab.router,
-        """
-        nft 'add table ip boot; add chain ip boot i { type filter hook input priority 0; }
-          add rule ip boot i udp dport 53 reject'
-        """);
-    var _ =
-        lab.spawn(
-            lab.laptop,
-            "resolver",
-            "dnsmasq -d -C /dev/null -R -h -c 0 -z -a 127.0.0.1 -S 192.0.2.1");
-    await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.1:53"));
-    useNameServer("127.0.0.1");
-    var _ = lab.startProxy(PROXY, 99);
-    VexorProcess tunnel = lab.spawnTunnel("ip --route 203.0.113.0/24 --dns 203.0.113.54");
-    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("does not resolve"));
-    sh(lab.router, "nft delete table ip boot");
-    awaitTunneled();
-  }
-
-  @Test
-  void aProxyWithoutADefaultRouteLiftsTheKillSwitch() throws Exception {
-    useNameServer("192.0.2.1");
-    var _ = lab.startProxyWithRoutes("0.0.0.0/1");
-    kill(startWithoutTheProxy("ip"));
-    sh(lab.router, "nft delete table ip hotel");
-    await("the direct path", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(LAPTOP));
-    Socket open = lab.connect(lab.laptop, SERVER, PORT);
-    VexorProcess split = startWithoutTheProxy("ip");
-    open.getOutputStream().write(0);
-    assertBlocked(lab.laptop, SERVER, PORT);
-    sh(lab.router, "nft delete table ip hotel");
-    split.await(() -> split.out().toString().contains(": addresses"));
-    assertEquals(LAPTOP, sourceAddressSeen(open));
-    assertEquals(LAPTOP, lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT));
-    assertFalse(sh(lab.laptop, "nft list tables").matches("(?s).*(kill_switch|vexor_start).*"));
-
-    useNameServer(DNS);
-    kill(lab.startTunnel("transparent"));
-    assertBlocked(lab.laptop, SERVER, PORT);
-  }
-
-  @Test
-  void aRefusedStartLeavesTheKillSwitchOfACrashedTunnel() throws Exception {
-    var _ = lab.startProxy(PROXY, 99);
-    kill(lab.startTunnel("ip"));
-    useNameServer("192.0.2.1");
-    assertEquals(2, lab.spawnTunnel("ip").awaitExit());
-    assertBlocked(lab.laptop, SERVER, PORT);
   }
 
   @Test
