@@ -88,6 +88,7 @@ BENCHMARKS = {
         Run(LOAD + " {6|1} --junk 10000000", 3, "Junk at the sender's maximum")], tvu),
     "fec-set": Benchmark(2, "", [Run("bench/fec-set " + ROUNDS)]),
     "retransmit": Benchmark(2, "root ip c/xsk-tx", [Run("bench/retransmit --seconds {3|1} " + ROUNDS)]),
+    "latency": Benchmark(3, "root", [Run("bench/latency " + ROUNDS)]),
     "streams": Benchmark(14, "curl", [
         Run(STREAMS, label="One subscriber"),
         Run(STREAMS + " --gzip 50 --stalled 200", label="50 gzip, 200 stalled"),
@@ -116,7 +117,7 @@ BENCHMARKS = {
 }
 
 # Columns that get a ratio.
-REFERENCES = ["C", "masque-go", "wireguard-go", "ssh -D", "quinn", "Agave", "nginx"]
+REFERENCES = ["C", "masque-go", "wireguard-go", "ssh -D", "quinn", "Agave", "nginx", "shredstream"]
 
 # The manual's first table: {first cell: (benchmark, row, the best peer's column, whether a higher value is better)}.
 SUMMARY = {

@@ -24,7 +24,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// instruction data, so that a subscriber can check a transaction without the block.
 public final class TransactionMix {
   static final int SLOT_OFFSET = 48;
-  static final int INDEX_OFFSET = 56;
+  public static final int INDEX_OFFSET = 56;
   static final int CHECKSUM_OFFSET = 60;
   private static final int TABLES = 20_000;
   private static final int TABLE_TAG = 0x7ab1e000;

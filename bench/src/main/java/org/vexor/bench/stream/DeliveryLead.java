@@ -36,9 +36,6 @@ public final class DeliveryLead {
   /// How long the servers have for the last shreds of a period.
   private static final Duration DRAIN = Duration.ofMillis(500);
 
-  /// The packets of one warm-up or measurement.
-  private record Period(Arrival arrival, List<Arrival.Packet> packets, int transactions) {}
-
   private record Message(long receivedNs, ByteString entries) {}
 
   /// A server's shred port and its subscription, whose messages are parsed after each period.
@@ -118,13 +115,7 @@ public final class DeliveryLead {
   }
 
   private Period period(Arrival arrival, double seconds) {
-    int firstShred = blocks.shreds.size();
-    int firstTransaction = blocks.feePayers.size();
-    long _ = blocks.extend((int) (seconds * 1e9 / Arrival.SET_NS * MixedBlocks.SET_SHREDS));
-    return new Period(
-        arrival,
-        arrival.schedule(blocks.shreds.subList(firstShred, blocks.shreds.size()), random),
-        blocks.feePayers.size() - firstTransaction);
+    return Period.next(blocks, arrival, seconds, random);
   }
 
   /// Sends a period's packets, and returns the node's lead for each transaction that both servers

@@ -1,6 +1,5 @@
 package org.vexor.bench.stream;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
@@ -8,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,13 +18,6 @@ import org.vexor.proto.SubscribeRequestFilterTransactions;
 /// Unfiltered subscribers that discard what they receive without parsing it. Real clients would
 /// take more CPU than the node that they load.
 final class RawSubscribers implements AutoCloseable {
-  private static final int DATA = 0;
-  private static final int HEADERS = 1;
-  private static final int SETTINGS = 4;
-  private static final int PING = 6;
-  private static final int WINDOW_UPDATE = 8;
-  private static final int ACK = 1;
-  private static final int END_HEADERS = 4;
   private static final int WINDOW_BYTES = 1 << 30;
   private static final long KEEPALIVE_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -67,9 +58,10 @@ final class RawSubscribers implements AutoCloseable {
     this.replaySlots = replaySlots;
     for (int i = 0; i < reading + stalled; i++) {
       SocketChannel socket = SocketChannel.open(server);
-      subscribe(socket, i < reading && replaySlots.isEmpty());
+      RawGrpc.call(socket, "Subscribe", i < reading && replaySlots.isEmpty());
+      request(socket);
       if (i < reading) {
-        grant(socket, WINDOW_BYTES);
+        RawGrpc.grant(socket, WINDOW_BYTES);
       }
       socket
           .configureBlocking(false)
@@ -78,47 +70,12 @@ final class RawSubscribers implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().start(this::drain);
   }
 
-  private void subscribe(SocketChannel socket, boolean isGzip) throws IOException {
-    socket.write(StandardCharsets.US_ASCII.encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
-    write(socket, SETTINGS, 0, 0, new byte[0]);
-    write(socket, SETTINGS, ACK, 0, new byte[0]);
-    var headers = new ByteArrayOutputStream();
-    String text =
-        ":method=POST :scheme=http :path=/geyser.Geyser/Subscribe :authority=localhost te=trailers"
-            + " content-type=application/grpc"
-            + (isGzip ? " grpc-encoding=gzip grpc-accept-encoding=gzip" : "");
-    for (String header : text.split(" ", -1)) {
-      headers.write(0); // a literal without indexing (RFC 7541, 6.2.2)
-      for (String part : header.split("=", -1)) {
-        headers.write(part.length());
-        headers.writeBytes(part.getBytes(StandardCharsets.US_ASCII));
-      }
-    }
-    write(socket, HEADERS, END_HEADERS, 1, headers.toByteArray());
-    request(socket);
-  }
-
   private void request(SocketChannel socket) throws IOException {
     var builder =
         SubscribeRequest.newBuilder()
             .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance());
     replaySlots.ifPresent(slots -> builder.setFromSlot(slots.getAsLong()));
-    byte[] request = builder.build().toByteArray();
-    var message = ByteBuffer.allocate(1 + Integer.BYTES + request.length);
-    write(socket, DATA, 0, 1, message.put((byte) 0).putInt(request.length).put(request).array());
-  }
-
-  private static void grant(SocketChannel socket, int window) throws IOException {
-    for (int stream = 0; stream <= 1; stream++) {
-      write(socket, WINDOW_UPDATE, 0, stream, ByteBuffer.allocate(4).putInt(window).array());
-    }
-  }
-
-  private static void write(SocketChannel socket, int type, int flags, int stream, byte[] body)
-      throws IOException {
-    var frame = ByteBuffer.allocate(9 + body.length);
-    socket.write(
-        frame.putInt(body.length << 8 | type).put((byte) flags).putInt(stream).put(body).flip());
+    RawGrpc.send(socket, builder.build().toByteArray());
   }
 
   private void drain() {
@@ -161,9 +118,9 @@ final class RawSubscribers implements AutoCloseable {
     for (SelectionKey key : selector.keys()) {
       var window = (Window) key.attachment();
       if (key.isValid()) {
-        write((SocketChannel) key.channel(), PING, 0, 0, new byte[Long.BYTES]);
+        RawGrpc.ping((SocketChannel) key.channel());
         if (!window.isStalled && window.consumed > 0) {
-          grant((SocketChannel) key.channel(), window.consumed);
+          RawGrpc.grant((SocketChannel) key.channel(), window.consumed);
         }
       }
       window.consumed = 0;
