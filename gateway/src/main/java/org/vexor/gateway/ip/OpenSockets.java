@@ -25,7 +25,7 @@ final class OpenSockets {
   /// @throws IllegalStateException if the kernel's lists of sockets cannot be read
   static List<String> outboundMatches() {
     var matches = new ArrayList<String>();
-    int firstEphemeral = Integer.parseInt(lines(PORT_RANGE).getFirst().split("\\s")[0]);
+    int firstEphemeral = Integer.parseInt(lines(PORT_RANGE).getFirst().split("\\s", 2)[0]);
     for (String protocol : List.of("tcp", "udp")) {
       var sockets = new ArrayList<>(read(protocol));
       sockets.addAll(read(protocol + "6"));
