@@ -98,7 +98,10 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     host.keep("the DNS settings", POLL_INTERVAL, this::restoreNameServers);
     resolverCheck =
         ResolverCheck.keep(
-            host, options.dns(), () -> carriesQueries() && isConfigured && outage.isEmpty());
+            host,
+            options.dns(),
+            () -> carriesQueries() && isConfigured && outage.isEmpty(),
+            this::hasBeenFull);
     host.start();
   }
 
@@ -139,7 +142,11 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   }
 
   private boolean carriesQueries() {
-    return !options.dns().isEmpty() || killSwitch.filter(KillSwitch::isFull).isPresent();
+    return !options.dns().isEmpty() || hasBeenFull();
+  }
+
+  private boolean hasBeenFull() {
+    return killSwitch.filter(KillSwitch::isFull).isPresent();
   }
 
   private void report(String line) {

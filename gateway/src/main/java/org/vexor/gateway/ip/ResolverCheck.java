@@ -24,13 +24,16 @@ public final class ResolverCheck implements HostState.Setting {
 
   private final List<InetAddress> tunnelServers;
   private final BooleanSupplier isActive;
+  private final BooleanSupplier isFull;
   private final List<ResolverProbe> probes = new ArrayList<>();
   private List<InetAddress> servers = List.of();
   private long startedNs;
   private Optional<String> failure = Optional.empty();
   private volatile boolean hasResolved;
 
-  private ResolverCheck(List<InetAddress> tunnelServers, BooleanSupplier isActive) {
+  private ResolverCheck(
+      List<InetAddress> tunnelServers, BooleanSupplier isActive, BooleanSupplier isFull) {
+    this.isFull = isFull;
     this.tunnelServers = tunnelServers;
     this.isActive = isActive;
   }
@@ -39,9 +42,13 @@ public final class ResolverCheck implements HostState.Setting {
   ///
   /// @param tunnelServers those of `--dns`
   /// @param isActive whether the tunnel is connected, and carries the host's queries
+  /// @param isFull if false, any response counts, since the server may know only internal names
   public static ResolverCheck keep(
-      HostState host, List<InetAddress> tunnelServers, BooleanSupplier isActive) {
-    var check = new ResolverCheck(tunnelServers, isActive);
+      HostState host,
+      List<InetAddress> tunnelServers,
+      BooleanSupplier isActive,
+      BooleanSupplier isFull) {
+    var check = new ResolverCheck(tunnelServers, isActive, isFull);
     host.keep("the host's DNS queries", Duration.ZERO, check);
     return check;
   }
@@ -73,7 +80,7 @@ public final class ResolverCheck implements HostState.Setting {
       start(listed);
     }
     probes.forEach(ResolverProbe::send);
-    if (probes.stream().anyMatch(ResolverProbe::hasResolved) || hasNoResolver()) {
+    if (probes.stream().anyMatch(this::succeeds) || hasNoResolver()) {
       failure = Optional.empty();
       hasResolved = true;
       closeProbes();
@@ -81,6 +88,10 @@ public final class ResolverCheck implements HostState.Setting {
       failure = Optional.of(reason() + "; " + action());
       start(listed);
     }
+  }
+
+  private boolean succeeds(ResolverProbe probe) {
+    return probe.hasResolved() || (probe.hasRemoteError() && !isFull.getAsBoolean());
   }
 
   private boolean hasElapsed(long durationNs) {
@@ -103,7 +114,7 @@ public final class ResolverCheck implements HostState.Setting {
   private String reason() {
     List<InetAddress> asked = tunnelServers.isEmpty() ? servers : tunnelServers;
     return probes.stream()
-        .flatMap(each -> each.error().stream())
+        .flatMap(each -> each.error(tunnelServers.stream().findFirst()).stream())
         .findFirst()
         .orElse(
             asked.stream()

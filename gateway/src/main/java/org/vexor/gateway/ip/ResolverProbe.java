@@ -25,7 +25,7 @@ final class ResolverProbe implements AutoCloseable {
 
   private final InetAddress server;
   private Optional<DatagramSocket> socket = Optional.empty();
-  private Optional<String> error = Optional.empty();
+  private Optional<DnsResponseCode> error = Optional.empty();
   private boolean isPortClosed;
 
   ResolverProbe(InetAddress server) {
@@ -70,7 +70,7 @@ final class ResolverProbe implements AutoCloseable {
         if (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)) {
           return true;
         }
-        error = Optional.of(server.getHostAddress() + " responds with " + code);
+        error = Optional.of(code);
       }
     } catch (SocketTimeoutException _) {
       // No more responses.
@@ -86,8 +86,16 @@ final class ResolverProbe implements AutoCloseable {
   }
 
   /// The last response that was an error, such as REFUSED.
-  Optional<String> error() {
-    return error;
+  ///
+  /// @param redirectedTo the server that gets the queries in place of a remote one
+  Optional<String> error(Optional<InetAddress> redirectedTo) {
+    InetAddress responder = redirectedTo.filter(_ -> !server.isLoopbackAddress()).orElse(server);
+    return error.map(code -> responder.getHostAddress() + " responds with " + code);
+  }
+
+  /// Whether an error has come from another host. A local resolver also fails by itself.
+  boolean hasRemoteError() {
+    return error.isPresent() && !server.isLoopbackAddress();
   }
 
   /// Whether the server is a loopback address on which nothing listens.

@@ -59,12 +59,8 @@ public final class TransparentMode implements TunnelMode {
         listener.tcp().stream().allMatch(Endpoint::isIpv4)
             && (only.isEmpty()
                 || only.stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low())));
-    // The proxy refuses tunnels to its own host.
     Supplier<RedirectRules> traffic =
-        () ->
-            selection
-                .except(hosts(resolver.lastAddresses()))
-                .except(killSwitch.isPresent() ? List.of() : hosts(NameServers.ofHost()));
+        () -> captured(selection, resolver.lastAddresses(), killSwitch.isPresent());
     try {
       killSwitch.ifPresent(each -> each.keep(host));
       if (missesIpv6) {
@@ -112,8 +108,21 @@ public final class TransparentMode implements TunnelMode {
             .map(
                 servers ->
                     ResolverCheck.keep(
-                        host, servers, () -> proxy.client().status().version().isPresent()));
+                        host,
+                        servers,
+                        () -> proxy.client().status().version().isPresent(),
+                        killSwitch::isPresent));
     host.start();
+  }
+
+  /// Omits the proxy, which refuses tunnels to its own host. A split tunnel leaves the queries
+  /// direct until the proxy is known, so that a local resolver can look it up.
+  private static RedirectRules captured(
+      RedirectRules selection, List<InetAddress> proxy, boolean isFull) {
+    var dns = selection.dns().filter(_ -> isFull || !proxy.isEmpty());
+    return new RedirectRules(selection.only(), selection.outside(), dns)
+        .except(hosts(proxy))
+        .except(isFull ? List.of() : hosts(NameServers.ofHost()));
   }
 
   private static List<Network> hosts(List<InetAddress> addresses) {

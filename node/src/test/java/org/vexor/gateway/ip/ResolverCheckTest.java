@@ -58,6 +58,13 @@ final class ResolverCheckTest {
       await("the loss of readiness", () -> !isReady(lab));
       assertEquals(0, tunnel.terminate());
 
+      VexorProcess split =
+          lab.startTunnel(mode + " --metrics 9100 --route 203.0.113.0/24 --dns " + REFUSING);
+      var _ = split.awaitErr(line -> line.contains("/metrics"));
+      await(
+          "readiness of a split tunnel, whose server may refuse public names", () -> isReady(lab));
+      assertEquals(0, split.terminate());
+
       var _ =
           lab.startTunnel(mode + " --metrics 9100 --dns " + DNS)
               .awaitErr(line -> line.contains("/metrics"));

@@ -112,8 +112,9 @@ final class TunnelStartTest extends FullTunnelLab {
         () -> sh(lab.laptop, "curl -s 127.0.0.1:9100/readyz").contains("advertises only a part"));
   }
 
-  @Test
-  void aSplitTunnelLetsALocalResolverLookUpTheProxy() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void aSplitTunnelLetsALocalResolverLookUpTheProxy(String mode) throws Exception {
     sh(
         lab.router,
         """
@@ -128,7 +129,7 @@ final class TunnelStartTest extends FullTunnelLab {
     await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.1:53"));
     useNameServer("127.0.0.1");
     var _ = lab.startProxy(PROXY, 99);
-    VexorProcess tunnel = lab.spawnTunnel("ip --route 203.0.113.0/24 --dns 203.0.113.54");
+    VexorProcess tunnel = lab.spawnTunnel(mode + " --route 203.0.113.0/24 --dns 203.0.113.54");
     tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("does not resolve"));
     sh(lab.router, "nft delete table ip boot");
     awaitTunneled();
