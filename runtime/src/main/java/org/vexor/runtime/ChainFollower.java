@@ -3,9 +3,6 @@ package org.vexor.runtime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -16,15 +13,12 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
-import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
-import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.ChainReader;
-import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.FutureSlotCheck;
-import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.entries.StreamBlock;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -178,14 +172,13 @@ final class ChainFollower {
   }
 
   private void deliver(ChainReader.Result.Found stored) {
-    var block = new Batches();
-    StoredEntries.emit(stored.slot(), stored.shreds(), block);
-    if (block.isUnreadable) {
+    StreamBlock block = StreamBlock.of(stored).orElse(null);
+    if (block == null || block.isUnreadable()) {
       deliver(new ChainEntry.Gap(stored.slot(), stored.slot(), ChainEntry.Reason.UNREADABLE));
       return;
     }
-    for (byte[] batch : block.batches) {
-      var _ = batchReader.wrap(batch, 0, batch.length);
+    for (StreamBlock.Batch batch : block.batches()) {
+      var _ = batchReader.wrap(batch.bytes(), 0, batch.bytes().length);
       while (batchReader.nextEntry()) {
         while (batchReader.nextTransaction()) {
           if (!mayDeliver(stored.slot())) {
@@ -218,34 +211,5 @@ final class ChainFollower {
           "interrupted while delivering slot " + slot + "; restart from the last checkpoint");
     }
     return true;
-  }
-
-  /// Collects the entry batches of a stored block, except those that an UpdateParent marker
-  /// discards.
-  private static final class Batches implements EntryListener {
-    final List<byte[]> batches = new ArrayList<>();
-    boolean isUnreadable;
-
-    @Override
-    public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-      batches.add(Arrays.copyOf(bytes, length));
-    }
-
-    @Override
-    public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
-      isUnreadable |= component instanceof BlockComponent.Refused;
-    }
-
-    @Override
-    public void voided(long slot, int beforeIndex) {
-      batches.clear();
-      isUnreadable = false;
-    }
-
-    @Override
-    public void finished(long slot, Optional<Hash> blockId) {}
-
-    @Override
-    public void abandoned(long slot) {}
   }
 }

@@ -8,7 +8,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,15 +20,15 @@ import org.vexor.runtime.Service;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.tvu.IdleMode;
-import org.vexor.solana.Hash;
 import org.vexor.solana.entry.EntryBatchReader;
-import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.EntryStream;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Runs a node in this process with a spinning TVU thread, and records when its entries arrive:
 /// `PORT`. Shreds go to that UDP port, and [Receiver#ofProcess] reads from the next TCP port.
-public final class EmbeddedReceiver implements Service, EntryListener {
+public final class EmbeddedReceiver implements Service {
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   private record Entries(long timeNs, long slot, byte[] bytes) {}
 
@@ -62,30 +61,17 @@ public final class EmbeddedReceiver implements Service, EntryListener {
 
   @Override
   public void prepare(NodeContext node) {
-    var stream = new EntryStream(this, Executors.newSingleThreadExecutor(), Optional.empty());
+    var blocks = new LiveBlocks(this::onEvent, this::onEvent, () -> Long.MAX_VALUE, 0);
+    var stream = new EntryStream(blocks, Executors.newSingleThreadExecutor(), Optional.empty());
     node.subscriptions().shreds(stream);
     node.subscriptions().blocks(stream);
   }
 
-  @Override
-  public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    received.add(new Entries(System.nanoTime(), slot, Arrays.copyOf(bytes, length)));
+  private void onEvent(StreamEvent event) {
+    if (event instanceof StreamEvent.Batch batch) {
+      received.add(new Entries(System.nanoTime(), batch.slot(), batch.bytes()));
+    }
   }
-
-  @Override
-  public void piece(
-      long slot, int firstIndex, int lastIndex, int precedingEntries, byte[] bytes, int length) {
-    entries(slot, firstIndex, lastIndex, bytes, length);
-  }
-
-  @Override
-  public void voided(long slot, int beforeIndex) {}
-
-  @Override
-  public void finished(long slot, Optional<Hash> blockId) {}
-
-  @Override
-  public void abandoned(long slot) {}
 
   private void report(Socket client) throws IOException {
     var reader = new EntryBatchReader();

@@ -31,12 +31,8 @@ import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsFeed;
 import org.vexor.serve.stream.sse.SseFeed;
 import org.vexor.serve.stream.table.LookupTableResolver;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.BlockListener;
-import org.vexor.turbine.block.BlockListener.AbandonReason;
-import org.vexor.turbine.block.BlockSummary;
-import org.vexor.turbine.block.PohResult;
 import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
@@ -156,11 +152,7 @@ final class Outputs implements ComponentSource {
                 geyser.map(service -> service.bind(streamingCalls)).stream(),
                 shredstream.map(service -> service.bind(streamingCalls)).stream())
             .toList();
-    entryStream =
-        new EntryStream(
-            new EntryListeners(List.of(history.live(), inputs.tables())),
-            threads.stream(),
-            stored.map(blocks -> blocks));
+    entryStream = new EntryStream(history.live(), threads.stream(), stored.map(blocks -> blocks));
   }
 
   /// The sink for verified shreds, called on the verifying thread.
@@ -170,30 +162,7 @@ final class Outputs implements ComponentSource {
 
   /// The listener for finished, abandoned and replaced blocks, called on the verifying thread.
   BlockListener blocks() {
-    return new BlockListener() {
-      @Override
-      public void finished(BlockSummary block) {
-        if (block.content().poh() == PohResult.INVALID) {
-          history.live().markInvalid(block.slot());
-        }
-        entryStream.finished(block);
-      }
-
-      @Override
-      public void abandoned(BlockSummary partial, AbandonReason reason) {
-        entryStream.abandoned(partial, reason);
-      }
-
-      @Override
-      public void aborted(BlockSummary partial) {
-        entryStream.aborted(partial);
-      }
-
-      @Override
-      public void replaced(BlockRef replacement) {
-        entryStream.replaced(replacement);
-      }
-    };
+    return entryStream;
   }
 
   /// Passes the next entry of the finalized chain (a block or a gap) to the outputs.

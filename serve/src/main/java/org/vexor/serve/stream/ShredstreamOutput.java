@@ -16,7 +16,7 @@ import org.vexor.serve.stream.grpc.Subscription;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Serves `SubscribeEntries` of Jito's ShredStream gRPC protocol. Each entry is sent as soon as it
 /// can be read, even before earlier batches of its block. The protocol has no message for a

@@ -21,7 +21,7 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.proto.SubscribeUpdate;
-import org.vexor.serve.stream.history.LiveBlocks;
+import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tests the streams with a leader that equivocates, or sends blocks long before their slots.

@@ -12,8 +12,8 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.EntryRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Reads the entries in the first, consecutive shreds of each incomplete batch of one slot, for
-/// [EntryListener#piece]. Not thread-safe.
+/// Reads the entries in the first, consecutive shreds of each incomplete batch of one slot. These
+/// are a *piece* of the batch. Not thread-safe.
 ///
 /// A batch starts after a shred that has the `DATA_COMPLETE` flag. While that shred is missing, two
 /// other facts prove that its FEC set ends a batch:
@@ -61,7 +61,7 @@ final class BatchPrefixes {
   }
 
   private final long slot;
-  private final EntryListener listener;
+  private final LiveBlocks blocks;
   private final ShredView shred = new ShredView();
   private final EntryBatchReader reader = new EntryBatchReader();
   private final NavigableMap<Integer, Prefix> prefixes = new TreeMap<>();
@@ -73,9 +73,9 @@ final class BatchPrefixes {
   private boolean hasNewShreds;
   private boolean hasDelivered;
 
-  BatchPrefixes(long slot, EntryListener listener) {
+  BatchPrefixes(long slot, LiveBlocks blocks) {
     this.slot = slot;
-    this.listener = listener;
+    this.blocks = blocks;
     starts.set(0);
     flaggedStarts.set(0);
   }
@@ -109,12 +109,12 @@ final class BatchPrefixes {
     return isConsistent;
   }
 
-  /// Returns whether the listener has received a piece.
+  /// Returns whether a piece has been emitted.
   boolean hasDelivered() {
     return hasDelivered;
   }
 
-  /// Passes the entries that have become readable to the listener.
+  /// Emits the entries that have become readable.
   ///
   /// @param shreds the data shreds of incomplete batches, by index
   /// @param fromIndex batches that start before this index are ignored
@@ -210,7 +210,7 @@ final class BatchPrefixes {
       starts.set(nextSet);
     }
     hasDelivered = true;
-    listener.piece(slot, prefix.firstIndex, nextSet - 1, prefix.deliveredEntries, bytes, length);
+    blocks.piece(slot, prefix.firstIndex, nextSet - 1, prefix.deliveredEntries, bytes, length);
     prefix.deliveredEntries += count;
   }
 }

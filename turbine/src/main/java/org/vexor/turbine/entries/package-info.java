@@ -2,11 +2,11 @@
 /// of the block, and its first entries even earlier. Start with [EntryStream].
 ///
 /// ```
-/// verifying thread                          listener's thread
-/// shreds, blocks ─▶ EntryStream ─▶ ring ─▶ SlotBatches ─▶ EntryListener
+/// verifying thread                          stream's thread
+/// shreds, blocks ─▶ EntryStream ─▶ ring ─▶ BatchAssembler ─▶ LiveBlocks ─▶ StreamEvent
 /// ```
 ///
-/// A slow listener never delays reception. Shreds that do not fit into the ring buffer are read
+/// A slow consumer never delays reception. Shreds that do not fit into the ring buffer are read
 /// from the ledger later, or reported as a gap. Both the number of open slots and their memory are
 /// bounded.
 @NullMarked

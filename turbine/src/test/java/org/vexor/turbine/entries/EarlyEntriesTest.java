@@ -44,7 +44,6 @@ import org.vexor.turbine.ShredFixtures;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.shredder.Shredder;
-import org.vexor.turbine.store.ChainEntry;
 
 /// After every shred, the listener holds exactly the entries that the shreds in hand prove.
 final class EarlyEntriesTest {
@@ -58,9 +57,10 @@ final class EarlyEntriesTest {
   private record Batch(int first, int last, List<Entry> entries, List<Integer> entryEnds) {}
 
   /// A stream that runs only when it asks to be woken, and what its listener has received.
-  private static final class Receiver implements EntryListener {
+  private static final class Receiver {
     final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    final EntryStream stream = new EntryStream(this, tasks::add, Optional.empty());
+    final LiveBlocks blocks = new LiveBlocks(this::onEvent, this::onPiece, () -> SLOT, 0);
+    final EntryStream stream = new EntryStream(blocks, tasks::add, Optional.empty());
     final Map<Integer, List<Entry>> entries = new TreeMap<>();
     final List<String> events = new ArrayList<>();
 
@@ -72,21 +72,26 @@ final class EarlyEntriesTest {
       }
     }
 
-    @Override
-    public void piece(long slot, int first, int last, int preceding, byte[] bytes, int length) {
-      List<Entry> held = entries.computeIfAbsent(first, _ -> new ArrayList<>());
-      assertEquals(held.size(), preceding);
-      held.addAll(parse(bytes, length));
-      events.add("piece " + first + "-" + last);
+    private void onPiece(StreamEvent.Batch piece) {
+      List<Entry> held = entries.computeIfAbsent(piece.firstShred(), _ -> new ArrayList<>());
+      assertEquals(held.size(), piece.precedingEntries());
+      held.addAll(parse(piece.bytes(), piece.bytes().length));
+      events.add("piece " + piece.firstShred() + "-" + piece.lastShred());
     }
 
-    @Override
-    public void entries(long slot, int first, int last, byte[] bytes, int length) {
-      List<Entry> all = parse(bytes, length);
-      List<Entry> held = entries.getOrDefault(first, List.of());
-      assertEquals(all.subList(0, held.size()), held);
-      entries.put(first, all);
-      events.add("batch " + first + "-" + last);
+    private void onEvent(StreamEvent event) {
+      switch (event) {
+        case StreamEvent.Batch batch when batch.isFirstEvent() -> {
+          List<Entry> all = parse(batch.bytes(), batch.bytes().length);
+          List<Entry> held = entries.getOrDefault(batch.firstShred(), List.of());
+          assertEquals(all.subList(0, held.size()), held);
+          entries.put(batch.firstShred(), all);
+          events.add("batch " + batch.firstShred() + "-" + batch.lastShred());
+        }
+        case StreamEvent.Dead _ -> events.add("abandoned");
+        case StreamEvent.Gap gap -> events.add("gap " + gap.gap().reason());
+        default -> {}
+      }
     }
 
     private static List<Entry> parse(byte[] bytes, int length) {
@@ -96,22 +101,6 @@ final class EarlyEntriesTest {
       assertEquals(EntryRefusal.NONE, reader.refusal());
       assertEquals(length, reader.consumedBytes());
       return parsed;
-    }
-
-    @Override
-    public void voided(long slot, int beforeIndex) {}
-
-    @Override
-    public void finished(long slot, Optional<Hash> blockId) {}
-
-    @Override
-    public void abandoned(long slot) {
-      events.add("abandoned");
-    }
-
-    @Override
-    public void gap(ChainEntry.Gap gap) {
-      events.add("gap " + gap.reason());
     }
   }
 

@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -37,7 +38,8 @@ import org.vexor.turbine.store.ChainEntry;
 /// same blocks.
 final class EntryStreamTest {
   private final Recorder recorder = new Recorder();
-  private final EntryStream stream = new EntryStream(recorder, work -> {}, Optional.empty());
+  private final EntryStream stream =
+      new EntryStream(recorder.newBlocks(), work -> {}, Optional.empty());
   private final BlockAssembler assembler =
       new BlockAssembler(
           AssemblerOptions.live(new BlockChecks(false, 0, Optional.empty())),
@@ -47,33 +49,34 @@ final class EntryStreamTest {
 
   /// Records the batches of each slot, and discards them when the stream says so, as a client
   /// would.
-  private static final class Recorder implements EntryListener {
+  private static final class Recorder {
     final Map<Long, TreeMap<Integer, byte[]>> batchesBySlot = new HashMap<>();
     final Map<Long, Optional<Hash>> finished = new HashMap<>();
     final List<Long> abandoned = new ArrayList<>();
 
-    @Override
-    public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-      byte[] entries = new byte[length - Long.BYTES];
-      System.arraycopy(bytes, Long.BYTES, entries, 0, entries.length);
-      assertNull(
-          batchesBySlot.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, entries));
+    LiveBlocks newBlocks() {
+      return new LiveBlocks(this::record, _ -> {}, () -> Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    @Override
-    public void voided(long slot, int beforeIndex) {
-      batchesBySlot.computeIfAbsent(slot, _ -> new TreeMap<>()).headMap(beforeIndex).clear();
+    private void record(StreamEvent event) {
+      long slot = event.slot();
+      switch (event) {
+        case StreamEvent.Batch batch when batch.isFirstEvent() -> {
+          byte[] entries = Arrays.copyOfRange(batch.bytes(), Long.BYTES, batch.bytes().length);
+          assertNull(batches(slot).put(batch.firstShred(), entries));
+        }
+        case StreamEvent.ParentUpdated update -> batches(slot).headMap(update.firstShred()).clear();
+        case StreamEvent.Completed block -> assertNull(finished.put(slot, block.id()));
+        case StreamEvent.Dead _ -> {
+          abandoned.add(slot);
+          batchesBySlot.remove(slot);
+        }
+        default -> {}
+      }
     }
 
-    @Override
-    public void finished(long slot, Optional<Hash> blockId) {
-      assertNull(finished.put(slot, blockId));
-    }
-
-    @Override
-    public void abandoned(long slot) {
-      abandoned.add(slot);
-      batchesBySlot.remove(slot);
+    private TreeMap<Integer, byte[]> batches(long slot) {
+      return batchesBySlot.computeIfAbsent(slot, _ -> new TreeMap<>());
     }
   }
 
@@ -162,11 +165,11 @@ final class EntryStreamTest {
   void aBacklogIsProcessedInBoundedTasks() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
     ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    var scheduled = new EntryStream(recorder, tasks::add, Optional.empty());
+    var scheduled = new EntryStream(recorder.newBlocks(), tasks::add, Optional.empty());
     for (int i = 0; i < 1_000; i++) {
       scheduled.accept(shred, 0, shred.length);
     }
-    scheduled.finalized(new BlockRef(1, Hash.ZERO));
+    scheduled.follow(new ChainEntry.Block(new BlockRef(1, Hash.ZERO), 0));
     int runs = 0;
     for (; !tasks.isEmpty(); runs++) {
       assertEquals(1, tasks.size());
@@ -197,7 +200,7 @@ final class EntryStreamTest {
     int[] wakeUps = {0};
     var scheduledStream =
         new EntryStream(
-            scheduledRecorder,
+            scheduledRecorder.newBlocks(),
             work -> {
               wakeUps[0]++;
               work.run();

@@ -1,6 +1,6 @@
 package org.vexor.serve.stream.geyser;
 
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// The position of a batch of entries.
 ///

@@ -4,7 +4,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Delays the updates that end a block until those of its parent have been sent, since Agave
 /// replays parents first. Clients discard a parent that ends after its child, or resume after it.

@@ -10,10 +10,10 @@ import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.proto.SubscribeUpdateEntryUpdateParent;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Converts stream events to the updates of Yellowstone's `Subscribe` call, and adds each update to
 /// the outboxes of the subscribers whose filters select it.

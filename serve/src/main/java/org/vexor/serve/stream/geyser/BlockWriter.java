@@ -14,12 +14,12 @@ import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.Resolution;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Matches a complete block against block filters, and serializes their `block` updates. Filters
 /// that select the same contents share one update. Not thread-safe.

@@ -2,8 +2,8 @@ package org.vexor.serve.stream.geyser;
 
 import java.util.LinkedHashMap;
 import java.util.Optional;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// The blockhashes of recent blocks, which supply `parent_blockhash`. Calls at different positions
 /// can receive different blocks of one slot, so a parent is found by its ID. Under Tower consensus,

@@ -16,7 +16,7 @@ import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
 import org.vexor.serve.stream.history.EventHistory;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Serves Yellowstone's `Subscribe` call, which sends the contents of each block in order. At
 /// commitment `PROCESSED` it sends blocks as they arrive; at higher commitments it sends only the

@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// The entry batches that one call keeps for its `block` updates, until their block is sent,
 /// retracted or reported as a gap. They count towards the memory budget of the outboxes. Confined

@@ -13,7 +13,7 @@ import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// The base class of the feeds for Yellowstone's `Subscribe` and `SubscribeDeshred` calls. It

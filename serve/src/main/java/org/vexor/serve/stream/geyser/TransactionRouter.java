@@ -13,12 +13,12 @@ import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.Resolution;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Sends each transaction to the subscribers whose filters match it, and serializes it once for all
 /// of them. If a transaction uses an address lookup table that is not known yet, it is deferred for

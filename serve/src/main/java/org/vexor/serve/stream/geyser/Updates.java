@@ -16,12 +16,12 @@ import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlsAggregate;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Static helpers that build and serialize parts of Yellowstone updates: slot statuses, block
 /// metadata, block footers, timestamps and filter names.

@@ -14,8 +14,8 @@ import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Serves the `blocks` filters of `Subscribe`: collects the batches of each block, and sends one
 /// `block` update for each filter when the block is complete. A call whose updates need an unknown

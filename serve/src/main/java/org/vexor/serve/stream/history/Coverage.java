@@ -7,6 +7,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tracks which slots one consumer has received, and enforces the rule for starting: a consumer

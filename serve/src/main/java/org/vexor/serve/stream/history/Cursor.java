@@ -7,7 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.entries.MissingAncestors;
+import org.vexor.turbine.entries.StreamBlock;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Selects the next block for one consumer that replays stored blocks. The cursor first follows the
@@ -207,7 +209,7 @@ final class Cursor<S> {
   private Step nextUnfinalized(long chainStartSlot) {
     boolean isPastRecordedChain = chainStartSlot == Long.MAX_VALUE;
     for (long slot = Math.max(nextSlot, searchSlot); slot < chainStartSlot; slot++) {
-      if (delivered.containsKey(slot) || live.isSkipped(slot) || live.open().containsKey(slot)) {
+      if (delivered.containsKey(slot) || live.isSkipped(slot) || live.isOpen(slot)) {
         continue;
       }
       StreamBlock block = live.complete().get(slot);
@@ -275,11 +277,11 @@ final class Cursor<S> {
         && nextSlot > live.finalizedSlot()
         && (history.hasFinality() ? nextSlot - 1 : lastSlot()) >= live.lastGapSlot()
         && !mayBeRepairedAgain
-        && live.open().tailMap(nextSlot).values().stream()
+        && live.openFrom(nextSlot).stream()
             .allMatch(
                 block ->
                     !delivered.containsKey(block.slot())
-                        && (isDeliverable(block) || live.open().containsKey(block.parent())));
+                        && (isDeliverable(block) || live.isOpen(block.parent())));
   }
 
   /// The highest slot that was delivered or settled.

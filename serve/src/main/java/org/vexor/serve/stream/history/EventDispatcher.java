@@ -11,6 +11,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Delivers events to the consumers of one output. Each consumer has a position in the shared event
@@ -84,7 +86,7 @@ public final class EventDispatcher<S> {
 
   /// Continues a consumer with the open blocks and the live events, from `firstSlot` on.
   void switchToLive(Position<S> position, long firstSlot) {
-    position.queueBlocks(history.live(), history.live().open().tailMap(firstSlot).values());
+    position.queueBlocks(history.live(), history.live().openFrom(firstSlot));
     position.firstLiveSlot = firstSlot;
     position.sequence = log.end();
     wake();

@@ -16,6 +16,8 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.entries.FutureSlotCheck;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -68,7 +70,10 @@ public final class EventHistory {
     this.tables = tables;
     this.streamThread = streamThread;
     log = new EventLog(memoryBytes);
-    live = new LiveBlocks(this::append, this::offerPiece, clusterSlot, memoryBytes / 2);
+    Consumer<StreamEvent> append = this::append;
+    live =
+        new LiveBlocks(
+            append.andThen(tables::onEvent), this::offerPiece, clusterSlot, memoryBytes / 2);
     this.canVerifyFinality = canVerifyFinality;
     settledSlots = stored.map(blocks -> new SettledSlots(live, blocks));
   }

@@ -2,6 +2,7 @@ package org.vexor.serve.stream.history;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// A ring buffer of the live events that some consumer has not received yet, addressed by sequence
 /// number. When the entry batches exceed a byte limit, the oldest ones are evicted: each is

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.entries.ChainReader;
+import org.vexor.turbine.entries.StreamBlock;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Runs the consumers' reads of a [ChainReader] on other threads, and limits the memory of the

@@ -1,6 +1,7 @@
 package org.vexor.serve.stream.history;
 
 import java.util.List;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// A stream protocol, such as gRPC or NATS, that sends events to consumers of type `S`. A
 /// [EventDispatcher] calls its methods on the stream thread.

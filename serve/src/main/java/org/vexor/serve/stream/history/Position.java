@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.turbine.entries.FutureSlotCheck;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamBlock;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// One consumer's position in the event stream. The consumer first receives the events in its

@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamBlock;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Replays stored blocks to the consumers of one [EventDispatcher]. Each replaying consumer has a
@@ -175,7 +178,7 @@ final class Replays<S> {
     boolean hasChain = history.hasFinality();
     long slot = step.gap().lastSlot();
     // Do not time out while the block is arriving or being repaired; both have their own timeouts.
-    if (!hasChain && (live.open().containsKey(slot) || stored.ledger().isBeingRepaired(slot))) {
+    if (!hasChain && (live.isOpen(slot) || stored.ledger().isBeingRepaired(slot))) {
       cursor.waitedTicks = 0;
     }
     int timeout = hasChain ? REPAIR_TIMEOUT_TICKS : REORDER_TIMEOUT_TICKS;

@@ -7,6 +7,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// The entries that one consumer has received in pieces, ahead of their batches. When such a batch
 /// is complete, the consumer receives only its other entries.

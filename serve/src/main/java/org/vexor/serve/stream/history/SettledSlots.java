@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Handles live blocks of slots that an earlier run of the node has finalized or skipped, such as

@@ -19,6 +19,7 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.entries.ChainReader;
 import org.vexor.turbine.entries.EntryStream;
+import org.vexor.turbine.entries.StreamBlock;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 

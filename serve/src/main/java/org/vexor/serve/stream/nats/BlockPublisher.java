@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.vexor.base.BoundedMaps;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.nats.NatsWriter.BatchRef;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Publishes the batches and statuses of blocks. `complete` and `final` are published only when the
 /// stream has every batch of the block. For consumers that apply the statuses in order instead of

@@ -1,7 +1,7 @@
 package org.vexor.serve.stream.nats;
 
 import java.util.List;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// An event that is queued for the thread that publishes to NATS. It comes either from the live

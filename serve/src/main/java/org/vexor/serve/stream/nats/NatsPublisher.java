@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.vexor.serve.stream.history.EventHistory;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Continues the stream from where it ends: whatever lies between there and this node's next block

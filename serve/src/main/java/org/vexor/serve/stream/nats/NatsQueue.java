@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// A bounded queue that passes events from the stream thread, which produces them, to the thread
 /// that publishes to NATS. The queue subscribes to the [EventDispatcher] twice, once for each

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Builds NATS messages, and publishes all that are queued in one round trip. Only the counters are
 /// thread-safe.

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.vexor.serve.json.GapJson;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Base58;
@@ -12,6 +11,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Formats entry batches and slot statuses as server-sent events with JSON data. Some events have
 /// an ID, which is the slot from which a client should resume after that event. Not thread-safe.

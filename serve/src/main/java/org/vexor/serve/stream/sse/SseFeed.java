@@ -13,7 +13,7 @@ import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
 import org.vexor.serve.stream.history.Output;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Delivers stream events to the connections of the server-sent events port. Confined to the stream
 /// thread, which produces the events, except where noted. The events are formatted and written on

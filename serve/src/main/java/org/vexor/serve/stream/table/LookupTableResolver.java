@@ -14,14 +14,13 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Row;
-import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.KeyLimit;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Resolves the accounts that transactions load from address lookup tables, using a cache of those
 /// tables. A table is fetched from the RPC node after its first use. Blocks are no source of
@@ -29,9 +28,8 @@ import org.vexor.turbine.entries.EntryListener;
 ///
 /// A table is append-only within one fork, so only what a finalized response contains is kept.
 /// Newer addresses are read at `processed`; they are provisional, and never used for finalized
-/// blocks. The [EntryListener] methods must be called by one thread; everything else is
-/// thread-safe.
-public final class LookupTableResolver implements EntryListener, ComponentSource, AutoCloseable {
+/// blocks. [#onEvent] must be called by one thread; everything else is thread-safe.
+public final class LookupTableResolver implements ComponentSource, AutoCloseable {
   /// How long callers let a transaction or a block wait for its tables, before they end the
   /// subscription that needs it.
   public static final int TIMEOUT_SECONDS = 60;
@@ -356,9 +354,26 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     tables.put(key, addresses);
   }
 
-  @Override
-  public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    pendingChanges.addBatch(slot, bytes, length);
+  /// Follows the tables that live blocks may change. A retracted batch costs only a fetch.
+  public void onEvent(StreamEvent event) {
+    switch (event) {
+      case StreamEvent.Batch batch when batch.isFirstEvent() ->
+          onBatch(batch.slot(), batch.bytes());
+      case StreamEvent.Completed block -> onCompleted(block.slot());
+      case StreamEvent.Dead dead -> {
+        var _ = pendingChanges.remove(dead.slot());
+      }
+      default -> {}
+    }
+  }
+
+  void onBatch(long slot, byte[] bytes) {
+    pendingChanges.addBatch(slot, bytes, bytes.length);
+  }
+
+  void onCompleted(long slot) {
+    clusterSlot = slot;
+    pendingChanges.remove(slot).forEach(this::invalidate);
   }
 
   /// Allows a new fetch of a table that a complete block may have changed.
@@ -366,21 +381,6 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
     revision++;
     requests.invalidate(table);
     provisionalRequests.invalidate(table);
-  }
-
-  /// Does nothing, because a voided change costs only a fetch.
-  @Override
-  public void voided(long slot, int beforeIndex) {}
-
-  @Override
-  public void finished(long slot, Optional<Hash> blockId) {
-    clusterSlot = slot;
-    pendingChanges.remove(slot).forEach(this::invalidate);
-  }
-
-  @Override
-  public void abandoned(long slot) {
-    var _ = pendingChanges.remove(slot);
   }
 
   /// Stops fetching.

@@ -16,8 +16,8 @@ import org.vexor.runtime.ledger.Ledger;
 import org.vexor.serve.stream.RunningLedger;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.serve.stream.history.EventDispatcher;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.FinalityLog;
 

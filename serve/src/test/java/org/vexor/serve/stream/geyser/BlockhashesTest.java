@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Tests that [Blockhashes] never supplies the blockhash of another block of the parent's slot.
 final class BlockhashesTest {

@@ -51,7 +51,7 @@ final class EvictionTest {
   private void begin(long slot, long parent, int batches) {
     rig.history.live().started(slot, parent);
     for (int i = 0; i < batches; i++) {
-      rig.history.live().entries(slot, i, i, BATCH, BATCH.length);
+      rig.history.live().batch(slot, i, i, BATCH, BATCH.length);
     }
   }
 
@@ -83,7 +83,7 @@ final class EvictionTest {
     rig.history.live().started(11, 10);
     byte[] large = batch(40);
     for (int i = 0; i < 10; i++) {
-      rig.history.live().entries(11, i, i, large, large.length);
+      rig.history.live().batch(11, i, i, large, large.length);
     }
     append(12, 11, 1);
     rig.tick(1);

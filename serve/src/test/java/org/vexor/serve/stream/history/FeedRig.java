@@ -14,6 +14,8 @@ import org.vexor.serve.stream.TestBlock;
 import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.entries.StreamEvent;
+import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
@@ -163,7 +165,18 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
 
   /// Streams a block's batches without completing it.
   public void begin(TestBlock block) {
-    run(() -> StoredEntries.emit(block.chainEntry().lastSlot(), block.shreds(), history.live()));
+    long slot = block.chainEntry().lastSlot();
+    byte[] shred = block.shreds().getLast();
+    var view = new ShredView();
+    var _ = view.parse(shred, 0, shred.length);
+    run(
+        () -> {
+          history.live().started(slot, view.parentSlot());
+          StoredEntries.forEachBatch(
+              block.shreds(),
+              (first, last, bytes, length) ->
+                  history.live().batch(slot, first, last, bytes, length));
+        });
   }
 
   public void complete(TestBlock block) {

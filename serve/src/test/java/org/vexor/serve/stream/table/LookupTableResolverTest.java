@@ -96,7 +96,7 @@ final class LookupTableResolverTest {
 
   /// Passes `tables` an entry batch that has one transaction with these instructions.
   private static void deliverBatch(
-      LookupTableResolver tables, long slot, int firstShred, Instruction... instructions) {
+      LookupTableResolver tables, long slot, Instruction... instructions) {
     var message = new MessageBuilder(PAYER.publicKey());
     for (Instruction tableInstruction : instructions) {
       message.add(tableInstruction);
@@ -104,16 +104,16 @@ final class LookupTableResolverTest {
     byte[] batch =
         EntryBatches.serialize(
             List.of(new EntryChain(Hash.ZERO).record(1, List.of(sign(message)))));
-    tables.entries(slot, firstShred, firstShred + 31, batch, batch.length);
+    tables.onBatch(slot, batch);
   }
 
   @Test
   void takesNoAddressesFromBlocksBecauseAnExtensionMayHaveFailed() {
     var tables = TestResolvers.offline();
-    deliverBatch(tables, 5, 0, tableInstruction(CREATE));
-    deliverBatch(tables, 5, 32, tableInstruction(EXTEND, key(8), key(9)));
-    deliverBatch(tables, 5, 64, tableInstruction(EXTEND, key(2), RECIPIENT));
-    tables.finished(5, Optional.empty());
+    deliverBatch(tables, 5, tableInstruction(CREATE));
+    deliverBatch(tables, 5, tableInstruction(EXTEND, key(8), key(9)));
+    deliverBatch(tables, 5, tableInstruction(EXTEND, key(2), RECIPIENT));
+    tables.onCompleted(5);
     var accounts = new TransactionAccounts();
     assertEquals(Resolution.ABSENT, tables.resolve(transfer(), 6, true, accounts));
     assertFalse(accounts.contains(key(9).bytes(), 0));
@@ -128,10 +128,10 @@ final class LookupTableResolverTest {
       assertTrue(tables.isPending(transfer(), 6, false));
       tables.fetch();
     }
-    deliverBatch(tables, 5, 0, tableInstruction(EXTEND, key(2), RECIPIENT));
+    deliverBatch(tables, 5, tableInstruction(EXTEND, key(2), RECIPIENT));
     assertTrue(tables.isPending(transfer(), 6, false));
     assertEquals("0", String.valueOf(tables.status().getFirst().metrics().get("fetches_pending")));
-    tables.finished(5, Optional.empty());
+    tables.onCompleted(5);
     assertTrue(tables.isPending(transfer(), 6, false));
     assertEquals("1", String.valueOf(tables.status().getFirst().metrics().get("fetches_pending")));
   }
@@ -146,8 +146,8 @@ final class LookupTableResolverTest {
       assertFalse(resolvesRecipient(tables));
       tables.fetch();
       assertTrue(resolvesRecipient(tables));
-      deliverBatch(tables, 5, 0, tableInstruction(EXTEND, key(9)), tableInstruction(CLOSE));
-      tables.finished(5, Optional.empty());
+      deliverBatch(tables, 5, tableInstruction(EXTEND, key(9)), tableInstruction(CLOSE));
+      tables.onCompleted(5);
       assertTrue(
           resolvesRecipient(tables),
           "the table must stay cached, because the close may have failed");
@@ -176,7 +176,7 @@ final class LookupTableResolverTest {
       assertTrue(tables.isPending(transfer(), 100, false));
       tables.fetch();
       clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
-      tables.finished(100, Optional.empty());
+      tables.onCompleted(100);
       tables.sampleHealth();
     }
     assertEquals(ComponentStatus.State.DEGRADED, tables.status().getFirst().state());

@@ -85,7 +85,7 @@ final class TableFetchingTest {
 
   private void advanceSlots(int count) {
     for (int i = 0; i < count; i++) {
-      tables.finished(++slot, Optional.empty());
+      tables.onCompleted(++slot);
       for (int calls = 0; calls < 10 && slot * SLOT_NS >= nextFetchNs; calls++) {
         nextFetchNs = slot * SLOT_NS + tables.fetch().toNanos();
       }

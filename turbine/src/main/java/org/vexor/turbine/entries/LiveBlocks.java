@@ -1,8 +1,9 @@
-package org.vexor.serve.stream.history;
+package org.vexor.turbine.entries;
 
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -10,21 +11,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
-import org.vexor.turbine.entries.EntryListener;
+import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Converts the entry batches of arriving blocks to [StreamEvent]s. It holds the open blocks, which
-/// are still arriving, and the most recent complete blocks.
-public final class LiveBlocks implements EntryListener {
+/// The table of a stream's slots: the open ones, whose blocks are arriving, the recent complete
+/// blocks, and how each slot was closed. Each change emits its [StreamEvent]s. Not thread-safe,
+/// unless noted.
+public final class LiveBlocks {
   /// The `reason` of the [StreamEvent.Dead] event of an abandoned block.
   public static final String ABANDONED = "abandoned: the block is incomplete, invalid or skipped";
 
@@ -36,9 +38,6 @@ public final class LiveBlocks implements EntryListener {
 
   /// The maximum size of each of `complete`, `generations` and `invalidSlots`.
   private static final int MAX_SLOTS = 1_024;
-
-  /// The maximum size of `skippedSlots`.
-  private static final int MAX_SKIPPED_SLOTS = 65_536;
 
   /// How far a block may be ahead of the estimate of the cluster's slot.
   private static final int MAX_SLOTS_AHEAD = 32;
@@ -55,16 +54,16 @@ public final class LiveBlocks implements EntryListener {
   private final LongSupplier clusterSlot;
   private final long maxBytes;
   private final AtomicLong unknownFormats = new AtomicLong();
-  private final NavigableMap<Long, StreamBlock> open = new TreeMap<>();
+  private final NavigableMap<Long, SlotBatches> open = new TreeMap<>();
   private final NavigableMap<Long, StreamBlock> complete = new TreeMap<>();
+  private final EntryBatchReader reader = new EntryBatchReader();
+  final ClosedSlots closed = new ClosedSlots();
 
   /// For each slot, the number of times that its block was replaced or changed its parent.
   private final NavigableMap<Long, Integer> generations = new TreeMap<>();
 
-  /// See [#isSkipped].
-  private final NavigableSet<Long> skippedSlots = new TreeSet<>();
-
   private final NavigableSet<Long> invalidSlots = new ConcurrentSkipListSet<>();
+  private long openedCount;
   private long completeBytes;
   private long nextWarningSlot;
   private long lastGapSlot = -1;
@@ -74,11 +73,12 @@ public final class LiveBlocks implements EntryListener {
   /// Creates an instance without blocks.
   ///
   /// @param eventSink receives each event
-  /// @param pieceSink receives each piece of an incomplete batch
+  /// @param pieceSink receives the next entries of an incomplete batch. The pieces of a batch are
+  ///   consecutive from its first entry, and the batch's event later repeats them
   /// @param clusterSlot supplies the upper bound for [#newestSlot]
   /// @param maxBytes the memory limit for complete blocks; it should be large enough to hold a
   ///   block until it is finalized
-  LiveBlocks(
+  public LiveBlocks(
       Consumer<StreamEvent> eventSink,
       Consumer<StreamEvent.Batch> pieceSink,
       LongSupplier clusterSlot,
@@ -90,67 +90,55 @@ public final class LiveBlocks implements EntryListener {
   }
 
   /// Records that the slot's block failed verification. Call it before [#finished]. Thread-safe.
-  public void markInvalid(long slot) {
+  void markInvalid(long slot) {
     BoundedMaps.addEvictingLowest(invalidSlots, slot, MAX_SLOTS);
   }
 
-  @Override
+  /// Opens a slot, when the first data shred of its block arrives.
   public void started(long slot, long parentSlot) {
-    var block = new StreamBlock(slot, parentSlot);
-    open.put(slot, block);
-    skippedSlots.remove(slot);
+    open.put(slot, new SlotBatches(new StreamBlock(slot, parentSlot), openedCount++, this));
+    closed.remove(slot);
     if (slot > highestSlot) {
       highestSlot = slot;
     }
     eventSink.accept(new StreamEvent.Started(slot, bankId(slot), parentSlot));
   }
 
-  @Override
-  public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    StreamBlock block = Objects.requireNonNull(open.get(slot));
+  /// Adds a complete batch to an open block. Batches may be out of order.
+  ///
+  /// @param bytes the contents of the data shreds from `firstShred` to `lastShred`, inclusive
+  public void batch(long slot, int firstShred, int lastShred, byte[] bytes, int length) {
+    StreamBlock block = Objects.requireNonNull(open.get(slot)).block;
     int emittedCount = block.batches().size();
-    StreamBlock.Batch batch = block.add(firstIndex, lastIndex, Arrays.copyOf(bytes, length));
-    // If an earlier batch is still missing, emit this batch now without its position in the block.
-    if (block.batches().size() == emittedCount) {
-      eventSink.accept(batchEvent(block, batch, true));
-    }
-    emitOrderedBatches(block, emittedCount, firstIndex);
-  }
-
-  @Override
-  public void piece(
-      long slot, int firstIndex, int lastIndex, int precedingEntries, byte[] bytes, int length) {
-    pieceSink.accept(
-        new StreamEvent.Batch(
-            slot,
-            bankId(slot),
-            firstIndex,
-            lastIndex,
-            true,
-            -1,
-            -1,
-            precedingEntries,
-            Arrays.copyOf(bytes, length)));
-  }
-
-  @Override
-  public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
-    StreamBlock block = Objects.requireNonNull(open.get(slot));
-    int emittedCount = block.batches().size();
-    block.add(firstIndex, lastIndex, component);
-    switch (component) {
+    switch (block.add(firstShred, lastShred, bytes, length, reader)) {
       case UpdateParent update -> {
         long clearedBankId = bankId(slot);
         nextGeneration(slot);
         eventSink.accept(
             new StreamEvent.ParentUpdated(
-                slot, clearedBankId, bankId(slot), block.parent(), firstIndex, update));
+                slot, clearedBankId, bankId(slot), block.parent(), firstShred, update));
         emittedCount = 0;
       }
       case BlockComponent.Unknown unknown -> reportUnknownMarker(slot, unknown);
-      default -> {}
+      // If an earlier batch is still missing, emit this one now, without its position.
+      default ->
+          block
+              .outOfOrderBatch(firstShred)
+              .ifPresent(batch -> eventSink.accept(batchEvent(block, batch, true)));
     }
-    emitOrderedBatches(block, emittedCount, firstIndex);
+    for (StreamBlock.Batch batch : block.batches().subList(emittedCount, block.batches().size())) {
+      eventSink.accept(batchEvent(block, batch, batch.firstShred() == firstShred));
+    }
+  }
+
+  /// @param lastShred the last data shred of the FEC set in which the piece ends
+  /// @param bytes the piece, in the format of a batch; copied
+  void piece(
+      long slot, int firstShred, int lastShred, int precedingEntries, byte[] bytes, int length) {
+    byte[] copy = Arrays.copyOf(bytes, length);
+    pieceSink.accept(
+        new StreamEvent.Batch(
+            slot, bankId(slot), firstShred, lastShred, true, -1, -1, precedingEntries, copy));
   }
 
   private void reportUnknownMarker(long slot, BlockComponent.Unknown marker) {
@@ -161,16 +149,6 @@ public final class LiveBlocks implements EntryListener {
           Level.WARNING,
           "streams: slot %d has a block marker (kind %d) of an unknown format; upgrade Vexor"
               .formatted(slot, marker.kind()));
-    }
-  }
-
-  /// Emits an event for each batch whose position in the block has just become known.
-  ///
-  /// @param fromIndex the index in [StreamBlock#batches] of the first such batch
-  /// @param arrivedFirstShred the first shred index of the batch or marker that has just arrived
-  private void emitOrderedBatches(StreamBlock block, int fromIndex, int arrivedFirstShred) {
-    for (StreamBlock.Batch batch : block.batches().subList(fromIndex, block.batches().size())) {
-      eventSink.accept(batchEvent(block, batch, batch.firstShred() == arrivedFirstShred));
     }
   }
 
@@ -209,7 +187,7 @@ public final class LiveBlocks implements EntryListener {
 
   /// Returns the events that replay a block. For an open block, they cover the batches that have
   /// arrived so far.
-  List<StreamEvent> events(StreamBlock block) {
+  public List<StreamEvent> events(StreamBlock block) {
     List<StreamEvent> events = new ArrayList<>();
     events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
     block.batches().forEach(batch -> events.add(batchEvent(block, batch, true)));
@@ -220,14 +198,11 @@ public final class LiveBlocks implements EntryListener {
     return events;
   }
 
-  /// Does nothing, because [#marker] handles the `UpdateParent` marker that voids the batches.
-  @Override
-  public void voided(long slot, int beforeIndex) {}
-
-  @Override
+  /// Completes an open block, all of whose batches have been added.
   public void finished(long slot, Optional<Hash> blockId) {
-    StreamBlock block = Objects.requireNonNull(open.get(slot));
+    StreamBlock block = Objects.requireNonNull(open.get(slot)).block;
     remove(slot);
+    closed.setDelivered(slot, blockId.orElse(Hash.ZERO));
     block.markComplete(blockId, !invalidSlots.remove(slot));
     complete.put(slot, block);
     completeBytes += block.bytes();
@@ -243,24 +218,37 @@ public final class LiveBlocks implements EntryListener {
     completeBytes -= block == null ? 0 : block.bytes();
   }
 
-  @Override
+  /// Retracts an open block, or a complete one that the chain does not contain.
   public void abandoned(long slot) {
     // An open block may only have lost shreds, and still be complete in the ledger.
     if (!open.containsKey(slot)) {
-      BoundedMaps.addEvictingLowest(skippedSlots, slot, MAX_SKIPPED_SLOTS);
+      closed.setSkipped(slot);
     }
+    closed.setAbandoned(slot);
     retractBlock(slot, ABANDONED, Optional.empty());
   }
 
-  @Override
+  /// Retracts an open block that its leader has aborted.
   public void aborted(long slot) {
+    closed.setAbandoned(slot);
     retractBlock(slot, ABORTED, Optional.empty());
   }
 
-  @Override
+  /// Retracts an open block, and reports it as a gap.
+  void lost(long slot, ChainEntry.Reason reason) {
+    closed.setLost(slot);
+    retractBlock(slot, ABANDONED, Optional.empty());
+    gap(new ChainEntry.Gap(slot, slot, reason));
+  }
+
+  /// Makes way for the block that validators have chosen for the slot. The retraction is emitted
+  /// only if the slot is closed, or contents of it have been emitted.
   public void replaced(long slot, Hash blockId) {
-    retractBlock(slot, REPLACED + blockId, Optional.of(blockId));
-    nextGeneration(slot);
+    SlotBatches arriving = open.remove(slot);
+    if (closed.reopen(slot) || (arriving != null && arriving.hasEmitted())) {
+      retractBlock(slot, REPLACED + blockId, Optional.of(blockId));
+      nextGeneration(slot);
+    }
   }
 
   private void retractBlock(long slot, String reason, Optional<Hash> replacement) {
@@ -274,14 +262,14 @@ public final class LiveBlocks implements EntryListener {
         generations, slot, generations.getOrDefault(slot, 0) + 1, MAX_SLOTS);
   }
 
-  @Override
+  /// Reports the next block of the finalized chain.
   public void finalized(long slot, Hash blockId) {
     finalizedSlot = slot;
     long parent = find(slot).map(StreamBlock::parent).orElse(-1L);
     eventSink.accept(new StreamEvent.Finalized(slot, bankId(slot), parent, blockId));
   }
 
-  @Override
+  /// Reports the next gap of the finalized chain, or blocks that the stream itself has lost.
   public void gap(ChainEntry.Gap gap) {
     boolean isFinalizedChainGap =
         gap.reason() != ChainEntry.Reason.OVERLOADED
@@ -291,7 +279,7 @@ public final class LiveBlocks implements EntryListener {
     } else {
       lastGapSlot = Math.max(lastGapSlot, Math.min(gap.lastSlot(), newestSlot()));
     }
-    // Unreadable blocks are counted here rather than when `marker` receives a batch that cannot be
+    // Unreadable blocks are counted here rather than when `batch` receives a batch that cannot be
     // parsed (`Refused`), because such a batch can also result from mixing the shreds of two valid
     // blocks of one slot.
     if (gap.reason() == ChainEntry.Reason.UNREADABLE) {
@@ -300,7 +288,7 @@ public final class LiveBlocks implements EntryListener {
     eventSink.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
   }
 
-  @Override
+  /// Reports blocks that were lost while finality cannot be verified.
   public void unverifiedGap(ChainEntry.Gap gap) {
     eventSink.accept(new StreamEvent.Gap(gap, false));
   }
@@ -308,17 +296,30 @@ public final class LiveBlocks implements EntryListener {
   /// The ID of the current version of a slot's block. The high bits hold the slot, and the low
   /// [#GENERATION_BITS] bits hold the number of times that the block was replaced or changed its
   /// parent. It is meaningful only within this process.
-  long bankId(long slot) {
+  public long bankId(long slot) {
     return (slot << GENERATION_BITS) + generations.getOrDefault(slot, 0);
   }
 
-  /// The blocks that are arriving, by slot. Do not modify.
-  NavigableMap<Long, StreamBlock> open() {
-    return open;
+  public boolean isOpen(long slot) {
+    return open.containsKey(slot);
+  }
+
+  /// The blocks that are arriving, from this slot on.
+  public List<StreamBlock> openFrom(long slot) {
+    return open.tailMap(slot).values().stream().map(each -> each.block).toList();
+  }
+
+  /// The open slots, in ascending order. Do not modify.
+  Collection<SlotBatches> openSlots() {
+    return open.values();
+  }
+
+  @Nullable SlotBatches openSlot(long slot) {
+    return open.get(slot);
   }
 
   /// Recent complete blocks, by slot. Do not modify.
-  NavigableMap<Long, StreamBlock> complete() {
+  public NavigableMap<Long, StreamBlock> complete() {
     return complete;
   }
 
@@ -329,13 +330,14 @@ public final class LiveBlocks implements EntryListener {
 
   /// Whether the slot's complete block was retracted because the chain does not contain it. The
   /// ledger keeps such a block, and records no chain while finality cannot be verified.
-  boolean isSkipped(long slot) {
-    return skippedSlots.contains(slot);
+  public boolean isSkipped(long slot) {
+    return closed.isSkipped(slot);
   }
 
   /// The block of a slot, if it is arriving or was completed recently.
-  Optional<StreamBlock> find(long slot) {
-    return Optional.ofNullable(open.getOrDefault(slot, complete.get(slot)));
+  public Optional<StreamBlock> find(long slot) {
+    SlotBatches arriving = open.get(slot);
+    return Optional.ofNullable(arriving == null ? complete.get(slot) : arriving.block);
   }
 
   /// Returns the events that replay the block with this slot and ID, if it is complete and still in
@@ -355,7 +357,7 @@ public final class LiveBlocks implements EntryListener {
 
   /// The highest slot whose block was unreadable or dropped by overload; negative if there is none.
   /// The live events do not repeat such a gap when the block is finalized.
-  long lastGapSlot() {
+  public long lastGapSlot() {
     return lastGapSlot;
   }
 
@@ -374,7 +376,7 @@ public final class LiveBlocks implements EntryListener {
 
   /// Whether a leader has sent the block of this slot long before the slot. Such a block says
   /// nothing about the slots before it.
-  boolean isPremature(long slot) {
+  public boolean isPremature(long slot) {
     return highestSlot >= slot && slot - newestSlot() > MAX_SLOTS_AHEAD;
   }
 

@@ -1,26 +1,20 @@
 package org.vexor.turbine.entries;
 
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
-import org.vexor.solana.entry.EntryBatchReader;
-import org.vexor.turbine.block.Deshredder;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The per-slot state of an [EntryStream]: the open slots, and the outcome that the listener
-/// received for each closed one. Not thread-safe.
-final class StreamedSlots {
+/// Applies shreds and the finalized chain to [LiveBlocks], within limits on slots and memory. It
+/// completes blocks from the ledger if shreds were dropped. Not thread-safe.
+final class BatchAssembler {
   /// The maximum number of open slots: twice as many as the block assembler of a live node allows.
   private static final int MAX_OPEN = 256;
 
@@ -28,45 +22,35 @@ final class StreamedSlots {
   /// single large batch is still delivered.
   private static final int STORED_BATCH_FACTOR = 2;
 
-  /// Closed slots are remembered this far behind the finalized slot, up to `MAX_CLOSED` in total.
+  /// Closed slots are remembered this far behind the finalized slot.
   private static final int RETAINED_SLOTS = 1_024;
-
-  private static final int MAX_CLOSED = 1 << 18;
 
   /// A block that is being read from the ledger, and what to do with its shreds.
   private record Refill(CompletableFuture<List<byte[]>> shreds, Consumer<List<byte[]>> action) {}
 
-  private final EntryListener listener;
+  private final LiveBlocks blocks;
   private final Optional<EntryStream.Store> store;
   private final Runnable onRefilled;
   private final long maxHeldBytes;
-  private final Deshredder deshredder = new Deshredder();
-  private final EntryBatchReader reader = new EntryBatchReader();
-  private final byte[] pieceBuffer = new byte[BatchPrefixes.MAX_PIECE_BYTES];
-  private final ArrayDeque<byte[]> bufferPool = new ArrayDeque<>();
-  private final LinkedHashMap<Long, SlotBatches> open = new LinkedHashMap<>();
-  private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();
+  private final SlotBatches.Buffers buffers = new SlotBatches.Buffers();
   private final AtomicLong evictions = new AtomicLong();
   private @Nullable Refill refill;
-  private long heldBytes;
 
   /// The slot at which the next entry of the finalized chain should start, or -1 before the first.
   private long nextFinalizedSlot = -1;
 
-  /// Creates the state of a stream without slots.
-  ///
   /// @param onRefilled called, on an arbitrary thread, when a read from `store` completes, so that
   ///   [#isWaiting] should be called again
   /// @param maxHeldBytes the memory limit for the shreds of incomplete batches, over all slots
-  StreamedSlots(
-      EntryListener listener,
+  BatchAssembler(
+      LiveBlocks blocks,
       Optional<EntryStream.Store> store,
       Runnable onRefilled,
       long maxHeldBytes) {
-    this.maxHeldBytes = maxHeldBytes;
-    this.listener = listener;
+    this.blocks = blocks;
     this.store = store;
     this.onRefilled = onRefilled;
+    this.maxHeldBytes = maxHeldBytes;
   }
 
   void add(ShredView shred) {
@@ -74,27 +58,60 @@ final class StreamedSlots {
   }
 
   private void add(ShredView shred, boolean isStored) {
-    Long slotNumber = shred.slot();
-    SlotBatches slot = open(slotNumber, shred.parentSlot());
+    SlotBatches slot = open(shred.slot(), shred.parentSlot());
     if (slot == null) {
       return;
     }
-    heldBytes -= slot.heldBytes();
-    slot.add(shred, deshredder, reader);
-    afterUpdate(slotNumber, slot);
-    while (open.size() > MAX_OPEN) {
-      update(open.firstEntry().getKey(), oldest -> oldest.closeAsGap(ChainEntry.Reason.OVERLOADED));
+    if (slot.add(shred, buffers)) {
+      closeIfComplete(slot);
+    } else {
+      blocks.lost(shred.slot(), ChainEntry.Reason.UNREADABLE);
     }
-    if (heldBytes > maxHeldBytes) {
-      freeMemory(isStored ? slotNumber : -1);
+    while (blocks.openSlots().size() > MAX_OPEN) {
+      blocks.lost(oldestFirst().getFirst().block.slot(), ChainEntry.Reason.OVERLOADED);
+    }
+    if (heldBytes() > maxHeldBytes) {
+      freeMemory(isStored ? shred.slot() : -1);
+    }
+  }
+
+  /// Returns a slot, and opens it if it is new. Returns null if it is closed.
+  private @Nullable SlotBatches open(long slot, long parentSlot) {
+    SlotBatches open = blocks.openSlot(slot);
+    if (open != null || blocks.closed.contains(slot)) {
+      return open;
+    }
+    blocks.started(slot, parentSlot);
+    return blocks.openSlot(slot);
+  }
+
+  private void closeIfComplete(SlotBatches slot) {
+    if (slot.hasAllBatches() && slot.block.isUnreadable()) {
+      blocks.lost(slot.block.slot(), ChainEntry.Reason.UNREADABLE);
+    } else if (slot.hasAllBatches()) {
+      blocks.finished(slot.block.slot(), slot.blockId());
     }
   }
 
   /// Emits the entries of incomplete batches that have become readable since the last call.
   void emitPieces() {
-    for (SlotBatches slot : open.values()) {
-      slot.emitPieces(pieceBuffer);
+    for (SlotBatches slot : blocks.openSlots()) {
+      slot.emitPieces(buffers);
     }
+  }
+
+  private List<SlotBatches> oldestFirst() {
+    return blocks.openSlots().stream()
+        .sorted(Comparator.comparingLong(each -> each.sequence))
+        .toList();
+  }
+
+  private long heldBytes() {
+    long bytes = 0;
+    for (SlotBatches slot : blocks.openSlots()) {
+      bytes += slot.heldBytes();
+    }
+    return bytes;
   }
 
   /// Frees the shreds of the oldest slots until the memory limit is met. With a store, such a slot
@@ -102,18 +119,17 @@ final class StreamedSlots {
   ///
   /// @param storedSlot the slot whose shreds are being added from the store, or -1
   private void freeMemory(long storedSlot) {
-    for (long slotNumber : List.copyOf(open.keySet())) {
-      SlotBatches slot = open.get(slotNumber);
-      if (slot == null || slot.heldBytes() == 0 || heldBytes <= maxHeldBytes) {
+    for (SlotBatches slot : oldestFirst()) {
+      if (slot.heldBytes() == 0 || heldBytes() <= maxHeldBytes) {
         continue;
       }
       // Once a slot's end is known, no later event starts a read from the store.
-      if (store.isPresent() && slotNumber != storedSlot && !slot.isEndKnown()) {
+      if (store.isPresent() && slot.block.slot() != storedSlot && !slot.isEndKnown()) {
         evictions.incrementAndGet();
-        update(slotNumber, SlotBatches::dropHeldShreds);
+        slot.dropHeldShreds();
       } else if (store.isEmpty() || slot.heldBytes() > STORED_BATCH_FACTOR * maxHeldBytes) {
         evictions.incrementAndGet();
-        update(slotNumber, batches -> batches.closeAsGap(ChainEntry.Reason.OVERLOADED));
+        blocks.lost(slot.block.slot(), ChainEntry.Reason.OVERLOADED);
       }
     }
   }
@@ -123,22 +139,11 @@ final class StreamedSlots {
     return evictions.get();
   }
 
-  /// Returns the state of a slot, and opens the slot if it is new. Returns null if it is closed.
-  private @Nullable SlotBatches open(Long slotNumber, long parentSlot) {
-    SlotBatches slot = open.get(slotNumber);
-    if (slot == null && !closed.containsKey(slotNumber)) {
-      slot = new SlotBatches(slotNumber, listener, bufferPool);
-      open.put(slotNumber, slot);
-      listener.started(slotNumber, parentSlot);
-    }
-    return slot;
-  }
-
   /// Records that shreds of the slot did not fit into the ring.
   void dropped(long slotNumber, long parentSlot) {
     SlotBatches slot = open(slotNumber, parentSlot);
     if (slot != null && store.isEmpty()) {
-      update(slotNumber, batches -> batches.closeAsGap(ChainEntry.Reason.OVERLOADED));
+      blocks.lost(slotNumber, ChainEntry.Reason.OVERLOADED);
     } else if (slot != null) {
       slot.hasDrops = true;
       refillIfShredsDropped(slotNumber);
@@ -148,20 +153,26 @@ final class StreamedSlots {
   /// Records that the block assembler has completed the slot. Shreds of it that were dropped are
   /// then read from the store.
   void finish(long slotNumber, int lastIndex, Optional<Hash> blockId) {
-    update(slotNumber, slot -> slot.finished(lastIndex, blockId));
-    refillIfShredsDropped(slotNumber);
+    SlotBatches slot = blocks.openSlot(slotNumber);
+    if (slot != null) {
+      slot.setEnd(lastIndex, blockId);
+      closeIfComplete(slot);
+      refillIfShredsDropped(slotNumber);
+    }
   }
 
   private void refillIfShredsDropped(long slotNumber) {
-    SlotBatches slot = open.get(slotNumber);
+    SlotBatches slot = blocks.openSlot(slotNumber);
     if (slot != null && slot.hasDrops && slot.isEndKnown()) {
       read(
           slotNumber,
           slot.blockId(),
           shreds -> {
-            update(slotNumber, SlotBatches::dropHeldShreds);
+            slot.dropHeldShreds();
             addAll(shreds);
-            update(slotNumber, incomplete -> incomplete.closeAsGap(ChainEntry.Reason.OVERLOADED));
+            if (blocks.isOpen(slotNumber)) {
+              blocks.lost(slotNumber, ChainEntry.Reason.OVERLOADED);
+            }
           });
     }
   }
@@ -184,8 +195,8 @@ final class StreamedSlots {
   }
 
   /// Returns whether a read from the ledger is in progress. If the read has completed, processes
-  /// its shreds first. While this returns true no other method may be called, so that the listener
-  /// receives the block being read, or its gap, before any later data.
+  /// its shreds first. While this returns true no other method may be called, so that the block
+  /// being read, or its gap, precedes any later event.
   boolean isWaiting() {
     Refill current = refill;
     if (current != null && current.shreds().isDone()) {
@@ -195,60 +206,33 @@ final class StreamedSlots {
     return refill != null;
   }
 
-  void abandon(long slotNumber) {
-    update(slotNumber, SlotBatches::abandon);
-  }
-
-  void abort(long slotNumber) {
-    update(slotNumber, SlotBatches::abort);
-  }
-
-  void replace(long slotNumber, Hash replacementId) {
-    if (closed.containsKey(slotNumber)) {
-      listener.replaced(slotNumber, replacementId);
-    }
-    update(slotNumber, slot -> slot.replace(replacementId));
-    closed.remove(slotNumber);
-  }
-
-  private void update(long slotNumber, Consumer<SlotBatches> change) {
-    SlotBatches slot = open.get(slotNumber);
-    if (slot != null) {
-      heldBytes -= slot.heldBytes();
-      change.accept(slot);
-      afterUpdate(slotNumber, slot);
+  void abandon(long slot) {
+    if (blocks.isOpen(slot)) {
+      blocks.abandoned(slot);
     }
   }
 
-  /// Completes a change to `slot`: adds its buffered bytes back to `heldBytes`, and moves it to
-  /// `closed` if it now has an outcome.
-  private void afterUpdate(long slotNumber, SlotBatches slot) {
-    heldBytes += slot.heldBytes();
-    SlotBatches.Outcome outcome = slot.outcome();
-    if (outcome != null) {
-      open.remove(slotNumber);
-      closed.put(slotNumber, outcome);
-      while (closed.size() > MAX_CLOSED) {
-        closed.pollFirstEntry();
-      }
+  void abort(long slot) {
+    if (blocks.isOpen(slot)) {
+      blocks.aborted(slot);
     }
   }
 
-  /// Reports the next entry of the finalized chain to the listener. A finalized block that the
-  /// listener has not received is read from the store or, failing that, reported as a gap.
+  /// Reports the next entry of the finalized chain. A finalized block that has not been delivered
+  /// is read from the store or, failing that, reported as a gap.
   void finalized(ChainEntry entry) {
     if (nextFinalizedSlot >= 0 && nextFinalizedSlot < entry.firstSlot()) {
       lost(nextFinalizedSlot, entry.firstSlot() - 1);
     }
     long last = entry.lastSlot();
     nextFinalizedSlot = last + 1;
-    closed.headMap(last - RETAINED_SLOTS).clear();
+    blocks.closed.forgetOutcomesBefore(last - RETAINED_SLOTS);
     switch (entry) {
-      case ChainEntry.Gap gap -> listener.gap(gap);
+      case ChainEntry.Gap gap -> blocks.gap(gap);
       case ChainEntry.Block link -> {
         retractSkipped(link);
         BlockRef block = link.block();
-        if (isDelivered(block) || isReportedAsGap(last) || store.isEmpty()) {
+        if (blocks.closed.isDelivered(block) || blocks.closed.isLost(last) || store.isEmpty()) {
           reportFinalizedOrGap(block);
         } else {
           read(last, Optional.of(block.id()), shreds -> deliverStored(block, shreds));
@@ -267,7 +251,7 @@ final class StreamedSlots {
 
   private void deliverStored(BlockRef block, List<byte[]> shreds) {
     if (!shreds.isEmpty()) {
-      replace(block.slot(), block.id());
+      blocks.replaced(block.slot(), block.id());
       addAll(shreds);
       finish(block.slot(), shreds.size() - 1, Optional.of(block.id()));
     }
@@ -275,40 +259,36 @@ final class StreamedSlots {
   }
 
   private void reportFinalizedOrGap(BlockRef block) {
-    if (isDelivered(block)) {
-      listener.finalized(block.slot(), block.id());
-    } else if (!isReportedAsGap(block.slot())) {
+    if (blocks.closed.isDelivered(block)) {
+      blocks.finalized(block.slot(), block.id());
+    } else if (!blocks.closed.isLost(block.slot())) {
       retract(block.slot());
       lost(block.slot(), block.slot());
     }
   }
 
-  private boolean isDelivered(BlockRef block) {
-    return closed.get(block.slot()) instanceof SlotBatches.Outcome.Delivered(Hash id)
-        && id.equals(block.id());
-  }
-
-  private boolean isReportedAsGap(long slotNumber) {
-    return closed.get(slotNumber) instanceof SlotBatches.Outcome.Lost;
-  }
-
-  /// Marks a slot as abandoned, and notifies the listener if the slot was open or delivered.
-  private void retract(long slotNumber) {
-    if (closed.get(slotNumber) instanceof SlotBatches.Outcome.Delivered) {
-      listener.abandoned(slotNumber);
+  /// Closes a slot as abandoned, and emits the retraction if it was open or delivered.
+  private void retract(long slot) {
+    if (blocks.isOpen(slot) || blocks.closed.isDelivered(slot)) {
+      blocks.abandoned(slot);
+    } else {
+      blocks.closed.setAbandoned(slot);
     }
-    abandon(slotNumber);
-    closed.put(slotNumber, new SlotBatches.Outcome.Abandoned());
   }
 
   /// Abandons the open slots from `first` to `last`, inclusive, and reports that range as a gap.
   /// Used when the records for these slots were lost before they reached this thread.
   void lost(long first, long last) {
-    new TreeSet<>(open.keySet()).subSet(first, true, last, true).forEach(this::abandon);
-    listener.gap(new ChainEntry.Gap(first, last, ChainEntry.Reason.OVERLOADED));
+    abandon(first, last);
+    blocks.gap(new ChainEntry.Gap(first, last, ChainEntry.Reason.OVERLOADED));
   }
 
-  void abandonAll() {
-    new TreeSet<>(open.keySet()).forEach(this::abandon);
+  /// Abandons the open slots from `first` to `last`, inclusive.
+  void abandon(long first, long last) {
+    for (StreamBlock block : blocks.openFrom(first)) {
+      if (block.slot() <= last) {
+        abandon(block.slot());
+      }
+    }
   }
 }

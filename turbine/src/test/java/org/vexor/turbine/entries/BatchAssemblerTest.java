@@ -23,7 +23,7 @@ import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Streams a block whose incomplete batches exceed the memory limit.
-final class StreamedSlotsTest {
+final class BatchAssemblerTest {
   /// The data shreds of the fixture's largest block, in order.
   private final List<byte[]> block;
 
@@ -31,7 +31,7 @@ final class StreamedSlotsTest {
   private final long largestBatchBytes;
   private final List<String> events = new ArrayList<>();
 
-  StreamedSlotsTest() {
+  BatchAssemblerTest() {
     var slots = new TreeMap<Long, TreeMap<Integer, byte[]>>();
     for (byte[] bytes : ShredFixtures.datagrams("alpenglow/alpenglow.shreds.gz")) {
       ShredView shred = view(bytes);
@@ -56,39 +56,26 @@ final class StreamedSlotsTest {
     return view;
   }
 
-  private StreamedSlots slots(boolean hasStore, long maxHeldBytes) {
-    var listener =
-        new EntryListener() {
-          @Override
-          public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-            events.add("batch " + firstIndex + " " + Arrays.hashCode(Arrays.copyOf(bytes, length)));
-          }
-
-          @Override
-          public void voided(long slot, int beforeIndex) {}
-
-          @Override
-          public void finished(long slot, Optional<Hash> blockId) {
-            events.add("finished");
-          }
-
-          @Override
-          public void abandoned(long slot) {
-            events.add("abandoned");
-          }
-
-          @Override
-          public void gap(ChainEntry.Gap gap) {
-            events.add("gap " + gap.reason().label());
-          }
-        };
+  private BatchAssembler slots(boolean hasStore, long maxHeldBytes) {
+    var blocks = new LiveBlocks(this::record, _ -> {}, () -> Long.MAX_VALUE, Long.MAX_VALUE);
     EntryStream.Store store = _ -> CompletableFuture.completedFuture(block);
-    return new StreamedSlots(
-        listener, hasStore ? Optional.of(store) : Optional.empty(), () -> {}, maxHeldBytes);
+    return new BatchAssembler(
+        blocks, hasStore ? Optional.of(store) : Optional.empty(), () -> {}, maxHeldBytes);
+  }
+
+  private void record(StreamEvent event) {
+    switch (event) {
+      case StreamEvent.Batch batch when batch.isFirstEvent() ->
+          events.add("batch " + batch.firstShred() + " " + Arrays.hashCode(batch.bytes()));
+      case StreamEvent.Completed _ -> events.add("finished");
+      case StreamEvent.Dead _ -> events.add("abandoned");
+      case StreamEvent.Gap gap -> events.add("gap " + gap.gap().reason().label());
+      default -> {}
+    }
   }
 
   /// Adds the shreds, in order for seed 0, and returns the sorted events.
-  private List<String> stream(StreamedSlots slots, int seed) {
+  private List<String> stream(BatchAssembler slots, int seed) {
     events.clear();
     List<byte[]> shreds = new ArrayList<>(block);
     if (seed != 0) {
@@ -111,8 +98,8 @@ final class StreamedSlotsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void evictionsAreCounted(boolean hasStore) {
-    StreamedSlots unlimited = slots(hasStore, Long.MAX_VALUE);
-    StreamedSlots limited = slots(hasStore, largestBatchBytes / 2);
+    BatchAssembler unlimited = slots(hasStore, Long.MAX_VALUE);
+    BatchAssembler limited = slots(hasStore, largestBatchBytes / 2);
     var _ = stream(unlimited, 0);
     var _ = stream(limited, 0);
     assertEquals(0, unlimited.evictions());
@@ -123,7 +110,7 @@ final class StreamedSlotsTest {
   void aFinalizedBlockBeyondTheLimitIsReadFromTheStore() {
     List<String> expected = stream(slots(false, Long.MAX_VALUE), 0);
     events.clear();
-    StreamedSlots slots = slots(true, largestBatchBytes / 2);
+    BatchAssembler slots = slots(true, largestBatchBytes / 2);
     slots.finalized(new ChainEntry.Block(new BlockRef(slot, Hash.ZERO), slot - 1));
     assertFalse(slots.isWaiting());
     assertEquals(expected, events.stream().sorted().toList());

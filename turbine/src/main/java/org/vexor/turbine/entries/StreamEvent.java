@@ -1,4 +1,4 @@
-package org.vexor.serve.stream.history;
+package org.vexor.turbine.entries;
 
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -7,7 +7,7 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// An event that an [Output] receives. Live and replayed blocks produce the same events. Immutable.
+/// An event of a stream of blocks. Live and replayed blocks produce the same events. Immutable.
 ///
 /// A slot can have several versions of its block, when the block is replaced or changes its parent.
 /// The `bankId` tells these versions apart within this process.
@@ -26,7 +26,7 @@ public sealed interface StreamEvent {
   /// @param firstTransaction the index of its first transaction in the block; negative if it is not
   ///   known yet
   /// @param precedingEntries the number of the batch's entries before those in `bytes`; 0 unless
-  ///   the output [takes pieces][Output#takesPieces]
+  ///   this is a piece, or the rest of a batch after its pieces
   /// @param bytes the serialized batch, a u64 entry count followed by the entries; never modified
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Batch(
@@ -40,11 +40,11 @@ public sealed interface StreamEvent {
       int precedingEntries,
       byte[] bytes)
       implements StreamEvent {
-    Batch withBytes(byte[] contents) {
+    public Batch withBytes(byte[] contents) {
       return withEntriesFrom(precedingEntries, contents);
     }
 
-    Batch withEntriesFrom(int entry, byte[] contents) {
+    public Batch withEntriesFrom(int entry, byte[] contents) {
       return new Batch(
           slot,
           bankId,
@@ -65,8 +65,7 @@ public sealed interface StreamEvent {
     }
   }
 
-  /// A batch that is no longer in memory. An [EventDispatcher] reads it back before an output sees
-  /// it.
+  /// A batch that is no longer in memory. It is read back before a consumer sees it.
   ///
   /// @param header the batch without its contents
   /// @param checksum the CRC-32C of the contents, which identifies them when they are read back
@@ -74,7 +73,7 @@ public sealed interface StreamEvent {
     private static final byte[] EMPTY = {};
 
     /// The evicted form of a batch; other events are returned unchanged.
-    static StreamEvent of(StreamEvent event) {
+    public static StreamEvent of(StreamEvent event) {
       return event instanceof Batch batch
           ? new Evicted(batch.withBytes(EMPTY), batch.checksum())
           : event;
@@ -103,7 +102,7 @@ public sealed interface StreamEvent {
   /// @param voidBefore the shred index before which an `UpdateParent` marker has retracted all
   ///   batches; 0 without such a marker
   /// @param isValid false if the block failed verification, for example of its proof of history
-  /// @param resumeSlot the upper bound of [EventDispatcher#resumeSlot]: `slot + 1`, or the lowest
+  /// @param resumeSlot the highest slot from which a consumer can resume: `slot + 1`, or the lowest
   ///   slot whose block was still arriving if that is lower; never far beyond the cluster's slot
   record Completed(
       long slot,
