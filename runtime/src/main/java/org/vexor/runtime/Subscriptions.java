@@ -17,6 +17,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.block.ShredArrivals;
 import org.vexor.turbine.block.TransactionVisitor;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.store.ChainEntry;
@@ -28,6 +29,7 @@ public final class Subscriptions {
   /// If nothing else needs the entries, one block in this many is decoded to check its format.
   private static final int FORMAT_SAMPLE_INTERVAL = 16;
 
+  DataShredSink dataShreds = DataShredSink.NONE;
   ShredSink shreds = ShredSink.NONE;
   ShredSink turbine = ShredSink.NONE;
   Optional<TransactionVisitor> visitor = Optional.empty();
@@ -43,6 +45,13 @@ public final class Subscriptions {
   volatile boolean isClosed;
 
   Subscriptions() {}
+
+  /// Every data shred, before [#shreds].
+  ///
+  /// @hidden
+  public void dataShreds(DataShredSink sink) {
+    dataShreds = dataShreds.and(sink);
+  }
 
   /// Every verified shred, received or recovered. The last subscriber is called first.
   public void shreds(ShredSink sink) {

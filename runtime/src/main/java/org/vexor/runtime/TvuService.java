@@ -275,7 +275,8 @@ final class TvuService extends ReportingService implements JobService {
               sinks.verified(),
               repair,
               sinks.turbine(),
-              sources),
+              sources,
+              outputs.dataShreds),
           config.threading,
           parallelism);
     } catch (PortException e) {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.linux.process.TimeSlice;
@@ -24,6 +25,7 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.entries.StreamEvent;
+import org.vexor.turbine.entries.StreamLock;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Runs a node in this process with a spinning TVU thread, and records when its entries arrive:
@@ -62,8 +64,12 @@ public final class EmbeddedReceiver implements Service {
   @Override
   public void prepare(NodeContext node) {
     var blocks = new LiveBlocks(this::onEvent, this::onEvent, () -> Long.MAX_VALUE, 0);
-    var stream = new EntryStream(blocks, Executors.newSingleThreadExecutor(), Optional.empty());
-    node.subscriptions().shreds(stream);
+    var lock = new StreamLock(System::nanoTime);
+    Executor thread = Executors.newSingleThreadExecutor();
+    var stream =
+        new EntryStream(
+            blocks, task -> thread.execute(() -> lock.run(task)), lock, Optional.empty());
+    node.subscriptions().dataShreds(stream);
     node.subscriptions().blocks(stream);
   }
 

@@ -38,6 +38,7 @@ import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryChain;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.Shredder;
@@ -82,7 +83,8 @@ final class TvuMonitorTest {
             ShredSink.NONE,
             Optional.empty(),
             ShredSink.NONE,
-            sources));
+            sources,
+            DataShredSink.NONE));
   }
 
   @AfterEach

@@ -34,7 +34,8 @@ import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.entries.EntryStream;
-import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.entries.StreamLock;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -59,15 +60,21 @@ final class Outputs implements ComponentSource {
 
   /// The executors on which the outputs run.
   ///
-  /// @param stream the stream thread, which assembles and delivers all events; it runs tasks in
-  ///   order
+  /// @param stream the stream thread, which runs tasks in order
+  /// @param lock held for each task of the stream thread
   /// @param paced the stream thread, for work that must leave most of the CPU time to live events;
   ///   called only on that thread
   /// @param sse the event loop of the server-sent events port
   /// @param replay reads the ledger for subscribers that replay past blocks or have fallen behind
   /// @param refill reads the ledger's indexes, and blocks of which the live stream has dropped
   ///   shreds
-  record Threads(Executor stream, Executor paced, Executor sse, Executor replay, Executor refill) {}
+  record Threads(
+      Executor stream,
+      StreamLock lock,
+      Executor paced,
+      Executor sse,
+      Executor replay,
+      Executor refill) {}
 
   /// How long the status stays degraded after shreds were dropped.
   private static final int DEGRADED_SECONDS = 60;
@@ -113,6 +120,7 @@ final class Outputs implements ComponentSource {
             inputs.finality()::canVerify,
             config.buffers().logBytes(),
             threads.stream(),
+            threads.lock(),
             threads.paced());
     streamingCalls =
         new StreamingCalls(
@@ -152,11 +160,13 @@ final class Outputs implements ComponentSource {
                 geyser.map(service -> service.bind(streamingCalls)).stream(),
                 shredstream.map(service -> service.bind(streamingCalls)).stream())
             .toList();
-    entryStream = new EntryStream(history.live(), threads.stream(), stored.map(blocks -> blocks));
+    entryStream =
+        new EntryStream(
+            history.live(), threads.stream(), threads.lock(), stored.map(blocks -> blocks));
   }
 
   /// The sink for verified shreds, called on the verifying thread.
-  ShredSink sink() {
+  DataShredSink sink() {
     return entryStream;
   }
 
@@ -182,7 +192,7 @@ final class Outputs implements ComponentSource {
 
   /// Subscribes the outputs to a node's shreds, blocks and finalized chain.
   void subscribe(Subscriptions node) {
-    node.shreds(sink());
+    node.dataShreds(sink());
     node.blocks(blocks());
     node.chain(this::finalized);
     node.unverifiedChain(entryStream::followUnverified);

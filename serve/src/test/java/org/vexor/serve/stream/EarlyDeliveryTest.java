@@ -18,6 +18,7 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.EntryBatches;
 import org.vexor.solana.entry.EntryRefusal;
+import org.vexor.turbine.shred.ShredView;
 
 /// `SubscribeEntries` and `SubscribeDeshred` deliver entries before their batch is complete, and
 /// each of them once.
@@ -91,7 +92,10 @@ final class EarlyDeliveryTest {
   }
 
   private static void accept(StreamRig rig, byte[] shred) {
-    rig.streams.outputs.sink().accept(shred, 0, shred.length);
+    var view = new ShredView();
+    view.parse(shred, 0, shred.length);
+    rig.streams.outputs.sink().accept(view, System.nanoTime());
+    rig.streams.outputs.sink().flush();
   }
 
   private static StreamRig.Call<ShredstreamProto.Entry> subscribeEntries(StreamRig rig) {

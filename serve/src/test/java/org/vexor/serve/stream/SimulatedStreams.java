@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeContext;
@@ -26,6 +27,7 @@ import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.sse.SseFeed;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.TestResolvers;
+import org.vexor.turbine.entries.StreamLock;
 
 /// A node's stream outputs without threads or sockets, for simulations. The caller runs them step
 /// by step.
@@ -42,6 +44,16 @@ public final class SimulatedStreams implements Service {
   private final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
   private @Nullable Outputs outputs;
   private LookupTableResolver tables = TestResolvers.offline();
+  private SplittableRandom schedule = new SplittableRandom(0);
+  private long lockTimeNs;
+
+  /// Its clock sometimes jumps, so that the verifying thread runs out of time.
+  private final StreamLock lock =
+      new StreamLock(() -> lockTimeNs += schedule.nextInt(16) == 0 ? 1_000_000 : 0);
+
+  /// Whether the stream thread holds the lock until the next step, so that shreds are queued.
+  private boolean isBusy;
+
   private boolean runsTasksInline;
   private long nextTickNs;
   private long nextTableFetchNs;
@@ -80,7 +92,7 @@ public final class SimulatedStreams implements Service {
               config,
               inputs,
               new Outputs.Threads(
-                  this::execute, pacedTasks::add, Runnable::run, tasks::add, tasks::add),
+                  this::execute, lock, pacedTasks::add, Runnable::run, tasks::add, tasks::add),
               Optional.of(broker));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -142,6 +154,16 @@ public final class SimulatedStreams implements Service {
     for (int i = 0; i < PACED_TASKS_PER_STEP && !pacedTasks.isEmpty(); i++) {
       pacedTasks.remove().run();
       runTasks();
+    }
+    schedule = new SplittableRandom(nowNs + lockTimeNs);
+    lockTimeNs += 10_000_000;
+    if (schedule.nextInt(3) == 0) {
+      isBusy = !isBusy;
+      if (isBusy) {
+        lock.lock();
+      } else {
+        lock.unlock();
+      }
     }
   }
 

@@ -179,10 +179,14 @@ public final class StreamRig implements AutoCloseable {
                 Optional.of(() -> contacts)),
             TestBlock.SHRED_VERSION,
             failures::add);
-    sink = streams.outputs.sink().and(ledger.sink());
+    sink = ledger.sink();
     assembler =
         new BlockAssembler(
-            AssemblerOptions.live(BlockChecks.NONE), () -> 0, streams.outputs.blocks(), sink);
+            AssemblerOptions.live(BlockChecks.NONE),
+            () -> 0,
+            streams.outputs.blocks(),
+            sink,
+            streams.outputs.sink());
     client = new GrpcClient(streams.grpcAddress().orElseThrow());
   }
 
@@ -203,6 +207,8 @@ public final class StreamRig implements AutoCloseable {
       if (assembler.offer(view, merkleRoot, 0) == ShredFate.KEPT) {
         sink.accept(shred, 0, view.length());
       }
+      streams.outputs.sink().flush();
+      streams.outputs.sink().idle();
     }
   }
 

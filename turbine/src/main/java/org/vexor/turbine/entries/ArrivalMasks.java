@@ -2,12 +2,11 @@ package org.vexor.turbine.entries;
 
 import org.vexor.turbine.shred.ShredView;
 
-/// Decides whether the arrival of a data shred should wake the thread that assembles entry batches.
-/// Not thread-safe.
+/// Decides whether the arrival of a data shred may have made entries readable. Not thread-safe.
 ///
 /// It divides each slot into groups of 32 consecutive data shreds, and keeps bit masks for recent
 /// groups in a direct-mapped table. A collision in the table only delays entries until the next
-/// wake-up.
+/// such shred.
 final class ArrivalMasks {
   private static final int TABLE_SIZE = 8_192;
 
@@ -21,7 +20,7 @@ final class ArrivalMasks {
   private final boolean[] hasProvedEnd = new boolean[TABLE_SIZE];
   private long newestSlot = -1;
 
-  /// Records the arrival of a data shred, and returns whether to wake the thread.
+  /// Records the arrival of a data shred, and returns whether entries should be read.
   boolean add(ShredView shred) {
     int group = shred.index() / Integer.SIZE;
     long key = shred.slot() << Short.SIZE | group;

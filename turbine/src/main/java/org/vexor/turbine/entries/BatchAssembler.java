@@ -53,7 +53,7 @@ final class BatchAssembler {
     this.maxHeldBytes = maxHeldBytes;
   }
 
-  void add(ShredView shred) {
+  void add(ShredView shred, long receivedNs) {
     add(shred, false);
   }
 
@@ -203,6 +203,11 @@ final class BatchAssembler {
       refill = null;
       current.action().accept(current.shreds().join());
     }
+    return refill != null;
+  }
+
+  /// Returns whether a read from the ledger has yet to be processed by [#isWaiting].
+  boolean hasRefill() {
     return refill != null;
   }
 

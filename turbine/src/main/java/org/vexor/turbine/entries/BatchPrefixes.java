@@ -109,6 +109,12 @@ final class BatchPrefixes {
     return isConsistent;
   }
 
+  /// Returns whether a piece of the batch that starts at this index has been emitted.
+  boolean hasPieces(int firstIndex) {
+    Prefix prefix = prefixes.get(firstIndex);
+    return prefix != null && prefix.deliveredEntries > 0;
+  }
+
   /// Returns whether a piece has been emitted.
   boolean hasDelivered() {
     return hasDelivered;

@@ -2,9 +2,11 @@
 /// of the block, and its first entries even earlier. Start with [EntryStream].
 ///
 /// ```
-/// verifying thread                          stream's thread
-/// shreds, blocks ─▶ EntryStream ─▶ ring ─▶ BatchAssembler ─▶ LiveBlocks ─▶ StreamEvent
+/// shreds, blocks ─▶ EntryStream ─▶ BatchAssembler ─▶ LiveBlocks ─▶ StreamEvent
 /// ```
+///
+/// The verifying thread runs this path while it has time, and otherwise queues its input for the
+/// stream's thread; see [StreamLock].
 ///
 /// A slow consumer never delays reception. Shreds that do not fit into the ring buffer are read
 /// from the ledger later, or reported as a gap. Both the number of open slots and their memory are

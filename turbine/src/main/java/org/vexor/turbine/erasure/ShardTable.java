@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /// The locations of an FEC set's present and missing shards, with the data shards first. Reusable;
-/// not thread-safe. The caller owns the arrays, which only [ReedSolomon#reconstruct] accesses.
+/// not thread-safe. The caller owns the arrays, which only [ReedSolomon] accesses.
 public final class ShardTable {
   private static final byte[] UNSET = {};
 

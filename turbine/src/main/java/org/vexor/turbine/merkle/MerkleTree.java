@@ -47,19 +47,27 @@ public final class MerkleTree {
   ///
   /// @throws IllegalArgumentException unless `leafCount` is between 1 and `maxLeaves`
   public void build(int leafCount) {
+    build(leafCount, 0, leafCount);
+  }
+
+  /// Computes a part of the tree: the nodes whose last leaf is from `fromLeaf` to `toLeaf`,
+  /// exclusive. The part before `fromLeaf` must have been built.
+  public void build(int leafCount, int fromLeaf, int toLeaf) {
     if (leafCount < 1 || leafCount > maxLeaves) {
       throw new IllegalArgumentException(
           "Merkle leaf count " + leafCount + " is not between 1 and " + maxLeaves);
     }
     leaves = leafCount;
     int levelStart = 0;
-    int nextParent = leafCount;
+    int level = 0;
     for (int width = leafCount; width > 1; width = (width + 1) / 2) {
-      for (int i = 0; i < width; i += 2) {
+      level++;
+      int end = toLeaf == leafCount ? width : (toLeaf >> level) * 2;
+      for (int i = (fromLeaf >> level) * 2; i < end; i += 2) {
         int left = (levelStart + i) * ROOT_BYTES;
         int right = (levelStart + Math.min(i + 1, width - 1)) * ROOT_BYTES;
-        hasher.batch.addNode(nodes, left, nodes, right, nodes, nextParent * ROOT_BYTES);
-        nextParent++;
+        hasher.batch.addNode(
+            nodes, left, nodes, right, nodes, (levelStart + width + i / 2) * ROOT_BYTES);
       }
       hasher.batch.flush();
       levelStart += width;

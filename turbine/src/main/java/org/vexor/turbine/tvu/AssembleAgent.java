@@ -68,7 +68,7 @@ final class AssembleAgent implements Stage {
 
   @Override
   public int doWork() {
-    return ring.read(onMessage, MAX_SHREDS_PER_POLL) + stage.poll(MAX_SHREDS_PER_POLL);
+    return stage.poll(ring.read(onMessage, MAX_SHREDS_PER_POLL), MAX_SHREDS_PER_POLL);
   }
 
   @Override

@@ -4,7 +4,7 @@ package org.vexor.turbine.tvu;
 record SharedAgent(ReceiveAgent receive, VerifyStage verify) implements Stage {
   @Override
   public int doWork() {
-    return receive.doWork() + verify.poll(VerifyAgent.MAX_SHREDS_PER_POLL);
+    return verify.poll(receive.doWork(), VerifyAgent.MAX_SHREDS_PER_POLL);
   }
 
   @Override

@@ -42,7 +42,7 @@ final class VerifyAgent implements Stage {
 
   @Override
   public int doWork() {
-    return queue.drain(MAX_SHREDS_PER_POLL) + stage.poll(MAX_SHREDS_PER_POLL);
+    return stage.poll(queue.drain(MAX_SHREDS_PER_POLL), MAX_SHREDS_PER_POLL);
   }
 
   @Override

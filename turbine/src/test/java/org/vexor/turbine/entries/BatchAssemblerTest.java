@@ -81,7 +81,7 @@ final class BatchAssemblerTest {
     if (seed != 0) {
       Collections.shuffle(shreds, new Random(seed));
     }
-    shreds.forEach(shred -> slots.add(view(shred)));
+    shreds.forEach(shred -> slots.add(view(shred), 0));
     slots.finish(slot, block.size() - 1, Optional.empty());
     assertFalse(slots.isWaiting());
     return events.stream().sorted().toList();

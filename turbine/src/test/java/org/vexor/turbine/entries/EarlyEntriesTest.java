@@ -60,15 +60,29 @@ final class EarlyEntriesTest {
   private static final class Receiver {
     final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     final LiveBlocks blocks = new LiveBlocks(this::onEvent, this::onPiece, () -> SLOT, 0);
-    final EntryStream stream = new EntryStream(blocks, tasks::add, Optional.empty());
+    final StreamLock lock = new StreamLock(() -> 0);
+    final Random schedule = new Random(1);
+    final EntryStream stream = new EntryStream(blocks, tasks::add, lock, Optional.empty());
     final Map<Integer, List<Entry>> entries = new TreeMap<>();
     final List<String> events = new ArrayList<>();
 
-    /// Passes the shreds as one burst.
+    /// Passes the shreds as one burst. The stream's thread is busy for some of them.
     void receive(List<byte[]> shreds) {
-      shreds.forEach(shred -> stream.accept(shred, 0, shred.length));
+      for (byte[] shred : shreds) {
+        perhapsLocked(() -> stream.accept(view(shred), 0));
+      }
+      perhapsLocked(stream::flush);
+      stream.idle();
       while (!tasks.isEmpty()) {
         tasks.remove().run();
+      }
+    }
+
+    private void perhapsLocked(Runnable action) {
+      if (schedule.nextInt(3) == 0) {
+        lock.run(action);
+      } else {
+        action.run();
       }
     }
 
@@ -149,7 +163,7 @@ final class EarlyEntriesTest {
     receiver.receive(shreds.subList(0, 10));
     receiver.receive(shreds.subList(10, 40));
     receiver.receive(shreds.subList(40, 64));
-    assertEquals(List.of("piece 0-31", "piece 0-63", "batch 0-63"), receiver.events);
+    assertEquals(List.of("piece 0-31", "piece 0-63", "piece 0-63", "batch 0-63"), receiver.events);
   }
 
   @Test

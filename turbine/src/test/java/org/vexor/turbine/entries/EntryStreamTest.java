@@ -29,7 +29,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.fec.Roots;
-import org.vexor.turbine.fec.ShredFate;
+import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
@@ -39,12 +39,13 @@ import org.vexor.turbine.store.ChainEntry;
 final class EntryStreamTest {
   private final Recorder recorder = new Recorder();
   private final EntryStream stream =
-      new EntryStream(recorder.newBlocks(), work -> {}, Optional.empty());
+      new EntryStream(recorder.newBlocks(), work -> {}, heldLock(), Optional.empty());
   private final BlockAssembler assembler =
       new BlockAssembler(
           AssemblerOptions.live(new BlockChecks(false, 0, Optional.empty())),
           () -> 0,
           stream,
+          ShredSink.NONE,
           stream);
 
   /// Records the batches of each slot, and discards them when the stream says so, as a client
@@ -83,9 +84,21 @@ final class EntryStreamTest {
   private void offer(byte[] shred) {
     ShredView view = new ShredView();
     view.parse(shred, 0, shred.length);
-    if (assembler.offer(view, Roots.of(view), 0) == ShredFate.KEPT) {
-      stream.accept(view.bytes(), view.base(), view.length());
-    }
+    var _ = assembler.offer(view, Roots.of(view), 0);
+  }
+
+  private static void accept(EntryStream stream, byte[] shred) {
+    var view = new ShredView();
+    view.parse(shred, 0, shred.length);
+    stream.accept(view, 0);
+    stream.flush();
+  }
+
+  /// Makes every shred pass through the ring.
+  private static StreamLock heldLock() {
+    var lock = new StreamLock(() -> 0);
+    lock.lock();
+    return lock;
   }
 
   @ParameterizedTest
@@ -165,9 +178,9 @@ final class EntryStreamTest {
   void aBacklogIsProcessedInBoundedTasks() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
     ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    var scheduled = new EntryStream(recorder.newBlocks(), tasks::add, Optional.empty());
+    var scheduled = new EntryStream(recorder.newBlocks(), tasks::add, heldLock(), Optional.empty());
     for (int i = 0; i < 1_000; i++) {
-      scheduled.accept(shred, 0, shred.length);
+      accept(scheduled, shred);
     }
     scheduled.follow(new ChainEntry.Block(new BlockRef(1, Hash.ZERO), 0));
     int runs = 0;
@@ -183,7 +196,7 @@ final class EntryStreamTest {
   void aSlowListenerLosesShredsAndIsNotified() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
     for (int i = 0; i < 20_000; i++) {
-      stream.accept(shred, 0, shred.length);
+      accept(stream, shred);
     }
     assertTrue(stream.dropped() > 0);
     stream.close();
@@ -205,10 +218,11 @@ final class EntryStreamTest {
               wakeUps[0]++;
               work.run();
             },
+            heldLock(),
             Optional.empty());
     for (byte[] shred : shreds) {
-      scheduledStream.accept(shred, 0, shred.length);
-      stream.accept(shred, 0, shred.length);
+      accept(scheduledStream, shred);
+      accept(stream, shred);
       stream.doWork();
       recorder.batchesBySlot.forEach(
           (slot, batches) ->

@@ -31,6 +31,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -79,7 +80,8 @@ final class BlockFetchTest {
             ShredSink.NONE,
             Optional.of(repairQueues),
             ShredSink.NONE,
-            ShredSources.none()));
+            ShredSources.none(),
+            DataShredSink.NONE));
   }
 
   /// The leader produced two blocks for one slot: Turbine delivered one, and the cluster certified

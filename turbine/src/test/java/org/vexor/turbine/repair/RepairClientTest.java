@@ -37,6 +37,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.Shredder;
@@ -78,7 +79,8 @@ final class RepairClientTest {
             ShredSink.NONE,
             Optional.of(repairQueues),
             ShredSink.NONE,
-            ShredSources.none()));
+            ShredSources.none(),
+            DataShredSink.NONE));
   }
 
   private RepairClient client(List<RepairPeer> peers) {

@@ -29,6 +29,7 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.block.ShredArrivals;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.source.ShredSource;
@@ -74,7 +75,8 @@ final class RepairedArrivalsTest implements BlockListener {
                 Optional.of(repair),
                 ShredSink.NONE,
                 new ShredSources(
-                    List.of(new ShredSource("feed", false)), ShredSink.NONE, ShredSink.NONE)),
+                    List.of(new ShredSource("feed", false)), ShredSink.NONE, ShredSink.NONE),
+                DataShredSink.NONE),
             threading);
   }
 

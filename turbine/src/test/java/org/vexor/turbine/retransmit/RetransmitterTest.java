@@ -25,6 +25,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredKind;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -82,7 +83,8 @@ final class RetransmitterTest {
                   ShredSink.NONE,
                   Optional.empty(),
                   queue,
-                  ShredSources.none()));
+                  ShredSources.none(),
+                  DataShredSink.NONE));
       retransmitter =
           new Retransmitter(
               new Retransmitter.Wiring(

@@ -31,6 +31,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.tvu.ThreadingMode;
@@ -89,7 +90,8 @@ final class ShredSourcesTest {
                 keep,
                 Optional.empty(),
                 retransmit,
-                sources),
+                sources,
+                DataShredSink.NONE),
             threading);
   }
 

@@ -33,6 +33,7 @@ import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -93,7 +94,8 @@ final class ExactlyOnceTest {
                 recordIn(stored),
                 Optional.empty(),
                 recordIn(retransmitted),
-                sources),
+                sources,
+                DataShredSink.NONE),
             threading,
             new Parallelism(
                 List.of(), Stream.generate(ExactlyOnceTest::verifier).limit(workers).toList()));

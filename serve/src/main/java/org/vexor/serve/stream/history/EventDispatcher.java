@@ -165,6 +165,7 @@ public final class EventDispatcher<S> {
   /// are up to date and have room for it. Call it for the normal priority first.
   void onAppended(StreamEvent event, boolean isLowPriority) {
     boolean isOrdered = output.isOrdered();
+    boolean needsTurn = history.needsTurn(event, isLowPriority);
     boolean shouldPrefetch = false;
     boolean shouldPrefetchFinalized = false;
     for (Position<S> position : positions.values()) {
@@ -175,7 +176,7 @@ public final class EventDispatcher<S> {
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
           position.advance(event);
-        } else if (position.queueGapBefore(event) || history.readFailure(event).isPresent()) {
+        } else if (position.queueGapBefore(event) || needsTurn) {
           wake();
         } else if (output.hasRoom(position.consumer)) {
           position.advance(event);

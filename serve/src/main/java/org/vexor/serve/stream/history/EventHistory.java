@@ -18,22 +18,26 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.entries.FutureSlotCheck;
 import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.entries.StreamEvent;
+import org.vexor.turbine.entries.StreamLock;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// The event history from which all stream outputs read. It keeps the recent live events in an
-/// in-memory log, and provides older blocks from the ledger. Unless noted, it is confined to the
-/// stream thread, the single thread that delivers all events.
+/// in-memory log, and provides older blocks from the ledger. Unless noted, it is guarded by the
+/// [StreamLock].
 public final class EventHistory {
   /// How many timer ticks a consumer waits for an address lookup table.
   public static final int TABLE_TIMEOUT_TICKS =
       LookupTableResolver.TIMEOUT_SECONDS * 1_000 / EventDispatcher.TICK_MS;
+
+  private static final int MAX_INLINE_BATCH_BYTES = 256 << 10;
 
   private final LiveBlocks live;
   private final EventLog log;
   private final Optional<StoredBlocks> stored;
   private final LookupTableResolver tables;
   private final Executor streamThread;
+  private final StreamLock lock;
   private final Executor paced;
   private final List<EventDispatcher<?>> feeds = new ArrayList<>();
   private final List<Consumer<StreamEvent>> listeners = new ArrayList<>();
@@ -64,7 +68,9 @@ public final class EventHistory {
       LongPredicate canVerifyFinality,
       long memoryBytes,
       Executor streamThread,
+      StreamLock lock,
       Executor paced) {
+    this.lock = lock;
     this.paced = paced;
     this.stored = stored;
     this.tables = tables;
@@ -221,6 +227,16 @@ public final class EventHistory {
 
   Executor streamThread() {
     return streamThread;
+  }
+
+  /// Whether a new event must wait for a turn on the stream thread: it is too costly for the
+  /// verifying thread, or stands for a read failure.
+  boolean needsTurn(StreamEvent event, boolean isLowPriority) {
+    boolean isLarge =
+        event instanceof StreamEvent.Batch batch && batch.bytes().length > MAX_INLINE_BATCH_BYTES;
+    return (lock.isBorrowed() && (isLowPriority || isLarge))
+        || lock.isOverdue()
+        || readFailure(event).isPresent();
   }
 
   /// The newest received slot ([LiveBlocks#newestSlot]). Until the first block arrives, it falls

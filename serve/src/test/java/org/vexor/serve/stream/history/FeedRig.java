@@ -15,6 +15,7 @@ import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.entries.StreamEvent;
+import org.vexor.turbine.entries.StreamLock;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.ShredStore;
@@ -93,6 +94,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
             _ -> verifiesFinality,
             memoryBytes,
             streamTasks::add,
+            new StreamLock(() -> 0),
             task -> (holdsPacedTasks ? pacedTasks : streamTasks).add(task));
     feed = history.feed(this);
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.serve.stream.table.TestResolvers;
+import org.vexor.turbine.entries.StreamLock;
 import org.vexor.turbine.store.ChainEntry;
 
 final class StreamingHealthTest {
@@ -17,6 +18,7 @@ final class StreamingHealthTest {
           _ -> false,
           1 << 20,
           Runnable::run,
+          new StreamLock(() -> 0),
           Runnable::run);
 
   @ParameterizedTest
