@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -163,6 +164,24 @@ final class Outputs implements ComponentSource {
     entryStream =
         new EntryStream(
             history.live(), threads.stream(), threads.lock(), stored.map(blocks -> blocks));
+    geyser.ifPresent(service -> wakeOnTables(service, inputs.tables(), threads));
+  }
+
+  /// The task is paced, because it reads every transaction that waits for a table.
+  private static void wakeOnTables(
+      GeyserService service, LookupTableResolver tables, Threads threads) {
+    var isScheduled = new AtomicBoolean();
+    Runnable retry =
+        () -> {
+          isScheduled.set(false);
+          service.onTablesFetched();
+        };
+    tables.onResponse(
+        () -> {
+          if (isScheduled.compareAndSet(false, true)) {
+            threads.stream().execute(() -> threads.paced().execute(retry));
+          }
+        });
   }
 
   /// The sink for verified shreds, called on the verifying thread.

@@ -45,7 +45,7 @@ final class ThreadedDeliveryTest {
             StreamBuffers.DEFAULT,
             Scenario.SEGMENTED_LEDGER,
             directory)) {
-      // The node pauses for 400 ms between requests for tables. Only after that pause does it fetch
+      // The node pauses for 400 ms between retries for tables. Only after that pause does it fetch
       // a table while it is still delivering the batch that first uses it.
       rig.run(START + 48, Duration.ofMillis(500 / ScriptedChain.SLOTS_PER_TABLE));
     }

@@ -66,6 +66,12 @@ public final class GeyserService {
     heights.tick();
   }
 
+  /// Sends the transactions whose lookup tables have arrived. Call it on the stream thread.
+  public void onTablesFetched() {
+    deshredFeed.router.retryIfTablesChanged();
+    subscribeFeed.router.retryIfTablesChanged();
+  }
+
   /// The number of subscriptions. Thread-safe.
   public int subscriberCount() {
     return subscribeFeed.subscribers.size()

@@ -308,8 +308,15 @@ final class TransactionRouter {
   /// Sends the deferred transactions whose lookup tables have arrived, and ends the calls that have
   /// waited too long for a table. Call it every [EventDispatcher#TICK_MS] milliseconds.
   void tick() {
+    if (++ticks % RETRY_TICKS == 0) {
+      lastTablesRevision = -1;
+    }
+    retryIfTablesChanged();
+  }
+
+  void retryIfTablesChanged() {
     long tablesRevision = tables.revision();
-    if (++ticks % RETRY_TICKS == 0 || tablesRevision != lastTablesRevision) {
+    if (tablesRevision != lastTablesRevision) {
       lastTablesRevision = tablesRevision;
       deferred.removeIf(this::retry);
       for (Subscriber subscriber : pendingFlush) {

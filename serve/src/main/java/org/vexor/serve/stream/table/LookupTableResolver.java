@@ -34,10 +34,6 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   /// subscription that needs it.
   public static final int TIMEOUT_SECONDS = 60;
 
-  /// The pause after an RPC request that failed or had fewer than the maximum number of keys. It
-  /// allows at most 25 such requests in 10 s; public RPC endpoints allow 40.
-  private static final Duration FETCH_PAUSE = Duration.ofMillis(400);
-
   /// How often the provisional tables are discarded, which bounds the time for which a skipped
   /// block affects live ones.
   private static final long PROVISIONAL_NS = TimeUnit.SECONDS.toNanos(30);
@@ -53,6 +49,8 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   private final KeyLimit keyLimit;
   private final LongSupplier clockNs;
   private final FetchHealth health;
+  private final FetchPacing pacing;
+  private volatile Runnable onResponse = () -> {};
 
   private final LookupCursor lookupCursor = new LookupCursor();
   private long revision;
@@ -90,6 +88,7 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     finalizedNeeds = new FinalizedNeeds(requests);
     keyLimit = new KeyLimit(ClusterRpc.MAX_ACCOUNTS, clockNs);
     health = new FetchHealth(List.of(requests, provisionalRequests), clockNs);
+    pacing = new FetchPacing(clockNs);
     tables = new TableCache(maxBytes, this::forgetResponses);
     provisionalTables = new TableCache(maxBytes / 8, this::forgetResponses);
   }
@@ -129,9 +128,22 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   }
 
   private synchronized void awaitRequest() throws InterruptedException {
-    while (queuedCount() == 0) {
-      wait();
+    while (!isDue(requests) && !isDue(provisionalRequests)) {
+      if (queuedCount() == 0) {
+        wait();
+      } else {
+        TimeUnit.NANOSECONDS.timedWait(this, pacing.retryWaitNs());
+      }
     }
+  }
+
+  private boolean isDue(TableRequests queue) {
+    return queue.hasFirstAttempts() || (queue.queuedCount() > 0 && pacing.retryWaitNs() <= 0);
+  }
+
+  /// Sets the callback that runs on the fetching thread after each response.
+  public void onResponse(Runnable callback) {
+    onResponse = callback;
   }
 
   /// Fetches the next group of requested tables, if there are any, and blocks until the response
@@ -143,22 +155,25 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     if (request == null) {
       return Duration.ZERO;
     }
+    Duration pause;
     try {
-      return onFetched(
-          request,
-          source
-              .orElseThrow()
-              .tables(request.keys(), request.minContextSlot(), request.queue().commitment));
+      pause =
+          onFetched(
+              request,
+              source
+                  .orElseThrow()
+                  .tables(request.keys(), request.minContextSlot(), request.queue().commitment));
     } catch (IOException | RuntimeException e) {
       return onFetchFailed(request, e);
     }
+    onResponse.run();
+    return pause;
   }
 
   private synchronized Optional<TableRequests.Request> nextRequest() {
-    isProvisionalTurn =
-        requests.queuedCount() == 0
-            || (!isProvisionalTurn && provisionalRequests.queuedCount() > 0);
-    return (isProvisionalTurn ? provisionalRequests : requests).next(keyLimit.get());
+    isProvisionalTurn = !isDue(requests) || (!isProvisionalTurn && isDue(provisionalRequests));
+    return (isProvisionalTurn ? provisionalRequests : requests)
+        .next(keyLimit.get(), pacing.retryWaitNs() <= 0);
   }
 
   private synchronized Duration onFetched(
@@ -181,7 +196,7 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     if (request.queue().equals(requests)) {
       finalizedNeeds.onResponse(request, response.slot(), key -> addresses(key, true).length);
     }
-    return request.keys().size() >= keyLimit.get() ? Duration.ZERO : FETCH_PAUSE;
+    return pacing.afterResponse(request, request.keys().size() >= keyLimit.get());
   }
 
   /// Returns the table's known addresses.
@@ -206,7 +221,7 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     health.onFailure(e);
     request.queue().onFailure(request);
     boolean _ = keyLimit.onFailure(request.keys().size(), e);
-    return FETCH_PAUSE;
+    return pacing.afterFailure(request);
   }
 
   /// Records whether a requested table is overdue. Call it once a second.

@@ -102,13 +102,13 @@ final class TableRequests {
     return true;
   }
 
-  /// Builds the next request from the first `maxKeys` tables of one of the queues; empty if both
-  /// queues are empty. The two queues take turns, so that neither starves the other.
-  Optional<Request> next(int maxKeys) {
+  /// Builds the next request from the first `maxKeys` tables of one of the queues; empty if none is
+  /// due. The two queues take turns, so that neither starves the other.
+  Optional<Request> next(int maxKeys, boolean mayRetry) {
     long nowNs = clockNs.getAsLong();
     expire(requestTimesNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_INTERVAL_NS);
     expire(responses, response -> nowNs - response.timeNs() >= RESPONSE_EXPIRY_NS);
-    isRetryTurn = firstAttempts.isEmpty() || (!isRetryTurn && !retries.isEmpty());
+    isRetryTurn = mayRetry && (firstAttempts.isEmpty() || (!isRetryTurn && !retries.isEmpty()));
     Map<Pubkey, Wait> queue = isRetryTurn ? retries : firstAttempts;
     List<Pubkey> keys = queue.keySet().stream().limit(maxKeys).toList();
     keys.forEach(key -> requestTimesNs.putLast(key, nowNs));
@@ -159,6 +159,10 @@ final class TableRequests {
   void onFailure(Request request) {
     SequencedMap<Pubkey, Wait> queue = queueOf(request.minContextSlot());
     request.keys().forEach(key -> queue.putLast(key, Objects.requireNonNull(queue.get(key))));
+  }
+
+  boolean hasFirstAttempts() {
+    return !firstAttempts.isEmpty();
   }
 
   int queuedCount() {

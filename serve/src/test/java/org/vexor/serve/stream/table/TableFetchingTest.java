@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,32 @@ final class TableFetchingTest {
     advanceSlots(SLOTS_PER_SECOND);
     assertEquals(List.of(20, 10, 5, 5, 5, 5), requestSizes);
     assertFalse(isPending(20, slot));
+  }
+
+  @Test
+  void aNewTableIsFetchedAtOnceWhileAnotherWaitsForTheRpcNode() {
+    assertTrue(isPending(5_000, 5_001));
+    for (int table = 1; table <= 50; table++) {
+      assertTrue(isPending(table, slot));
+      assertEquals(Duration.ZERO, tables.fetch());
+      assertEquals(Duration.ZERO, tables.fetch());
+      assertFalse(isPending(table, slot));
+    }
+    assertEquals(51, requestSizes.size(), "one retry, since no time has passed");
+  }
+
+  @Test
+  void requestsArePacedForAMinuteAfterAFailure() {
+    isDown = true;
+    assertTrue(isPending(1, slot));
+    advanceSlots(1);
+    isDown = false;
+    slot += 59 * SLOTS_PER_SECOND;
+    assertEquals(Duration.ofMillis(400), tables.fetch());
+    slot += SLOTS_PER_SECOND;
+    assertTrue(isPending(2, slot));
+    assertEquals(Duration.ZERO, tables.fetch());
+    assertFalse(isPending(2, slot));
   }
 
   @Test
