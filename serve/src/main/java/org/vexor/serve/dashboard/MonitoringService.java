@@ -21,6 +21,7 @@ import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.metrics.MetricsSource;
 import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.metrics.RefusalMetrics;
+import org.vexor.serve.metrics.StreamMetrics;
 import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import org.vexor.serve.stream.StreamService;
@@ -119,6 +120,7 @@ public final class MonitoringService implements Service {
   private MonitoringSources monitoringSources(NodeContext node, Components components) {
     TvuReceiver receiver = node.receiver();
     List<MetricsSource> metrics = new ArrayList<>(List.of(new NodeMetrics(node)));
+    streams.map(StreamMetrics::new).ifPresent(metrics::add);
     var position = new ChainPosition(node);
 
     // The second argument of each feed.add call is the polling interval, in ticks of 500 ms.

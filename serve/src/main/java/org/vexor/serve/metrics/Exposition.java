@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.vexor.tpu.history.LatencyCounts;
 
 /// Builds a response in the Prometheus text exposition format 0.0.4. Not thread-safe.
@@ -40,19 +41,18 @@ public final class Exposition {
     }
 
     void addBuckets(
-        List<Long> boundsNs,
-        List<Long> upTo,
-        long count,
-        double sumNs,
-        String label,
-        String value) {
+        List<Long> boundsNs, List<Long> upTo, long count, double sumNs, String... labels) {
       for (int i = 0; i < boundsNs.size(); i++) {
         String bound = Double.toString(boundsNs.get(i) / NS_PER_SECOND);
-        add("_bucket", upTo.get(i), List.of(label, value, "le", bound));
+        add("_bucket", upTo.get(i), withBound(labels, bound));
       }
-      add("_bucket", count, List.of(label, value, "le", "+Inf"));
-      add("_sum", sumNs / NS_PER_SECOND, List.of(label, value));
-      add("_count", count, List.of(label, value));
+      add("_bucket", count, withBound(labels, "+Inf"));
+      add("_sum", sumNs / NS_PER_SECOND, List.of(labels));
+      add("_count", count, List.of(labels));
+    }
+
+    private static List<String> withBound(String[] labels, String bound) {
+      return Stream.concat(Stream.of(labels), Stream.of("le", bound)).toList();
     }
 
     void add(String suffix, Number value, List<String> labels) {

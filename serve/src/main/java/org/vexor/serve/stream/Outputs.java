@@ -23,6 +23,7 @@ import org.vexor.serve.http.Refusals;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.geyser.GeyserService;
+import org.vexor.serve.stream.grpc.DeliveryDelays;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.history.EventHistory;
@@ -204,6 +205,10 @@ final class Outputs implements ComponentSource {
     return history.gaps().snapshot();
   }
 
+  DeliveryDelays delays() {
+    return streamingCalls.delays();
+  }
+
   /// Whether the stream thread is falling behind.
   boolean isCongested() {
     return entryStream.isCongested();
@@ -277,6 +282,15 @@ final class Outputs implements ComponentSource {
         "Blocks read from the ledger",
         history.stored().map(StoredBlocks::reads).orElse(0L));
     streamingCalls.report(metrics);
+    Optional<DeliveryDelays.Recent> delay = delays().recent();
+    delay.ifPresent(
+        recent -> {
+          metrics.gauge(
+              "delay_p50_us",
+              "Median delay from a shred to its gRPC write, in the last minute",
+              recent.p50Us());
+          metrics.gauge("delay_p99_us", "99th percentile of that delay", recent.p99Us());
+        });
     geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
         problem()
@@ -290,12 +304,18 @@ final class Outputs implements ComponentSource {
     statuses.add(
         Row.named("streams")
             .measured(
-                "%d subscribers, lag %d slots, %,d shreds dropped, %,d gaps"
+                "%d subscribers, lag %d slots, %,d shreds dropped, %,d gaps%s"
                     .formatted(
                         subscribers,
                         access.maxLagSlots(),
                         entryStream.dropped(),
-                        history.gaps().count()),
+                        history.gaps().count(),
+                        delay
+                            .map(
+                                recent ->
+                                    ", delay p50 %,d us, p99 %,d us"
+                                        .formatted(recent.p50Us(), recent.p99Us()))
+                            .orElse("")),
                 metrics)
             .problem(problem)
             .build());

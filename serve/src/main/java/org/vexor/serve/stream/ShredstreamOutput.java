@@ -101,7 +101,10 @@ final class ShredstreamOutput implements Output<ShredstreamOutput.Call> {
                   .setSlot(batch.slot())
                   .setEntries(UnsafeByteOperations.unsafeWrap(batch.bytes()))
                   .build());
-      recipients.forEach(call -> call.outbox.send(message));
+      for (Call call : recipients) {
+        call.outbox.add(message, batch.receivedNs());
+        call.outbox.flush();
+      }
     } else if (!ignoresGaps && event instanceof StreamEvent.Gap(var gap, boolean _)) {
       for (Call call : recipients) {
         if (feed.isAffected(call, gap)) {

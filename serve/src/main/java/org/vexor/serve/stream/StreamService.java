@@ -22,6 +22,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.serve.stream.access.SubscriberInfo;
 import org.vexor.serve.stream.geyser.FinalitySource;
+import org.vexor.serve.stream.grpc.DeliveryDelays;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.history.GapLog;
 import org.vexor.serve.stream.table.LookupTableResolver;
@@ -150,6 +151,11 @@ public final class StreamService implements JobService {
   /// The number of open subscriptions; empty if the streams are not open. Thread-safe.
   public Optional<Integer> subscriberCount() {
     return streams.map(open -> open.outputs.subscriberCount());
+  }
+
+  /// The delays from shred to gRPC subscriber; empty if the streams are not open. Thread-safe.
+  public Optional<DeliveryDelays.Counts> delays() {
+    return streams.map(open -> open.outputs.delays().counts());
   }
 
   /// The gaps that arose in streaming, with times of `System.nanoTime`. Thread-safe.

@@ -1,6 +1,7 @@
 package org.vexor.serve.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.serve.stream.grpc.DeliveryDelays;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.certificate.BlockRef;
@@ -80,7 +82,7 @@ final class EarlyDeliveryTest {
     try (var rig = new StreamRig(directory)) {
       var call = rig.deshred();
       TestBlock other = block(1_000);
-      other.shreds().subList(0, 42).forEach(shred -> accept(rig, shred));
+      other.shreds().subList(0, 42).forEach(shred -> accept(rig, shred, 0));
       var _ = until(call, other.signatures().get(EARLY - 1));
       rig.streams.outputs.blocks().replaced(new BlockRef(10, Hash.ZERO));
       assertEquals(List.of(), signatures(call.until(update -> has(update, SlotStatus.SLOT_DEAD))));
@@ -91,10 +93,26 @@ final class EarlyDeliveryTest {
     }
   }
 
-  private static void accept(StreamRig rig, byte[] shred) {
+  @Test
+  void theDelayIsMeasuredFromTheShredsArrival() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.deshred();
+      long receivedNs = System.nanoTime();
+      Thread.sleep(20);
+      BLOCK.shreds().subList(0, 42).forEach(shred -> accept(rig, shred, receivedNs));
+      var _ = until(call, BLOCK.signatures().get(EARLY - 1));
+      StreamRig.await(() -> rig.streams.outputs.delays().recent().isPresent());
+      DeliveryDelays.Counts counts = rig.streams.outputs.delays().counts();
+      assertEquals(0, counts.upTo().get(DeliveryDelays.BOUNDS_NS.indexOf(10_000_000L)));
+      assertTrue(counts.sumNs() / counts.count() < System.nanoTime() - receivedNs);
+      assertTrue(rig.streams.status().getFirst().toString().contains("delay p50"));
+    }
+  }
+
+  private static void accept(StreamRig rig, byte[] shred, long receivedNs) {
     var view = new ShredView();
     view.parse(shred, 0, shred.length);
-    rig.streams.outputs.sink().accept(view, System.nanoTime());
+    rig.streams.outputs.sink().accept(view, receivedNs);
     rig.streams.outputs.sink().flush();
   }
 

@@ -54,14 +54,15 @@ final class BatchAssembler {
   }
 
   void add(ShredView shred, long receivedNs) {
-    add(shred, false);
+    add(shred, receivedNs, false);
   }
 
-  private void add(ShredView shred, boolean isStored) {
+  private void add(ShredView shred, long receivedNs, boolean isStored) {
     SlotBatches slot = open(shred.slot(), shred.parentSlot());
     if (slot == null) {
       return;
     }
+    slot.receivedNs = receivedNs;
     if (slot.add(shred, buffers)) {
       closeIfComplete(slot);
     } else {
@@ -190,7 +191,7 @@ final class BatchAssembler {
     var view = new ShredView();
     for (byte[] shred : shreds) {
       var _ = view.parse(shred, 0, shred.length);
-      add(view, true);
+      add(view, StreamEvent.NO_TIME, true);
     }
   }
 

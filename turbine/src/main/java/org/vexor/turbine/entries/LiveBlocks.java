@@ -108,7 +108,8 @@ public final class LiveBlocks {
   ///
   /// @param bytes the contents of the data shreds from `firstShred` to `lastShred`, inclusive
   public void batch(long slot, int firstShred, int lastShred, byte[] bytes, int length) {
-    StreamBlock block = Objects.requireNonNull(open.get(slot)).block;
+    SlotBatches arriving = Objects.requireNonNull(open.get(slot));
+    StreamBlock block = arriving.block;
     int emittedCount = block.batches().size();
     switch (block.add(firstShred, lastShred, bytes, length, reader)) {
       case UpdateParent update -> {
@@ -124,10 +125,12 @@ public final class LiveBlocks {
       default ->
           block
               .outOfOrderBatch(firstShred)
-              .ifPresent(batch -> eventSink.accept(batchEvent(block, batch, true)));
+              .ifPresent(
+                  batch -> eventSink.accept(batchEvent(block, batch, true, arriving.receivedNs)));
     }
     for (StreamBlock.Batch batch : block.batches().subList(emittedCount, block.batches().size())) {
-      eventSink.accept(batchEvent(block, batch, batch.firstShred() == firstShred));
+      eventSink.accept(
+          batchEvent(block, batch, batch.firstShred() == firstShred, arriving.receivedNs));
     }
   }
 
@@ -138,7 +141,16 @@ public final class LiveBlocks {
     byte[] copy = Arrays.copyOf(bytes, length);
     pieceSink.accept(
         new StreamEvent.Batch(
-            slot, bankId(slot), firstShred, lastShred, true, -1, -1, precedingEntries, copy));
+            slot,
+            bankId(slot),
+            firstShred,
+            lastShred,
+            true,
+            -1,
+            -1,
+            precedingEntries,
+            Objects.requireNonNull(open.get(slot)).receivedNs,
+            copy));
   }
 
   private void reportUnknownMarker(long slot, BlockComponent.Unknown marker) {
@@ -152,8 +164,12 @@ public final class LiveBlocks {
     }
   }
 
+  private StreamEvent.Batch replayEvent(StreamBlock block, StreamBlock.Batch batch) {
+    return batchEvent(block, batch, true, StreamEvent.NO_TIME);
+  }
+
   private StreamEvent.Batch batchEvent(
-      StreamBlock block, StreamBlock.Batch batch, boolean isFirstEvent) {
+      StreamBlock block, StreamBlock.Batch batch, boolean isFirstEvent, long receivedNs) {
     return new StreamEvent.Batch(
         block.slot(),
         bankId(block.slot()),
@@ -163,6 +179,7 @@ public final class LiveBlocks {
         batch.firstEntry(),
         batch.firstTransaction(),
         0,
+        receivedNs,
         batch.bytes());
   }
 
@@ -190,8 +207,8 @@ public final class LiveBlocks {
   public List<StreamEvent> events(StreamBlock block) {
     List<StreamEvent> events = new ArrayList<>();
     events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
-    block.batches().forEach(batch -> events.add(batchEvent(block, batch, true)));
-    block.outOfOrderBatches().forEach(batch -> events.add(batchEvent(block, batch, true)));
+    block.batches().forEach(batch -> events.add(replayEvent(block, batch)));
+    block.outOfOrderBatches().forEach(batch -> events.add(replayEvent(block, batch)));
     if (block.isComplete()) {
       events.add(completedEvent(block));
     }
@@ -352,7 +369,7 @@ public final class LiveBlocks {
     StreamBlock block = complete.get(completed.slot());
     return block == null || !block.blockhash().equals(completed.blockhash())
         ? List.of()
-        : block.batches().stream().map(batch -> batchEvent(block, batch, true)).toList();
+        : block.batches().stream().map(batch -> replayEvent(block, batch)).toList();
   }
 
   /// The highest slot whose block was unreadable or dropped by overload; negative if there is none.

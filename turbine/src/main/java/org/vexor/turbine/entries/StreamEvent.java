@@ -12,6 +12,9 @@ import org.vexor.turbine.store.ChainEntry;
 /// A slot can have several versions of its block, when the block is replaced or changes its parent.
 /// The `bankId` tells these versions apart within this process.
 public sealed interface StreamEvent {
+  /// Stands for an unknown time.
+  long NO_TIME = Long.MAX_VALUE;
+
   long slot();
 
   /// The first shred of a block has arrived.
@@ -27,6 +30,7 @@ public sealed interface StreamEvent {
   ///   known yet
   /// @param precedingEntries the number of the batch's entries before those in `bytes`; 0 unless
   ///   this is a piece, or the rest of a batch after its pieces
+  /// @param receivedNs the arrival time of the shred that caused this event; [#NO_TIME] in a replay
   /// @param bytes the serialized batch, a u64 entry count followed by the entries; never modified
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Batch(
@@ -38,6 +42,7 @@ public sealed interface StreamEvent {
       int firstEntry,
       int firstTransaction,
       int precedingEntries,
+      long receivedNs,
       byte[] bytes)
       implements StreamEvent {
     public Batch withBytes(byte[] contents) {
@@ -54,6 +59,7 @@ public sealed interface StreamEvent {
           firstEntry,
           firstTransaction,
           entry,
+          receivedNs,
           contents);
     }
 

@@ -53,6 +53,7 @@ final class TransactionRouter {
       int index,
       byte[] bytes,
       List<Subscriber> recipients,
+      long receivedNs,
       long deadlineTick) {}
 
   /// How often deferred transactions are retried even if no lookup table has changed: every 500 ms.
@@ -96,6 +97,9 @@ final class TransactionRouter {
   /// Whether some loaded accounts of the current transaction will stay unknown.
   private boolean isUndecidable;
 
+  /// See [StreamEvent.Batch#receivedNs], for the current transaction.
+  private long receivedNs;
+
   private long ticks;
   private long lastTablesRevision;
 
@@ -138,6 +142,7 @@ final class TransactionRouter {
   /// Sends or defers each transaction of a batch.
   void route(List<Subscriber> recipients, StreamEvent.Batch batch) {
     var position = BatchPosition.of(batch);
+    receivedNs = batch.receivedNs();
     selectRecipients(recipients);
     boolean shouldResolve =
         loadedAddresses == LoadedAddresses.IF_KNOWN
@@ -235,14 +240,14 @@ final class TransactionRouter {
       if (!subscriber.matchedGroups.isEmpty()) {
         sendToGroups(subscriber, body);
       } else if (!subscriber.matches.isEmpty()) {
-        subscriber.outbox.add(new Encoded(names(subscriber.matches), body));
+        subscriber.outbox.add(new Encoded(names(subscriber.matches), body), receivedNs);
       }
       subscriber.matches.clear();
     }
     matchedSubscribers.clear();
   }
 
-  private static void sendToGroups(Subscriber subscriber, Encoded.Body body) {
+  private void sendToGroups(Subscriber subscriber, Encoded.Body body) {
     Subscriber.Group largest = subscriber.matchedGroups.removeFirst();
     boolean isCostly = largest.size > MAX_CHEAP_NAMES;
     var names = new ByteArrayOutputStream();
@@ -252,11 +257,11 @@ final class TransactionRouter {
     if (isCostly) {
       // Protobuf fields may come in any order, so the long list of names is the shared part.
       byte[] head = new Encoded(names.toByteArray(), body).toByteArray();
-      subscriber.outbox.add(new Encoded(head, largest.sharedNames));
+      subscriber.outbox.add(new Encoded(head, largest.sharedNames), receivedNs);
       subscriber.outbox.permit().lowerPriority();
     } else {
       names.writeBytes(largest.names);
-      subscriber.outbox.add(new Encoded(names.toByteArray(), body));
+      subscriber.outbox.add(new Encoded(names.toByteArray(), body), receivedNs);
     }
   }
 
@@ -288,6 +293,7 @@ final class TransactionRouter {
               transactionIndex,
               bytes,
               waitingSubscribers,
+              receivedNs,
               ticks + EventHistory.TABLE_TIMEOUT_TICKS));
       deferredCount.incrementAndGet();
     }
@@ -337,6 +343,7 @@ final class TransactionRouter {
       return true;
     }
     var _ = deferredView.parse(pending.bytes(), 0, pending.bytes().length);
+    receivedNs = pending.receivedNs();
     selectRecipients(pending.recipients());
     Resolution resolution = select(deferredView, pending.position(), pending.index(), true);
     if (resolution == Resolution.PENDING) {

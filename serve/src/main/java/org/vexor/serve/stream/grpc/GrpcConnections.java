@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.grpc;
 
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -13,6 +14,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.vexor.netty.AcceptErrorHandler;
 import org.vexor.serve.http.ConnectionActivity;
@@ -22,6 +24,9 @@ import org.vexor.serve.http.ConnectionLimit;
 final class GrpcConnections extends ServerStreamTracer.Factory {
   /// grpc-java exposes only the addresses of a call's connection.
   private record Addresses(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+
+  /// The context key of the event loop of a call's connection.
+  static final Context.Key<Executor> EVENT_LOOP = Context.keyWithDefault("loop", Runnable::run);
 
   private final ConnectionLimit limit;
   private final Map<Addresses, Channel> connections = new ConcurrentHashMap<>();
@@ -65,8 +70,15 @@ final class GrpcConnections extends ServerStreamTracer.Factory {
   private final class CallTracer extends ServerStreamTracer {
     private @Nullable ConnectionActivity activity;
 
+    private volatile Executor eventLoop = Runnable::run;
+
     /// A cancelled stream can close before its call starts.
     private boolean isClosed;
+
+    @Override
+    public Context filterContext(Context context) {
+      return context.withValue(EVENT_LOOP, task -> eventLoop.execute(task));
+    }
 
     @Override
     public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
@@ -76,6 +88,7 @@ final class GrpcConnections extends ServerStreamTracer.Factory {
                   call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
                   call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
       if (connection != null && !isClosed) {
+        eventLoop = connection.eventLoop();
         activity = ConnectionActivity.of(connection);
         activity.beginCall();
       }

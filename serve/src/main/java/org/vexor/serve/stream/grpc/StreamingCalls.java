@@ -82,7 +82,8 @@ public final class StreamingCalls implements AutoCloseable {
             new Compression(),
             this::enforceBudget,
             this::admitsLargeBlock,
-            newestSlot);
+            newestSlot,
+            new DeliveryDelays());
     this.maxRequestBytes = maxRequestBytes;
     this.streamThread = streamThread;
     this.access = access;
@@ -182,6 +183,7 @@ public final class StreamingCalls implements AutoCloseable {
   /// Sends pings, ends calls that are stalled or whose token was revoked, and resets ended calls
   /// that linger. Call it once a second on the stream thread.
   public void everySecond() {
+    shared.delays().everySecond();
     int lingeringCount = 0;
     long lingeringBytes = 0;
     for (Call<?> call : calls) {
@@ -216,6 +218,10 @@ public final class StreamingCalls implements AutoCloseable {
         "compression_skipped",
         "Messages sent uncompressed to save time",
         shared.compression().skippedCount());
+  }
+
+  public DeliveryDelays delays() {
+    return shared.delays();
   }
 
   @Override
@@ -270,7 +276,7 @@ public final class StreamingCalls implements AutoCloseable {
 
     @Override
     public void onReady() {
-      outbox.drain();
+      outbox.onReady();
     }
 
     @Override

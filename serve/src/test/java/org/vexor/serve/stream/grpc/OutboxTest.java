@@ -78,7 +78,13 @@ final class OutboxTest {
         Optional.empty(),
         accessControl.admit(
             accessControl.authenticate(Optional.empty()).orElseThrow(), "gRPC", null),
-        new Outbox.Shared(budget, new Compression(), () -> {}, _ -> true, () -> newestSlot));
+        new Outbox.Shared(
+            budget,
+            new Compression(),
+            () -> {},
+            _ -> true,
+            () -> newestSlot,
+            new DeliveryDelays()));
   }
 
   private static AccessControl accessControl(int maxSubscribers) throws IOException {
