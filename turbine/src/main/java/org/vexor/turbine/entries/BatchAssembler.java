@@ -107,7 +107,8 @@ final class BatchAssembler {
         .toList();
   }
 
-  private long heldBytes() {
+  /// Returns the memory of the shreds of all incomplete batches.
+  long heldBytes() {
     long bytes = 0;
     for (SlotBatches slot : blocks.openSlots()) {
       bytes += slot.heldBytes();

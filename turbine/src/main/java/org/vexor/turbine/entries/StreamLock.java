@@ -18,6 +18,8 @@ public final class StreamLock {
   private final Semaphore permit = new Semaphore(1);
   private final LongSupplier clockNs;
 
+  private volatile boolean isLendable = true;
+
   // Written only by the verifying thread.
   private final TokenBucket budget;
   private boolean isBorrowed;
@@ -47,10 +49,15 @@ public final class StreamLock {
     }
   }
 
+  /// Sets whether one event is cheap enough for the verifying thread, which cannot interrupt it.
+  public void setLendable(boolean value) {
+    isLendable = value;
+  }
+
   /// Takes the lock for the verifying thread, if it is free and that thread has time left.
   boolean tryBorrow() {
     long nowNs = clockNs.getAsLong();
-    if (budget.available(nowNs) <= 0 || !permit.tryAcquire()) {
+    if (!isLendable || budget.available(nowNs) <= 0 || !permit.tryAcquire()) {
       return false;
     }
     isBorrowed = true;
@@ -66,7 +73,7 @@ public final class StreamLock {
   }
 
   /// Whether the holder, which alone may ask, is the verifying thread.
-  public boolean isBorrowed() {
+  boolean isBorrowed() {
     return isBorrowed;
   }
 

@@ -8,6 +8,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.solana.crypto.SignatureVerifier;
+import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.verify.ShredVerifier;
 
@@ -124,7 +125,7 @@ final class Pipeline {
     // Another thread may enable the XDP shred filter for all receive queues. Passing -1 leaves the
     // filter off, but makes this port collect the filter's drop counts for its own queues.
     boolean _ = port.requireShreds(-1);
-    if (wiring.sources().size() > 0) {
+    if (wiring.sources().size() > 0 || wiring.data() != DataShredSink.NONE) {
       hasTimestamps = port.enableTimestamps();
     }
     ports.add(port);

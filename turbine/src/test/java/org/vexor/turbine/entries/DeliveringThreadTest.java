@@ -95,6 +95,25 @@ final class DeliveringThreadTest {
   }
 
   @Test
+  void theShredThatReleasesALargeBatchIsHandedOver() {
+    byte[] batch = new byte[1 << 20];
+    batch[0] = 1;
+    List<byte[]> shreds = new ArrayList<>(new SetMaker(5, 1, 1).block(List.of(batch)));
+    shreds.add(shreds.removeFirst());
+    var view = new ShredView();
+    for (byte[] shred : shreds) {
+      view.parse(shred, 0, shred.length);
+      if (view.isData()) {
+        stream.accept(view, nowNs);
+        stream.flush();
+        stream.idle();
+        runStreamThread();
+      }
+    }
+    assertEquals(List.of(5L), byStreamThread);
+  }
+
+  @Test
   void costlyConsumersGetAnEighthOfTheTime() {
     eventCostNs = 10 * MILLISECOND;
     for (long slot = 5; slot < 205; slot++) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.entries.StreamEvent;
@@ -144,8 +145,8 @@ public final class EventDispatcher<S> {
     return replays.flatMap(activeReplays -> activeReplays.lagSlots(consumer)).orElse(liveLagSlots);
   }
 
-  boolean hasLiveConsumer() {
-    return positions.values().stream().anyMatch(position -> !position.isReplay);
+  Stream<Position<S>> liveConsumers() {
+    return positions.values().stream().filter(position -> !position.isReplay);
   }
 
   /// Whether the gap leaves a hole in the consumer's stream. A gap that ends before the slot at
@@ -165,7 +166,7 @@ public final class EventDispatcher<S> {
   /// are up to date and have room for it. Call it for the normal priority first.
   void onAppended(StreamEvent event, boolean isLowPriority) {
     boolean isOrdered = output.isOrdered();
-    boolean needsTurn = history.needsTurn(event, isLowPriority);
+    boolean needsTurn = history.needsTurn(event, isOrdered);
     boolean shouldPrefetch = false;
     boolean shouldPrefetchFinalized = false;
     for (Position<S> position : positions.values()) {

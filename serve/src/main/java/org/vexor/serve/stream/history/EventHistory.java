@@ -30,7 +30,8 @@ public final class EventHistory {
   public static final int TABLE_TIMEOUT_TICKS =
       LookupTableResolver.TIMEOUT_SECONDS * 1_000 / EventDispatcher.TICK_MS;
 
-  private static final int MAX_INLINE_BATCH_BYTES = 256 << 10;
+  /// With more live consumers, only the stream thread delivers.
+  private static final int MAX_CONSUMERS_TO_LEND = 16;
 
   private final LiveBlocks live;
   private final EventLog log;
@@ -124,9 +125,13 @@ public final class EventHistory {
     }
     feeds.forEach(feed -> feed.onAppended(event, /* isLowPriority= */ false));
     feeds.forEach(feed -> feed.onAppended(event, /* isLowPriority= */ true));
-    if (stored.isEmpty() && log.isHalfFull()) {
+    if (isEvictionNear()) {
       feeds.forEach(EventDispatcher::deliverBeforeEviction);
     }
+  }
+
+  private boolean isEvictionNear() {
+    return stored.isEmpty() && log.isHalfFull();
   }
 
   /// Offers a piece of an incomplete batch to the feeds. Pieces are not logged: a consumer that
@@ -164,8 +169,14 @@ public final class EventHistory {
       feed.tick();
       oldestSequence = Math.min(oldestSequence, feed.oldestSequence());
     }
-    hasLiveConsumer = feeds.stream().anyMatch(EventDispatcher::hasLiveConsumer);
     log.trim(oldestSequence);
+    List<? extends Position<?>> consumers =
+        feeds.stream().flatMap(EventDispatcher::liveConsumers).toList();
+    hasLiveConsumer = !consumers.isEmpty();
+    lock.setLendable(
+        consumers.size() <= MAX_CONSUMERS_TO_LEND
+            && consumers.stream().noneMatch(position -> position.isLowPriority)
+            && !isEvictionNear());
     stored.ifPresent(StoredBlocks::tick);
     gaps.tick();
     clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(EventDispatcher.TICK_MS));
@@ -229,14 +240,10 @@ public final class EventHistory {
     return streamThread;
   }
 
-  /// Whether a new event must wait for a turn on the stream thread: it is too costly for the
-  /// verifying thread, or stands for a read failure.
-  boolean needsTurn(StreamEvent event, boolean isLowPriority) {
-    boolean isLarge =
-        event instanceof StreamEvent.Batch batch && batch.bytes().length > MAX_INLINE_BATCH_BYTES;
-    return (lock.isBorrowed() && (isLowPriority || isLarge))
-        || lock.isOverdue()
-        || readFailure(event).isPresent();
+  /// Whether a new event must wait for a turn on the stream thread. One shred can put many batches
+  /// in order, which the verifying thread may have no time for.
+  boolean needsTurn(StreamEvent event, boolean isOrdered) {
+    return (isOrdered && lock.isOverdue()) || readFailure(event).isPresent();
   }
 
   /// The newest received slot ([LiveBlocks#newestSlot]). Until the first block arrives, it falls

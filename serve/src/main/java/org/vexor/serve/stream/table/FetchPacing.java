@@ -1,27 +1,24 @@
 package org.vexor.serve.stream.table;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.vexor.base.TokenBucket;
 
-/// Decides when the next request for lookup tables may follow. A table's first attempt is made at
-/// once, unless one has failed recently. Retries poll an RPC node that is behind, so they are
-/// always paced. Not thread-safe.
+/// Decides when the next request for lookup tables may follow. Requests that are not full stay
+/// within 32 in 10 s, since public RPC endpoints allow 40, and a refusal can cost 10 s. Below that
+/// rate, a table's first attempt is made at once. Not thread-safe.
 final class FetchPacing {
-  /// It allows at most 25 requests in 10 s; public RPC endpoints allow 40.
-  private static final Duration PAUSE = Duration.ofMillis(400);
-
-  /// How long all requests are paced after a failure, such as one at the provider's rate limit.
-  private static final long PACED_NS = TimeUnit.MINUTES.toNanos(1);
+  private static final Duration INTERVAL = Duration.ofMillis(400);
+  private static final int BURST = 7;
 
   private final LongSupplier clockNs;
-  private long pacedUntilNs;
+  private final TokenBucket budget;
   private long nextRetryNs;
 
   FetchPacing(LongSupplier clockNs) {
     this.clockNs = clockNs;
-    pacedUntilNs = clockNs.getAsLong();
-    nextRetryNs = pacedUntilNs;
+    nextRetryNs = clockNs.getAsLong();
+    budget = new TokenBucket(1e9 / INTERVAL.toNanos(), BURST, nextRetryNs);
   }
 
   /// The time until the next retry; not positive if it is due.
@@ -29,26 +26,17 @@ final class FetchPacing {
     return nextRetryNs - clockNs.getAsLong();
   }
 
-  /// Returns the pause before any further request.
-  ///
-  /// @param isFull whether the request had the maximum number of keys, so that more are waiting
-  Duration afterResponse(TableRequests.Request request, boolean isFull) {
-    if (isFull) {
-      return Duration.ZERO;
-    }
+  /// Records a request that was not full, or has failed, and returns the pause before the next.
+  Duration after(TableRequests.Request request, boolean hasFailed) {
     long nowNs = clockNs.getAsLong();
+    boolean isBudgetWhole = budget.available(nowNs) >= BURST;
+    budget.take(1, nowNs);
     if (request.minContextSlot() > 0) {
-      nextRetryNs = nowNs + PAUSE.toNanos();
+      // Retries poll an RPC node that is behind, so they leave room for the budget to refill.
+      nextRetryNs = nowNs + (isBudgetWhole ? 1 : 2) * INTERVAL.toNanos();
+    } else if (hasFailed) {
+      return INTERVAL;
     }
-    return nowNs - pacedUntilNs < 0 ? PAUSE : Duration.ZERO;
-  }
-
-  /// Returns the pause before any further request.
-  Duration afterFailure(TableRequests.Request request) {
-    // A retry also fails while a healthy RPC node has not reached its slot.
-    if (request.minContextSlot() == 0) {
-      pacedUntilNs = clockNs.getAsLong() + PACED_NS;
-    }
-    return afterResponse(request, /* isFull= */ false);
+    return Duration.ofNanos((long) (Math.max(0, 1 - budget.available(nowNs)) * INTERVAL.toNanos()));
   }
 }

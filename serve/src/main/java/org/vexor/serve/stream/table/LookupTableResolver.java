@@ -196,7 +196,9 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     if (request.queue().equals(requests)) {
       finalizedNeeds.onResponse(request, response.slot(), key -> addresses(key, true).length);
     }
-    return pacing.afterResponse(request, request.keys().size() >= keyLimit.get());
+    return request.keys().size() >= keyLimit.get()
+        ? Duration.ZERO
+        : pacing.after(request, /* hasFailed= */ false);
   }
 
   /// Returns the table's known addresses.
@@ -221,7 +223,7 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     health.onFailure(e);
     request.queue().onFailure(request);
     boolean _ = keyLimit.onFailure(request.keys().size(), e);
-    return pacing.afterFailure(request);
+    return pacing.after(request, /* hasFailed= */ true);
   }
 
   /// Records whether a requested table is overdue. Call it once a second.

@@ -40,6 +40,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     }
   }
 
+  final StreamLock lock = new StreamLock(() -> 0);
   final ShredStore store;
   public final EventHistory history;
   final EventDispatcher<Consumer> feed;
@@ -94,7 +95,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
             _ -> verifiesFinality,
             memoryBytes,
             streamTasks::add,
-            new StreamLock(() -> 0),
+            lock,
             task -> (holdsPacedTasks ? pacedTasks : streamTasks).add(task));
     feed = history.feed(this);
   }

@@ -111,26 +111,22 @@ final class TableFetchingTest {
   void aNewTableIsFetchedAtOnceWhileAnotherWaitsForTheRpcNode() {
     assertTrue(isPending(5_000, 5_001));
     for (int table = 1; table <= 50; table++) {
+      advanceSlots(SLOTS_PER_SECOND);
       assertTrue(isPending(table, slot));
-      assertEquals(Duration.ZERO, tables.fetch());
       assertEquals(Duration.ZERO, tables.fetch());
       assertFalse(isPending(table, slot));
     }
-    assertEquals(51, requestSizes.size(), "one retry, since no time has passed");
   }
 
   @Test
-  void requestsArePacedForAMinuteAfterAFailure() {
-    isDown = true;
-    assertTrue(isPending(1, slot));
-    advanceSlots(1);
-    isDown = false;
-    slot += 59 * SLOTS_PER_SECOND;
-    assertEquals(Duration.ofMillis(400), tables.fetch());
-    slot += SLOTS_PER_SECOND;
-    assertTrue(isPending(2, slot));
-    assertEquals(Duration.ZERO, tables.fetch());
-    assertFalse(isPending(2, slot));
+  void aStreamOfNewTablesStaysWithinThePublicLimit() {
+    assertTrue(isPending(5_000, 5_001));
+    for (int table = 1; table <= 10 * SLOTS_PER_SECOND; table++) {
+      assertTrue(isPending(table, slot));
+      advanceSlots(1);
+    }
+    assertTrue(requestSizes.size() <= 32, requestSizes.size() + " requests in 10 s");
+    assertFalse(isPending(45, slot));
   }
 
   @Test
