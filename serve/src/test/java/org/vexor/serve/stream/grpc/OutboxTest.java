@@ -96,6 +96,16 @@ final class OutboxTest {
   }
 
   @Test
+  void liveMessagesLeaveBeforeTheirBatchEnds() throws IOException {
+    Outbox outbox = outbox(accessControl(1));
+    isReady = true;
+    for (int i = 0; i < 20; i++) {
+      outbox.add(message(1_023), System.nanoTime());
+    }
+    assertEquals(16, sent.size());
+  }
+
+  @Test
   void theLagIsThatOfTheOldestQueuedMessage() throws IOException {
     Outbox outbox = outbox(accessControl(1));
     for (newestSlot = 100; newestSlot < 140; newestSlot++) {
