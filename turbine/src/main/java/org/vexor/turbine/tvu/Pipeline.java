@@ -125,7 +125,7 @@ final class Pipeline {
     // Another thread may enable the XDP shred filter for all receive queues. Passing -1 leaves the
     // filter off, but makes this port collect the filter's drop counts for its own queues.
     boolean _ = port.requireShreds(-1);
-    if (wiring.sources().size() > 0 || wiring.data() != DataShredSink.NONE) {
+    if (wiring.sources().size() > 0 || !wiring.data().equals(DataShredSink.NONE)) {
       hasTimestamps = port.enableTimestamps();
     }
     ports.add(port);

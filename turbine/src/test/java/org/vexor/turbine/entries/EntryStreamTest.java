@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -76,7 +77,7 @@ final class EntryStreamTest {
       }
     }
 
-    private TreeMap<Integer, byte[]> batches(long slot) {
+    private NavigableMap<Integer, byte[]> batches(long slot) {
       return batchesBySlot.computeIfAbsent(slot, _ -> new TreeMap<>());
     }
   }
