@@ -132,7 +132,8 @@ final class Outputs implements ComponentSource {
             config.buffers().callBytes(),
             config.buffers().totalBytes(),
             stored.isPresent() ? stored.get()::usedBytes : () -> 0,
-            history::newestSlot);
+            history::newestSlot,
+            threads.lock()::isLendable);
     // Outputs receive each event in the order of their creation, so the most latency-sensitive one
     // is created first.
     shredstream =

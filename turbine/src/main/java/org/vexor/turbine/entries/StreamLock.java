@@ -54,6 +54,10 @@ public final class StreamLock {
     isLendable = value;
   }
 
+  public boolean isLendable() {
+    return isLendable;
+  }
+
   /// Takes the lock for the verifying thread, if it is free and that thread has time left.
   boolean tryBorrow() {
     long nowNs = clockNs.getAsLong();

@@ -77,7 +77,7 @@ public final class WarmUp {
   private long run(int totalShreds, ThreadingMode threading, BooleanSupplier stop) {
     long blocks = 0;
     for (int round = 0; round * shreds.size() < totalShreds && !stop.getAsBoolean(); round++) {
-      blocks += round(threading, round == 2 || round == 10);
+      blocks += round(threading, round == 2 || round == 10, round % 8 == 1);
     }
     return blocks;
   }
@@ -86,7 +86,8 @@ public final class WarmUp {
   ///
   /// @param isFlood whether forged shreds arrive too. Otherwise the first real flood would discard
   ///   the compiled code, and shreds would be lost during the half second of its recompilation
-  private long round(ThreadingMode threading, boolean isFlood) {
+  /// @param isSparse whether the receiver is idle after each shred, and so prepares recoveries
+  private long round(ThreadingMode threading, boolean isFlood, boolean isSparse) {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
     try (PacketEngine sender = network.engine(ENGINE_OPTIONS)) {
@@ -99,9 +100,9 @@ public final class WarmUp {
         for (int copy = 0; isFlood && copy < FORGED_PER_SHRED; copy++) {
           send(flooderPort, forge(shreds.get(random.nextInt(shreds.size()))));
         }
-        if (i % (isFlood ? 5 : 64) == 0 || random.nextInt(32) == 0) {
+        if (isSparse || i % (isFlood ? 5 : 64) == 0 || random.nextInt(32) == 0) {
           int _ = sender.doWork();
-          int _ = receiver.doWork();
+          while (receiver.doWork() > 0 && isSparse) {}
         }
       }
       int _ = sender.doWork();

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -75,7 +76,8 @@ public final class StreamingCalls implements AutoCloseable {
       long callBytes,
       long totalBytes,
       LongSupplier blockBytes,
-      LongSupplier newestSlot) {
+      LongSupplier newestSlot,
+      BooleanSupplier hasFewConsumers) {
     shared =
         new Outbox.Shared(
             new QueueBudget(callBytes, totalBytes, blockBytes),
@@ -83,6 +85,7 @@ public final class StreamingCalls implements AutoCloseable {
             this::enforceBudget,
             this::admitsLargeBlock,
             newestSlot,
+            hasFewConsumers,
             new DeliveryDelays());
     this.maxRequestBytes = maxRequestBytes;
     this.streamThread = streamThread;

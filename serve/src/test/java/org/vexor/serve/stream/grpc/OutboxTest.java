@@ -84,6 +84,7 @@ final class OutboxTest {
             () -> {},
             _ -> true,
             () -> newestSlot,
+            () -> true,
             new DeliveryDelays()));
   }
 
