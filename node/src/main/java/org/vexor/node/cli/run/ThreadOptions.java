@@ -30,7 +30,7 @@ final class ThreadOptions {
       paramLabel = "STRATEGY",
       defaultValue = "sleep",
       description =
-          "How idle TVU threads wait: sleep, backoff, yield or spin. Spinning takes one core per thread, lowers latency only if the other threads have free cores, and also applies to the TPU client (default ${DEFAULT-VALUE})")
+          "How idle TVU threads wait: sleep, backoff, yield or spin. Spinning takes one core per thread, helps only with spare cores, and also applies to the TPU client (default ${DEFAULT-VALUE})")
   private String idle = "sleep";
 
   @Option(
