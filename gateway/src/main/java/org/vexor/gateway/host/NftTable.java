@@ -202,12 +202,16 @@ public final class NftTable implements HostState.Setting {
         "cannot " + action + " nftables table " + name + ": " + result.reason() + "; " + fix);
   }
 
+  public boolean hasRules(List<String> expected) {
+    return rules.equals(expected);
+  }
+
   /// Atomically replaces the rules, if they differ.
   ///
   /// @throws IllegalStateException if `nft` fails
   public void update(List<String> newRules) {
     List<String> previous = rules;
-    if (!newRules.equals(previous)) {
+    if (!hasRules(newRules)) {
       rules = newRules;
       try {
         recreate();

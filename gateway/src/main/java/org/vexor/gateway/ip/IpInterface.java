@@ -199,7 +199,10 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
         LeakGuard.rules(
             routes.interfaceIndex(), uplinks, routes.sources(), options.dns(), hostNameServers);
     if (hasTriedGuard) {
-      guard.ifPresent(table -> table.update(rules));
+      if (guard.isPresent() && !guard.get().hasRules(rules)) {
+        guard.get().update(rules);
+        resetQueries();
+      }
       return;
     }
     hasTriedGuard = true;

@@ -46,6 +46,7 @@ public final class LeakGuard {
     if (dns.isEmpty()) {
       return rules;
     }
+    rules.addAll(lateResponseRules());
     // After other programs' DNAT, so that a Kubernetes service or a published port keeps its
     // queries.
     rules.add("add chain %s queries { type nat hook output priority -90; }");
@@ -77,12 +78,8 @@ public final class LeakGuard {
       if (servers.isPresent()) {
         String toServers = family + " daddr " + servers.get() + " " + TO_PORT + "53";
         rules.add("add rule %s queries " + redirect);
-        rules.add(
-            "add rule %s sources "
-                + toTunnel(List.of())
-                + " "
-                + toServers
-                + " ct status dnat masquerade");
+        // A socket that was connected before the tunnel still has the host's address.
+        rules.add("add rule %s sources " + toTunnel(List.of()) + " " + toServers + " masquerade");
         // A bound socket or another program's policy rule avoids our routes. Frames that are only
         // bridged have neither a local source nor an input interface.
         rules.add("add rule %s leave " + toServers + " fib saddr type local drop");
@@ -95,6 +92,18 @@ public final class LeakGuard {
     // This host's other queries, also over TLS.
     rules.add("add rule %s leave " + TO_PORT + "{ 53, 853 } fib saddr type local drop");
     return rules;
+  }
+
+  /// Drops a response whose flow [NameServers#resetQueryFlows] has deleted. Conntrack would take it
+  /// for the start of an inbound flow, and later queries for replies, which are not redirected.
+  public static List<String> lateResponseRules() {
+    String late = "udp sport 53 udp dport != 53 ct state new ";
+    return List.of(
+        "add chain %s late { type filter hook input priority filter; }",
+        "add rule %s late " + late + "iif != lo drop",
+        // A transparent tunnel's own responses.
+        "add chain %s late_own { type filter hook output priority filter; }",
+        "add rule %s late_own " + late + "fib saddr type != local drop");
   }
 
   /// NAT cannot change the address family, so a query of another one is dropped.

@@ -145,7 +145,8 @@ public final class NameServers {
   }
 
   /// Makes the current NAT rules apply to a resolver that keeps its socket. Call it after a
-  /// redirection of queries has been installed or removed.
+  /// redirection of queries has been installed, changed or removed. The redirection must include
+  /// [LeakGuard#lateResponseRules].
   public static void resetQueryFlows() {
     try {
       Conntrack.deleteUdpFlows(DNS_PORT);

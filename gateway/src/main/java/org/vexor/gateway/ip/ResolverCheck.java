@@ -26,6 +26,10 @@ public final class ResolverCheck implements HostState.Setting {
   private final BooleanSupplier isActive;
   private final BooleanSupplier isFull;
   private final List<ResolverProbe> probes = new ArrayList<>();
+
+  /// Probes of a split tunnel's own servers, whose errors a local resolver would obscure.
+  private final List<ResolverProbe> splitProbes = new ArrayList<>();
+
   private List<InetAddress> servers = List.of();
   private long startedNs;
   private Optional<String> failure = Optional.empty();
@@ -42,7 +46,8 @@ public final class ResolverCheck implements HostState.Setting {
   ///
   /// @param tunnelServers those of `--dns`
   /// @param isActive whether the tunnel is connected, and carries the host's queries
-  /// @param isFull if false, any response counts, since the server may know only internal names
+  /// @param isFull if false, an error of a `--dns` server counts, since it may know only internal
+  ///   names
   public static ResolverCheck keep(
       HostState host,
       List<InetAddress> tunnelServers,
@@ -80,7 +85,10 @@ public final class ResolverCheck implements HostState.Setting {
       start(listed);
     }
     probes.forEach(ResolverProbe::send);
-    if (probes.stream().anyMatch(this::succeeds) || hasNoResolver()) {
+    splitProbes.forEach(ResolverProbe::send);
+    if (probes.stream().anyMatch(ResolverProbe::hasResolved)
+        || splitProbes.stream().anyMatch(ResolverProbe::respondsWithError)
+        || hasNoResolver()) {
       failure = Optional.empty();
       hasResolved = true;
       closeProbes();
@@ -88,10 +96,6 @@ public final class ResolverCheck implements HostState.Setting {
       failure = Optional.of(reason() + "; " + action());
       start(listed);
     }
-  }
-
-  private boolean succeeds(ResolverProbe probe) {
-    return probe.hasResolved() || (probe.hasRemoteError() && !isFull.getAsBoolean());
   }
 
   private boolean hasElapsed(long durationNs) {
@@ -109,6 +113,9 @@ public final class ResolverCheck implements HostState.Setting {
     servers = listed;
     startedNs = System.nanoTime();
     listed.forEach(server -> probes.add(new ResolverProbe(server)));
+    if (!isFull.getAsBoolean()) {
+      tunnelServers.forEach(server -> splitProbes.add(new ResolverProbe(server)));
+    }
   }
 
   private String reason() {
@@ -132,6 +139,8 @@ public final class ResolverCheck implements HostState.Setting {
   private void closeProbes() {
     probes.forEach(ResolverProbe::close);
     probes.clear();
+    splitProbes.forEach(ResolverProbe::close);
+    splitProbes.clear();
   }
 
   @Override

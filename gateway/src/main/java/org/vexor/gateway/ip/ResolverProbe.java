@@ -93,9 +93,9 @@ final class ResolverProbe implements AutoCloseable {
     return error.map(code -> responder.getHostAddress() + " responds with " + code);
   }
 
-  /// Whether an error has come from another host. A local resolver also fails by itself.
-  boolean hasRemoteError() {
-    return error.isPresent() && !server.isLoopbackAddress();
+  /// Reads the responses so far, and returns whether one is an error, such as REFUSED.
+  boolean respondsWithError() {
+    return !hasResolved() && error.isPresent();
   }
 
   /// Whether the server is a loopback address on which nothing listens.

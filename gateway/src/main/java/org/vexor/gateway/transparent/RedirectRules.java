@@ -84,7 +84,7 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
   /// LAN's, so they are translated to an address without one.
   private static List<String> queryRules() {
     String rule = "add rule %s queries ";
-    var rules = new ArrayList<String>();
+    var rules = new ArrayList<>(LeakGuard.lateResponseRules());
     // After other programs' DNAT, so that a Kubernetes service keeps its queries.
     rules.add("add chain %s queries { type nat hook output priority -90; }");
     rules.add(rule + "fib daddr type != unicast return");

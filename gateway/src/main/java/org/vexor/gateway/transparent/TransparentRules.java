@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.host.HostState;
 import org.vexor.gateway.host.NftTable;
 import org.vexor.gateway.ip.DefaultRoute;
+import org.vexor.gateway.ip.NameServers;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.IpPrefix;
@@ -92,7 +94,7 @@ public final class TransparentRules implements AutoCloseable {
     }
     try {
       NftTable.Attempt attempt =
-          openTable(host, TABLE, () -> traffic.get().tproxy(proxy.tcp(), proxy.udp()));
+          openTable(host, TABLE, traffic, each -> each.tproxy(proxy.tcp(), proxy.udp()));
       if (attempt instanceof NftTable.Attempt.Refused(String reason)
           && traffic.get().dns().isPresent()) {
         throw new IllegalStateException(
@@ -113,7 +115,7 @@ public final class TransparentRules implements AutoCloseable {
     routes.close();
     List<Network> connected = ownRoutes ? connectedNetworks() : List.of();
     return switch (openTable(
-        host, TABLE, () -> traffic.get().except(connected).redirect(proxy.tcp()))) {
+        host, TABLE, traffic, each -> each.except(connected).redirect(proxy.tcp()))) {
       case NftTable.Attempt.Done _ -> new TransparentRules(lock, host, Optional.empty());
       case NftTable.Attempt.Refused refused ->
           throw new IllegalStateException(
@@ -124,14 +126,22 @@ public final class TransparentRules implements AutoCloseable {
 
   /// Creates a table, and has `host` keep it at the current rules.
   private static NftTable.Attempt openTable(
-      HostState host, String name, Supplier<List<String>> rules) {
-    NftTable.Attempt attempt = NftTable.open(host, name, rules.get());
+      HostState host,
+      String name,
+      Supplier<RedirectRules> traffic,
+      Function<RedirectRules, List<String>> rulesOf) {
+    NftTable.Attempt attempt = NftTable.open(host, name, rulesOf.apply(traffic.get()));
     if (attempt instanceof NftTable.Attempt.Done(NftTable table)) {
       host.keep(
           "the exemptions of nftables table " + name,
           POLL_INTERVAL,
           () -> {
-            table.update(rules.get());
+            RedirectRules selection = traffic.get();
+            List<String> rules = rulesOf.apply(selection);
+            if (!table.hasRules(rules)) {
+              table.update(rules);
+              selection.dns().ifPresent(_ -> NameServers.resetQueryFlows());
+            }
             return false;
           });
     }
@@ -203,7 +213,7 @@ public final class TransparentRules implements AutoCloseable {
     List<Network> connected = connectedNetworks();
     for (Endpoint listener : listeners) {
       String name = (listener.isIpv4() ? "ip" : "ip6") + " vexor_bridges";
-      if (openTable(host, name, () -> traffic.get().bridges(listener.isIpv4(), connected))
+      if (openTable(host, name, traffic, each -> each.bridges(listener.isIpv4(), connected))
           instanceof NftTable.Attempt.Refused(String reason)) {
         return Optional.of(
             "the kernel needs nft_dup, nft_socket, and nft_fib in the forward hook: " + reason);

@@ -154,7 +154,50 @@ final class OpenConnectionsTest {
     }
   }
 
-  private static String sourceSeenBy(DatagramSocket socket) {
+  @ParameterizedTest
+  @CsvSource({"ip", "ip --route 203.0.113.0/24", "transparent"})
+  void aSocketThatIsAlreadyConnectedToTheTunnelsServerGetsResponses(String mode) throws Exception {
+    sh(lab.router, "ip addr add 203.0.113.54 dev lo");
+    lab.startServer(lab.router, "203.0.113.54", 53);
+    var _ = lab.startProxy(PROXY, 99);
+    try (var resolver = runOn(lab.laptop, () -> new DatagramSocket()).join()) {
+      resolver.connect(InetAddress.ofLiteral("203.0.113.54"), 53);
+      resolver.setSoTimeout(1_000);
+      assertEquals(LAPTOP, sourceSeenBy(resolver));
+      var _ = lab.startTunnel(mode + " --dns 203.0.113.54");
+      await("a tunneled query", () -> sourceSeenBy(resolver).equals(PROXY));
+    }
+  }
+
+  /// A local socket with the server's address stands for the transparent tunnel's own response.
+  @ParameterizedTest
+  @CsvSource({"ip --route 203.0.113.0/24, false", "transparent, false", "transparent, true"})
+  void aLateResponseDoesNotMakeLaterQueriesDirect(String mode, boolean isOwn) throws Exception {
+    var old = new InetSocketAddress(InetAddress.ofLiteral("198.51.100.53"), 53);
+    sh(lab.router, "ip addr add 198.51.100.53 dev lo; ip addr add 203.0.113.54 dev lo");
+    lab.startServer(lab.router, "203.0.113.54", 53);
+    var _ = lab.startProxy(PROXY, 99);
+    try (var resolver = runOn(lab.laptop, () -> new DatagramSocket()).join()) {
+      var _ = lab.startTunnel(mode + " --dns 203.0.113.54");
+      await("the tunnel", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(PROXY));
+      // 19 is IP_TRANSPARENT. The send fails if an output rule drops the datagram.
+      sh(
+          isOwn ? lab.laptop : lab.router,
+          """
+          python3 -c 'import socket; s = socket.socket(2, 2); s.setsockopt(0, 19, 1)
+          s.bind(("198.51.100.53", 53)); s.sendto(b"late", ("%s", %d))' || true
+          """
+              .formatted(LAPTOP, resolver.getLocalPort()));
+      var query = new DatagramPacket(new byte[64], 64, old);
+      query.getData()[2] = 1; // it asks for recursion
+      resolver.setSoTimeout(20_000);
+      resolver.send(query);
+      resolver.receive(query);
+      assertEquals(PROXY, new String(query.getData(), StandardCharsets.UTF_8).trim());
+    }
+  }
+
+  static String sourceSeenBy(DatagramSocket socket) {
     var packet = new DatagramPacket(new byte[64], 64);
     packet.getData()[2] = 1; // as a DNS query, it asks for recursion
     try {

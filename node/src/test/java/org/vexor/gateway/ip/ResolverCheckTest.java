@@ -66,6 +66,20 @@ final class ResolverCheckTest {
       assertEquals(0, split.terminate());
 
       var _ =
+          lab.spawn(
+              lab.laptop,
+              "resolver",
+              "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.2 -S " + REFUSING);
+      await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.2:53"));
+      useNameServers("127.0.0.2");
+      VexorProcess forwarded =
+          lab.startTunnel(mode + " --metrics 9100 --route 203.0.113.0/24 --dns " + REFUSING);
+      var _ = forwarded.awaitErr(line -> line.contains("/metrics"));
+      await("the same behind a local resolver", () -> isReady(lab));
+      assertEquals(0, forwarded.terminate());
+      useNameServers(SILENT);
+
+      var _ =
           lab.startTunnel(mode + " --metrics 9100 --dns " + DNS)
               .awaitErr(line -> line.contains("/metrics"));
       await("readiness with --dns", () -> isReady(lab));

@@ -13,6 +13,8 @@ import static org.vexor.gateway.ip.NetworkLab.sh;
 import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -133,6 +135,34 @@ final class TunnelStartTest extends FullTunnelLab {
     tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("does not resolve"));
     sh(lab.router, "nft delete table ip boot");
     awaitTunneled();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ip", "transparent"})
+  void aKeptSocketFollowsASplitTunnelWhoseProxyResolvesLate(String mode) throws Exception {
+    sh(lab.router, "ip addr add %s dev lan; ip addr add 203.0.113.54 dev lo".formatted(LAN_DNS));
+    lab.startServer(lab.router, LAN_DNS, 53);
+    lab.startServer(lab.router, "203.0.113.54", 53);
+    sh(
+        lab.router,
+        """
+        nft 'add table ip boot; add chain ip boot i { type filter hook input priority 0; }
+          add rule ip boot i ip daddr != %s udp dport 53 reject'
+        """
+            .formatted(LAN_DNS));
+    var _ = lab.startProxy(PROXY, 99);
+    VexorProcess tunnel = lab.spawnTunnel(mode + " --route 203.0.113.0/24 --dns 203.0.113.54");
+    tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("does not resolve"));
+    if (mode.equals("transparent")) {
+      tunnel.await(() -> (tunnel.out() + " " + tunnel.err()).contains("goes through"));
+    }
+    try (var resolver = NetworkLab.runOn(lab.laptop, () -> new DatagramSocket()).join()) {
+      resolver.connect(InetAddress.ofLiteral(LAN_DNS), 53);
+      resolver.setSoTimeout(1_000);
+      assertEquals(LAPTOP, OpenConnectionsTest.sourceSeenBy(resolver));
+      sh(lab.router, "nft delete table ip boot");
+      await("a tunneled query", () -> OpenConnectionsTest.sourceSeenBy(resolver).equals(PROXY));
+    }
   }
 
   @Test
