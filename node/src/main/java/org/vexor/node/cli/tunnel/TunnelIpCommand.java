@@ -86,31 +86,9 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
   /// is not routed into the tunnel.
   @Override
   public Integer call() throws ConfigException {
-    UriTemplate template;
-    IpScope scope;
-    List<Network> includedNetworks;
-    try {
-      // Only the path of the template is configured here, so the host is a placeholder.
-      template = UriTemplate.parseIp("https://proxy" + templatePath);
-      scope =
-          IpScope.of(Map.of("target", target, "ipproto", protocol))
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
-                              .formatted(target, protocol)));
-      includedNetworks = includedNetworks();
-      // Validate the addresses here, where a failure becomes a user error.
-      nameServers.forEach(InetAddress::ofLiteral);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
-    }
-    if (maxMtu < 1_280) {
-      throw new ConfigException("--mtu " + maxMtu + ": must be at least 1280, the minimum of IPv6");
-    }
-    var options =
-        new RouteOptions(
-            includedNetworks, nameServers.stream().map(InetAddress::ofLiteral).toList(), maxMtu);
+    UriTemplate template = ConfigException.parse("", this::template);
+    IpScope scope = ConfigException.parse("", this::scope);
+    RouteOptions options = ConfigException.parse("", this::routeOptions);
     return session.runWithMarkedSockets(
         options.dns(),
         killSwitchRules(),
@@ -118,6 +96,29 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
             (proxy, events) ->
                 new IpMode(
                     proxy, events, interfaceName, template, scope, options, resolver, killSwitch));
+  }
+
+  /// Only the path of the template is configured here, so the host is a placeholder.
+  private UriTemplate template() {
+    return UriTemplate.parseIp("https://proxy" + templatePath);
+  }
+
+  private IpScope scope() {
+    return IpScope.of(Map.of("target", target, "ipproto", protocol))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
+                        .formatted(target, protocol)));
+  }
+
+  private RouteOptions routeOptions() {
+    if (maxMtu < 1_280) {
+      throw new IllegalArgumentException(
+          "--mtu " + maxMtu + ": must be at least 1280, the minimum of IPv6");
+    }
+    return new RouteOptions(
+        includedNetworks(), nameServers.stream().map(InetAddress::ofLiteral).toList(), maxMtu);
   }
 
   private Optional<KillSwitchRules> killSwitchRules() {
@@ -134,7 +135,7 @@ final class TunnelIpCommand implements Callable<Integer>, Validated {
 
   @Override
   public List<?> validate() throws ConfigException {
-    return ConfigException.parse("", this::includedNetworks);
+    return ConfigException.parse("", () -> List.of(template(), scope(), routeOptions()));
   }
 
   /// Only a warning, since the proxy's routes decide whether the tunnel is full.
