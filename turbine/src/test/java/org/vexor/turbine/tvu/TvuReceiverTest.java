@@ -36,7 +36,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 @ParameterizedClass
 @EnumSource(ThreadingMode.class)
 final class TvuReceiverTest {
-  private static final int VERSION = 7;
+  static final int VERSION = 7;
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
 
   private final long[] nowNs = {0};
@@ -205,7 +205,7 @@ final class TvuReceiverTest {
 
   /// Returns the shreds of a slot with three FEC sets. The payload is all zeros, because these
   /// tests do not need valid entries.
-  private static List<byte[]> shreds(long slot, Keypair leader) {
+  static List<byte[]> shreds(long slot, Keypair leader) {
     var shreds = new ArrayList<byte[]>();
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
     shredder.startSlot(slot, slot - 1, new byte[32]);

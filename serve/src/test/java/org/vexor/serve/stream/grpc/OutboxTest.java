@@ -39,6 +39,7 @@ final class OutboxTest {
   private boolean blocksAfterSend;
 
   private long newestSlot;
+  private boolean hasFewConsumers = true;
 
   private Outbox outbox(AccessControl accessControl) {
     return new Outbox(
@@ -84,7 +85,7 @@ final class OutboxTest {
             () -> {},
             _ -> true,
             () -> newestSlot,
-            () -> true,
+            () -> hasFewConsumers,
             new DeliveryDelays()));
   }
 
@@ -104,6 +105,17 @@ final class OutboxTest {
       outbox.add(message(1_023), System.nanoTime());
     }
     assertEquals(16, sent.size());
+  }
+
+  @Test
+  void withManyConsumersLiveMessagesLeaveInLargeChunks() throws IOException {
+    Outbox outbox = outbox(accessControl(1));
+    isReady = true;
+    hasFewConsumers = false;
+    for (int i = 0; i < 80; i++) {
+      outbox.add(message(1_023), System.nanoTime());
+    }
+    assertEquals(64, sent.size());
   }
 
   @Test

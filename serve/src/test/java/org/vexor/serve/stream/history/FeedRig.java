@@ -40,7 +40,12 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     }
   }
 
-  final StreamLock lock = new StreamLock(() -> 0);
+  /// The lock's clock, which advances by `clockStepNs` at each reading.
+  long nowNs;
+
+  long clockStepNs;
+  boolean isOrdered = true;
+  final StreamLock lock = new StreamLock(() -> nowNs += clockStepNs);
   final ShredStore store;
   public final EventHistory history;
   final EventDispatcher<Consumer> feed;
@@ -204,7 +209,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
 
   @Override
   public boolean isOrdered() {
-    return true;
+    return isOrdered;
   }
 
   @Override
