@@ -84,6 +84,29 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       description = "Print only transactions that use one of these accounts (default: all)")
   private List<String> accounts = List.of();
 
+  @Option(
+      names = "--signer",
+      paramLabel = "PUBKEY",
+      split = ",",
+      description =
+          "Print only transactions that one of these accounts has signed. Other servers than Vexor may ignore it")
+  private List<String> signers = List.of();
+
+  @Option(
+      names = "--exclude-signer",
+      paramLabel = "PUBKEY",
+      split = ",",
+      description =
+          "Omit transactions that one of these accounts has signed. Other servers than Vexor may ignore it")
+  private List<String> excludedSigners = List.of();
+
+  @Option(
+      names = "--instruction",
+      paramLabel = "FILTER",
+      description =
+          "Print only transactions with such a top-level instruction: PROGRAM[,OFFSET=HEX...][,size=BYTES]. Repeatable. Other servers than Vexor ignore it")
+  private List<String> instructions = List.of();
+
   @Option(names = "--votes", description = "Include vote transactions")
   private boolean includeVotes;
 
@@ -218,9 +241,13 @@ public final class StreamCommand implements Callable<Integer>, Validated {
 
   private SubscribeDeshredRequest buildRequest() throws ConfigException {
     var filter = SubscribeRequestFilterDeshredTransactions.newBuilder();
-    for (String account : accounts) {
-      filter.addAccountInclude(
-          ConfigException.parse("--account", () -> Pubkey.fromBase58(account)).toString());
+    filter
+        .addAllAccountInclude(checkKeys("--account", accounts))
+        .addAllSignerInclude(checkKeys("--signer", signers))
+        .addAllSignerExclude(checkKeys("--exclude-signer", excludedSigners));
+    for (String text : instructions) {
+      filter.addInstructions(
+          ConfigException.parse("--instruction", () -> InstructionOption.parse(text)));
     }
     // "vexor" is an arbitrary name for each filter. Inter-slot updates add slot statuses such as
     // completed and dead.
@@ -229,6 +256,13 @@ public final class StreamCommand implements Callable<Integer>, Validated {
         .putSlots(
             "vexor", SubscribeRequestFilterSlots.newBuilder().setInterslotUpdates(true).build())
         .build();
+  }
+
+  private static List<String> checkKeys(String option, List<String> keys) throws ConfigException {
+    for (String key : keys) {
+      Pubkey _ = ConfigException.parse(option, () -> Pubkey.fromBase58(key));
+    }
+    return keys;
   }
 
   /// Prints a transaction, or a slot status other than "first shred received". Cancels the call by

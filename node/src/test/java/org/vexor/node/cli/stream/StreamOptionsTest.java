@@ -2,7 +2,9 @@ package org.vexor.node.cli.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.Timestamp;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -22,9 +24,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.RunningCommand;
 import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.InstructionFilter;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
@@ -101,11 +106,24 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "02", "0=2", "-1=02", "0=0x02", "size=1,size=2"})
+  void refusesAMalformedInstruction(String conditions) {
+    CliRun run =
+        RunningCommand.run(
+            "stream", "http://127.0.0.1:1", "--instruction=" + "1".repeat(32) + "," + conditions);
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--instruction: expected OFFSET=HEX"), run.err());
+  }
+
   @Test
   @EffectOf({
     "stream --ca",
     "stream --token-file",
     "stream --account",
+    "stream --signer",
+    "stream --exclude-signer",
+    "stream --instruction",
     "stream --votes",
     "stream --json"
   })
@@ -114,6 +132,7 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
     LocalAuthority.create(List.of(), List.of(loopback), Instant.now(), new SecureRandom())
         .save(directory);
     String account = Keypair.generate().publicKey().toString();
+    String signer = Keypair.generate().publicKey().toString();
     Server server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(loopback, 0),
@@ -131,6 +150,9 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
               "--ca=" + directory.resolve("ca.pem"),
               "--token-file=" + Files.writeString(directory.resolve("token"), "secret7"),
               "--account=" + account,
+              "--signer=" + signer,
+              "--exclude-signer=" + account,
+              "--instruction=" + account + ",8=6162,size=12",
               "--votes",
               "--json");
 
@@ -144,6 +166,13 @@ final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerIntercep
           List.of(
               SubscribeRequestFilterDeshredTransactions.newBuilder()
                   .addAccountInclude(account)
+                  .addSignerInclude(signer)
+                  .addSignerExclude(account)
+                  .addInstructions(
+                      TextFormat.parse(
+                          "program_id: '%s' memcmp {offset: 8 bytes: 'ab'} data_size: 12"
+                              .formatted(account),
+                          InstructionFilter.class))
                   .build()),
           List.copyOf(request.join().getDeshredTransactionsMap().values()));
     } finally {

@@ -107,13 +107,21 @@ public final class FilterIndex<T> {
     return IntStream.of(largest).sum();
   }
 
-  /// Returns the hashes of the keys under which a filter is indexed: its signature, one of its
-  /// required accounts, or all of its included accounts. Every matching transaction has at least
-  /// one of these keys. If the filter has required accounts, the keys that the fewest filters share
-  /// are chosen, such as a wallet rather than a program.
+  /// Returns the hashes of the keys under which a filter is indexed: its signature, its signers,
+  /// one of its required accounts, all of its included accounts, or its programs. Every matching
+  /// transaction has at least one of these keys. If the filter has required accounts, the keys that
+  /// the fewest filters share are chosen, such as a wallet rather than a program.
   private IntStream indexHashes(TransactionFilter filter, Map<Integer, Integer> filterCountByHash) {
     if (filter.signature.isPresent()) {
       return IntStream.of(hash(filter.signature.get().bytes(), 0));
+    }
+    if (filter.conditions.signers.size() > 0) {
+      return hashes(filter.conditions.signers);
+    }
+    if (!filter.selectsAccounts()) {
+      return filter.conditions.instructions.stream()
+          .mapToInt(instruction -> hash(instruction.program().bytes(), 0))
+          .distinct();
     }
     IntUnaryOperator filterCount = hash -> filterCountByHash.getOrDefault(hash, 0);
     int maxIncludeCount = hashes(filter.include).map(filterCount).max().orElse(Integer.MAX_VALUE);

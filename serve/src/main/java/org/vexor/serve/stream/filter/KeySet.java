@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.transaction.TransactionView;
 
 /// An immutable set of account addresses (keys), stored in one sorted byte array with 32 bytes per
 /// key.
@@ -64,6 +65,16 @@ final class KeySet {
   boolean intersects(TransactionAccounts accounts) {
     for (int i = 0; keys.length > 0 && i < accounts.count(); i++) {
       if (indexOf(accounts.packed(), i * Pubkey.LENGTH) >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean hasSignerOf(TransactionView transaction) {
+    int signerCount = Math.min(transaction.requiredSignatures(), transaction.accountCount());
+    for (int i = 0; keys.length > 0 && i < signerCount; i++) {
+      if (indexOf(transaction.bytes(), transaction.accountOffset(i)) >= 0) {
         return true;
       }
     }

@@ -19,6 +19,7 @@ public final class TransactionFilter {
   final KeySet include;
   final KeySet required;
   final Optional<Signature> signature;
+  final StaticConditions conditions;
 
   /// Creates a filter.
   ///
@@ -34,7 +35,9 @@ public final class TransactionFilter {
       List<String> include,
       List<String> exclude,
       List<String> required,
-      Optional<String> signature) {
+      Optional<String> signature,
+      StaticConditions conditions) {
+    this.conditions = conditions;
     this.vote = vote;
     this.include = new KeySet(include);
     this.exclude = new KeySet(exclude);
@@ -42,20 +45,27 @@ public final class TransactionFilter {
     this.signature = signature.map(Signature::fromBase58);
   }
 
-  /// The number of accounts that this filter lists.
+  /// The number of accounts that this filter lists. A comparison of instruction data counts as one.
   public int accounts() {
-    return include.size() + exclude.size() + required.size();
+    return include.size() + exclude.size() + required.size() + conditions.size();
   }
 
   /// Whether a match depends on the transaction's accounts, and so on its address lookup tables.
   public boolean dependsOnAccounts() {
-    return accounts() > 0;
+    return selectsAccounts() || hasExclusions();
   }
 
   /// Whether a [FilterIndex] can index this filter. Other filters have to be tested against every
   /// transaction.
   public boolean isIndexable() {
-    return include.size() > 0 || required.size() > 0 || signature.isPresent();
+    return selectsAccounts()
+        || signature.isPresent()
+        || conditions.signers.size() > 0
+        || !conditions.instructions.isEmpty();
+  }
+
+  boolean selectsAccounts() {
+    return include.size() > 0 || required.size() > 0;
   }
 
   /// Whether this filter excludes any account. If so, a match is not certain until the accounts
@@ -65,20 +75,27 @@ public final class TransactionFilter {
   }
 
   /// Whether a transaction can match only because of an account that it loads from a lookup table.
-  /// A vote has no lookup tables, and the index finds a signature without them.
+  /// A vote has no lookup tables, and the index finds a signature or a signer without them.
   public boolean mayMatchLoadedAccount() {
-    return isIndexable() && signature.isEmpty() && !vote.orElse(false);
+    return selectsAccounts()
+        && signature.isEmpty()
+        && conditions.signers.size() == 0
+        && !vote.orElse(false);
   }
 
-  /// Groups the values whose filters [#mayMatchLoadedAccount] by their excluded accounts, largest
-  /// group first. For a transaction with lookup tables, [#mayMatch] is the same within a group.
+  /// Groups the values whose filters [#mayMatchLoadedAccount] by their excluded accounts and
+  /// [StaticConditions], largest group first. For a transaction with lookup tables, [#mayMatch] is
+  /// the same within a group.
   public static <T> List<List<T>> groupByExclusions(
       List<T> values, Function<T, TransactionFilter> filterOf) {
-    Map<KeySet, List<T>> groups = new LinkedHashMap<>();
+    record Key(KeySet exclude, StaticConditions conditions) {}
+    Map<Key, List<T>> groups = new LinkedHashMap<>();
     for (T value : values) {
       TransactionFilter filter = filterOf.apply(value);
       if (filter.mayMatchLoadedAccount()) {
-        groups.computeIfAbsent(filter.exclude, _ -> new ArrayList<>()).add(value);
+        groups
+            .computeIfAbsent(new Key(filter.exclude, filter.conditions), _ -> new ArrayList<>())
+            .add(value);
       }
     }
     return groups.values().stream()
@@ -98,6 +115,7 @@ public final class TransactionFilter {
         && (signature.isEmpty()
             || (transaction.signatureCount() > 0
                 && signature.get().matches(transaction.bytes(), transaction.signatureOffset(0))))
+        && conditions.matches(transaction)
         && !exclude.intersects(accounts);
   }
 }

@@ -7,10 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.SlotStatus;
@@ -43,15 +41,11 @@ final class Filters {
   static final Filters NONE = new Filters();
 
   /// The maximum number of filters of each kind that are not looked up in an index: slot, entry,
-  /// block, block meta and footer filters, and transaction filters without an included account, a
-  /// required account or a signature. Each such filter costs CPU time or bytes on every update.
+  /// block, block meta and footer filters, and transaction filters that name no account, signer,
+  /// program or signature to look for. Each such filter costs CPU time or bytes on every update.
   private static final int MAX_UNINDEXED = 32;
 
   private static final int MAX_NAME_LENGTH = 128;
-
-  /// The maximum number of characters of an account or signature in a filter. No valid one is this
-  /// long; the limit bounds the size of the error messages that quote an invalid one.
-  private static final int MAX_KEY_LENGTH = 100;
 
   /// The transaction filters, by name.
   final Map<String, TransactionFilter> transactions = new LinkedHashMap<>();
@@ -94,7 +88,7 @@ final class Filters {
                           + " transactions and cannot tell which ones fail; remove the field"
                           + " 'failed', and get the results from an RPC node")
                       .formatted(name, filter.getFailed()));
-              filters.transactions.put(name, parse(name, filter));
+              filters.transactions.put(name, TransactionFilters.parse(name, filter));
             });
     filters.validateAndCountUnindexed("blocks", request.getBlocksMap());
     request.getBlocksMap().forEach((name, filter) -> filters.blocks.put(name, parse(name, filter)));
@@ -127,17 +121,7 @@ final class Filters {
     var deshredFilters = request.getDeshredTransactionsMap();
     filters.validateAndCount(deshredFilters);
     deshredFilters.forEach(
-        (name, filter) -> {
-          var transactionFilter =
-              SubscribeRequestFilterTransactions.newBuilder()
-                  .addAllAccountInclude(filter.getAccountIncludeList())
-                  .addAllAccountExclude(filter.getAccountExcludeList())
-                  .addAllAccountRequired(filter.getAccountRequiredList());
-          if (filter.hasVote()) {
-            transactionFilter.setVote(filter.getVote());
-          }
-          filters.transactions.put(name, parse(name, transactionFilter.build()));
-        });
+        (name, filter) -> filters.transactions.put(name, TransactionFilters.parse(name, filter)));
     filters.addTopic(
         Topic.UPDATE_PARENT, deshredFilters, filter -> filter.getIncludeUpdateParent());
     filters.addSlotFilters(request.getSlotsMap(), CommitmentLevel.UNRECOGNIZED);
@@ -155,37 +139,9 @@ final class Filters {
       transactions.setCuckooAccountInclude(filter.getCuckooAccountInclude());
     }
     return new BlockFilter(
-        parse(name, transactions.build()), includesTransactions, filter.getIncludeEntries());
-  }
-
-  private static TransactionFilter parse(String name, SubscribeRequestFilterTransactions filter) {
-    failIfUnsupported(
-        filter.hasTokenAccounts(), "token_accounts requires a validator; list the token accounts");
-    failIfUnsupported(
-        filter.hasCuckooAccountInclude(),
-        "cuckoo_account_include is not supported; use account_include");
-    failIfInvalid(
-        Stream.of(
-                filter.getAccountIncludeList(),
-                filter.getAccountExcludeList(),
-                filter.getAccountRequiredList(),
-                List.of(filter.getSignature()))
-            .flatMap(List::stream)
-            .anyMatch(key -> key.length() > MAX_KEY_LENGTH),
-        "filter '" + name + "': an account or signature is too long");
-    try {
-      return new TransactionFilter(
-          filter.hasVote() ? Optional.of(filter.getVote()) : Optional.empty(),
-          filter.getAccountIncludeList(),
-          filter.getAccountExcludeList(),
-          filter.getAccountRequiredList(),
-          filter.hasSignature() ? Optional.of(filter.getSignature()) : Optional.empty());
-    } catch (IllegalArgumentException e) {
-      throw Status.INVALID_ARGUMENT
-          .withDescription("filter '" + name + "': " + e.getMessage())
-          .withCause(e)
-          .asRuntimeException();
-    }
+        TransactionFilters.parse(name, transactions.build()),
+        includesTransactions,
+        filter.getIncludeEntries());
   }
 
   /// Adds the slot filters.
@@ -255,7 +211,8 @@ final class Filters {
     failIfInvalid(
         transactions.values().stream().filter(filter -> !filter.isIndexable()).count()
             > MAX_UNINDEXED,
-        "too many filters without account_include, account_required or signature: the limit is "
+        "too many filters without account_include, account_required, signer_include,"
+            + " instructions or signature: the limit is "
             + MAX_UNINDEXED);
     return this;
   }

@@ -95,7 +95,11 @@ final class TransactionWriter {
           .number(TransactionStatusMeta.RETURN_DATA_NONE_FIELD_NUMBER, 1)
           .end(metaStart);
     }
-    out.number(SubscribeUpdateTransactionInfo.INDEX_FIELD_NUMBER, index).end(infoStart);
+    out.number(SubscribeUpdateTransactionInfo.INDEX_FIELD_NUMBER, index);
+    if (withMeta && !accounts.isComplete()) {
+      out.number(SubscribeUpdateTransactionInfo.LOADED_ADDRESSES_MISSING_FIELD_NUMBER, 1);
+    }
+    out.end(infoStart);
   }
 
   /// Serializes a `SubscribeUpdateDeshred` with the transaction.
@@ -115,6 +119,9 @@ final class TransactionWriter {
         SubscribeUpdateDeshredTransactionInfo
             .COMPLETED_DATA_SET_ENDING_SHRED_INDEX_EXCLUSIVE_FIELD_NUMBER,
         position.lastShred() + 1L);
+    if (!accounts.isComplete()) {
+      out.number(SubscribeUpdateDeshredTransactionInfo.LOADED_ADDRESSES_MISSING_FIELD_NUMBER, 1);
+    }
     out.end(infoStart)
         .number(SubscribeUpdateDeshredTransaction.SLOT_FIELD_NUMBER, position.slot())
         .end(updateStart);

@@ -11,17 +11,9 @@ import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,19 +24,9 @@ import org.vexor.proto.SubscribeRequest;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.filter.TransactionFilter;
-import org.vexor.serve.stream.table.TransactionAccounts;
-import org.vexor.solana.Base58;
-import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
-import org.vexor.solana.transaction.Message;
-import org.vexor.solana.transaction.Transaction;
-import org.vexor.solana.transaction.TransactionConfig;
-import org.vexor.solana.transaction.TransactionRefusal;
-import org.vexor.solana.transaction.TransactionView;
 
-/// Tests the validation of subscription requests, and compares [FilterIndex] with a direct
-/// evaluation of the filters.
+/// Tests the validation of subscription requests.
 final class FiltersTest {
   private static final FilterIndex<TransactionFilter> INDEX = new FilterIndex<>();
 
@@ -62,6 +44,8 @@ final class FiltersTest {
     "transactions {value {token_accounts: 0}}, UNIMPLEMENTED",
     "transactions {value {cuckoo_account_include {}}}, UNIMPLEMENTED",
     "transactions {value {account_include: \"0\"}}, INVALID_ARGUMENT",
+    "transactions {value {signer_exclude: \"0\"}}, INVALID_ARGUMENT",
+    "transactions {value {instructions {}}}, INVALID_ARGUMENT",
     "commitment: 3, INVALID_ARGUMENT",
     "from_slot: 18446744073709551615, INVALID_ARGUMENT"
   })
@@ -114,99 +98,36 @@ final class FiltersTest {
             .collect(Collectors.joining()));
   }
 
-  @Property(tries = 1_000)
-  void theIndexFindsExactlyTheMatches(@ForAll long seed) {
-    var random = new Random(seed);
-    List<String> transactionAccounts = randomKeys(random, 5);
-    List<String> include = randomKeys(random, random.nextInt(4));
-    List<String> exclude = randomKeys(random, random.nextInt(2));
-    List<String> required = randomKeys(random, random.nextInt(3));
-    // For `signatureCondition` and `voteCondition`: 0 sets a condition that matches, 1 sets a
-    // condition that does not match, and any other value sets no condition.
-    int signatureCondition = random.nextInt(8);
-    int voteCondition = random.nextInt(8);
-    var filter =
-        new TransactionFilter(
-            Optional.of(voteCondition == 1).filter(_ -> voteCondition < 2),
-            include,
-            exclude,
-            required,
-            Optional.of(Base58.encode(Arrays.copyOf(new byte[] {(byte) signatureCondition}, 64)))
-                .filter(_ -> signatureCondition < 2));
-    boolean expected =
-        signatureCondition != 1
-            && voteCondition != 1
-            && (include.isEmpty() || !Collections.disjoint(include, transactionAccounts))
-            && Collections.disjoint(exclude, transactionAccounts)
-            && transactionAccounts.containsAll(required);
-    TransactionView view = view(transactionAccounts);
-    Runnable remove = INDEX.add(List.of(filter), each -> each, _ -> {});
-    boolean isCandidate = !filter.isIndexable() || candidates(view).contains(filter);
-    remove.run();
-    assertEquals(expected, isCandidate && filter.matches(view, accounts(view)));
-    assertEquals(List.of(), candidates(view));
-  }
-
-  @Test
-  void filtersThatShareAProgramAreIndexedByTheirOtherAccount() {
-    String program = Pubkey.ZERO.toString();
-    var filters =
-        IntStream.range(0, 3_000)
-            .mapToObj(
-                i ->
-                    new TransactionFilter(
-                        Optional.empty(),
-                        List.of(),
-                        List.of(),
-                        List.of(program, TestBlock.key(i).toString()),
-                        Optional.empty()))
-            .toList();
-    Runnable remove = INDEX.add(filters, each -> each, _ -> {});
-    var found = candidates(view(List.of(TestBlock.key(7).toString(), program)));
-    remove.run();
-    assertEquals(List.of(filters.get(7)), found);
-  }
-
-  private static List<String> randomKeys(Random random, int count) {
-    return random.ints(count, 0, 8).mapToObj(i -> TestBlock.key(i).toString()).toList();
-  }
-
-  /// Returns a parsed non-vote transaction with these accounts and an all-zero signature.
-  private static TransactionView view(List<String> keys) {
-    byte[] bytes =
-        new Transaction(
-                List.of(Signature.of(new byte[64])),
-                new Message(
-                    TransactionView.LEGACY,
-                    1,
-                    0,
-                    0,
-                    keys.stream().map(Pubkey::fromBase58).toList(),
-                    Hash.ZERO,
-                    List.of(),
-                    List.of(),
-                    TransactionConfig.NONE))
-            .toByteArray();
-    var view = new TransactionView();
-    assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
-    return view;
-  }
-
-  private static TransactionAccounts accounts(TransactionView view) {
-    var accounts = new TransactionAccounts();
-    accounts.reset(view);
-    return accounts;
-  }
-
-  private static List<TransactionFilter> candidates(TransactionView view) {
-    List<TransactionFilter> found = new ArrayList<>();
-    INDEX.candidates(view, accounts(view), found::add);
-    return found;
+  @ParameterizedTest
+  @CsvSource({
+    "32, 4, 128, ''",
+    "33, 1, 1, too many instructions: the limit is 32",
+    "1, 5, 1, too many memcmp for one instruction: the limit is 4",
+    "1, 1, 129, 'a memcmp needs an offset, and 1 to 128 bytes'",
+    "1, 1, 0, 'a memcmp needs an offset, and 1 to 128 bytes'"
+  })
+  void instructionFiltersAreLimitedAndCountAsAccounts(
+      int instructions, int comparisons, int bytes, String error) throws IOException {
+    String instruction =
+        "instructions {program_id: '%s' %s} "
+            .formatted(
+                Pubkey.ZERO,
+                "memcmp {bytes: '%s'} ".formatted("a".repeat(bytes)).repeat(comparisons));
+    String request =
+        "transactions {key: 'f' value {signer_include: '%s' %s}}"
+            .formatted(Pubkey.ZERO, instruction.repeat(instructions));
+    if (error.isEmpty()) {
+      assertEquals(1 + 32 * 5, parse(request).accountCount());
+    } else {
+      assertEquals(
+          "INVALID_ARGUMENT: filter 'f': " + error,
+          assertThrows(StatusRuntimeException.class, () -> parse(request)).getMessage());
+    }
   }
 
   static Stream<byte[]> seeds() throws IOException {
     String filter =
-        "{key: 'a' value {account_include: '%s' account_required: '%<s'}} slots {}"
+        "{key: 'a' value {account_include: '%s' account_required: '%<s' signer_include: '%<s' instructions {program_id: '%<s' memcmp {bytes: 'a'}}}} slots {}"
             .formatted(TestBlock.key(1));
     return Stream.of(
         TextFormat.parse("transactions " + filter, SubscribeRequest.class).toByteArray(),

@@ -73,6 +73,12 @@ final class TransactionWriterTest {
       assertEquals(List.of(TestBlock.key(5)), keys(meta.getLoadedWritableAddressesList()));
       assertEquals(List.of(TestBlock.key(4)), keys(meta.getLoadedReadonlyAddressesList()));
 
+      var unknown = new AddressLookup(TestBlock.key(9), Octets.of((byte) 1), Octets.EMPTY);
+      var incomplete =
+          writeAndParse(TestResolvers.offline(), 0, List.of(unknown), TransactionConfig.NONE);
+      assertTrue(incomplete.getLoadedAddressesMissing());
+      assertEquals(0, incomplete.getMeta().getLoadedWritableAddressesCount());
+
       // In a version 1 transaction's config mask, 16 selects only the heap size, and 31 selects all
       // values. The priority fee takes two 32-bit words, the low one first.
       var expectedConfig = StorageProto.TransactionConfig.newBuilder().setHeapSize(5);

@@ -1,0 +1,77 @@
+package org.vexor.serve.stream.filter;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.transaction.InstructionCursor;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Selects a top-level instruction by its program and its data.
+///
+/// @param comparisons the bytes that the data must all contain
+/// @param dataSize the exact size of the data; empty to match any
+public record InstructionFilter(
+    Pubkey program, List<InstructionFilter.Memcmp> comparisons, OptionalLong dataSize) {
+  private static final int MAX_COMPARISONS = 4;
+  private static final int MAX_COMPARED_BYTES = 128;
+
+  /// Bytes at an offset of the instruction's data. Data that ends before them does not match.
+  public static final class Memcmp {
+    private final long offset;
+    private final byte[] bytes;
+
+    /// @throws IllegalArgumentException if `offset` is negative, or `bytes` is empty or too long
+    public Memcmp(long offset, byte[] bytes) {
+      if (offset < 0 || bytes.length == 0 || bytes.length > MAX_COMPARED_BYTES) {
+        throw new IllegalArgumentException(
+            "a memcmp needs an offset, and 1 to %d bytes".formatted(MAX_COMPARED_BYTES));
+      }
+      this.offset = offset;
+      this.bytes = bytes.clone();
+    }
+
+    private boolean matches(byte[] source, int dataOffset, int dataLength) {
+      if (offset > dataLength - bytes.length) {
+        return false;
+      }
+      int start = dataOffset + (int) offset;
+      return Arrays.equals(bytes, 0, bytes.length, source, start, start + bytes.length);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Memcmp that
+          && offset == that.offset
+          && Arrays.equals(bytes, that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * Long.hashCode(offset) + Arrays.hashCode(bytes);
+    }
+  }
+
+  /// @throws IllegalArgumentException if there are too many comparisons
+  public InstructionFilter {
+    if (comparisons.size() > MAX_COMPARISONS) {
+      throw new IllegalArgumentException(
+          "too many memcmp for one instruction: the limit is " + MAX_COMPARISONS);
+    }
+    comparisons = List.copyOf(comparisons);
+  }
+
+  /// Tests the cursor's current instruction. A program is never loaded from a lookup table.
+  boolean matches(TransactionView transaction, InstructionCursor instruction) {
+    byte[] source = transaction.bytes();
+    boolean isMatch =
+        instruction.programIndex() < transaction.accountCount()
+            && program.matches(source, transaction.accountOffset(instruction.programIndex()))
+            && dataSize.orElse(instruction.dataLength()) == instruction.dataLength();
+    for (int i = 0; isMatch && i < comparisons.size(); i++) {
+      isMatch =
+          comparisons.get(i).matches(source, instruction.dataOffset(), instruction.dataLength());
+    }
+    return isMatch;
+  }
+}
