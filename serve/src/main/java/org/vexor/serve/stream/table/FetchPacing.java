@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.vexor.base.TokenBucket;
 
-/// Decides when the next request for lookup tables may follow. Requests that are not full stay
-/// within 32 in 10 s, since public RPC endpoints allow 40, and a refusal can cost 10 s. Below that
-/// rate, a table's first attempt is made at once. Not thread-safe.
+/// Decides when the next request for lookup tables may follow. Only full requests exceed 32 in 10
+/// s, since public RPC endpoints allow 40, and a refusal can cost 10 s. Below that rate, a table's
+/// first attempt is made at once. Not thread-safe.
 final class FetchPacing {
   private static final Duration INTERVAL = Duration.ofMillis(400);
   private static final int BURST = 7;
@@ -26,11 +26,22 @@ final class FetchPacing {
     return nextRetryNs - clockNs.getAsLong();
   }
 
-  /// Records a request that was not full, or has failed, and returns the pause before the next.
+  /// Records a request after which a full one is waiting, and returns the pause before that.
+  Duration beforeFullRequest() {
+    charge(clockNs.getAsLong());
+    return Duration.ZERO;
+  }
+
+  /// The budget is never overdrawn, so that no pause exceeds the interval.
+  private void charge(long nowNs) {
+    budget.take(Math.min(1, budget.available(nowNs)), nowNs);
+  }
+
+  /// Records any other request, and returns the pause before the next.
   Duration after(TableRequests.Request request, boolean hasFailed) {
     long nowNs = clockNs.getAsLong();
     boolean isBudgetWhole = budget.available(nowNs) >= BURST;
-    budget.take(1, nowNs);
+    charge(nowNs);
     if (request.minContextSlot() > 0) {
       // Retries poll an RPC node that is behind, so they leave room for the budget to refill.
       nextRetryNs = nowNs + (isBudgetWhole ? 1 : 2) * INTERVAL.toNanos();

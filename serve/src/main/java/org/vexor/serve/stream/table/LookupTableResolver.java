@@ -63,6 +63,9 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   private long provisionalSinceNs;
   private boolean isProvisionalTurn;
 
+  /// The queue that has made the last retry, and so yields the next one to the other.
+  private TableRequests lastRetried;
+
   private final PendingChanges pendingChanges = new PendingChanges();
 
   private final Thread fetcher =
@@ -85,6 +88,7 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     this.clockNs = clockNs;
     requests = new TableRequests("finalized", clockNs);
     provisionalRequests = new TableRequests("processed", clockNs);
+    lastRetried = provisionalRequests;
     finalizedNeeds = new FinalizedNeeds(requests);
     keyLimit = new KeyLimit(ClusterRpc.MAX_ACCOUNTS, clockNs);
     health = new FetchHealth(List.of(requests, provisionalRequests), clockNs);
@@ -138,7 +142,15 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   }
 
   private boolean isDue(TableRequests queue) {
-    return queue.hasFirstAttempts() || (queue.queuedCount() > 0 && pacing.retryWaitNs() <= 0);
+    return queue.hasFirstAttempts() || mayRetry(queue);
+  }
+
+  private boolean mayRetry(TableRequests queue) {
+    return queue.hasRetries()
+        && pacing.retryWaitNs() <= 0
+        && !(queue.equals(lastRetried)
+            && requests.hasRetries()
+            && provisionalRequests.hasRetries());
   }
 
   /// Sets the callback that runs on the fetching thread after each response.
@@ -172,8 +184,12 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
 
   private synchronized Optional<TableRequests.Request> nextRequest() {
     isProvisionalTurn = !isDue(requests) || (!isProvisionalTurn && isDue(provisionalRequests));
-    return (isProvisionalTurn ? provisionalRequests : requests)
-        .next(keyLimit.get(), pacing.retryWaitNs() <= 0);
+    TableRequests queue = isProvisionalTurn ? provisionalRequests : requests;
+    Optional<TableRequests.Request> request = queue.next(keyLimit.get(), mayRetry(queue));
+    if (request.isPresent() && request.get().minContextSlot() > 0) {
+      lastRetried = queue;
+    }
+    return request;
   }
 
   private synchronized Duration onFetched(
@@ -196,8 +212,8 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     if (request.queue().equals(requests)) {
       finalizedNeeds.onResponse(request, response.slot(), key -> addresses(key, true).length);
     }
-    return request.keys().size() >= keyLimit.get()
-        ? Duration.ZERO
+    return request.queue().queuedCountLike(request) >= keyLimit.get()
+        ? pacing.beforeFullRequest()
         : pacing.after(request, /* hasFailed= */ false);
   }
 

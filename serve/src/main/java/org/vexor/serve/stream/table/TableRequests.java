@@ -165,6 +165,15 @@ final class TableRequests {
     return !firstAttempts.isEmpty();
   }
 
+  boolean hasRetries() {
+    return !retries.isEmpty();
+  }
+
+  /// The number of queued retries if `request` is one, and otherwise of first attempts.
+  int queuedCountLike(Request request) {
+    return queueOf(request.minContextSlot()).size();
+  }
+
   int queuedCount() {
     return firstAttempts.size() + retries.size();
   }

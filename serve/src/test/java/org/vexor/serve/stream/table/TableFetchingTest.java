@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,7 @@ final class TableFetchingTest {
   private int maxKeys = 100;
   private boolean isDown;
   private final List<Integer> requestSizes = new ArrayList<>();
+  private final List<String> retryCommitments = new ArrayList<>();
   private final LookupTableResolver tables =
       new LookupTableResolver(Optional.of(this::respond), 1 << 20, () -> slot * SLOT_NS);
 
@@ -52,6 +54,9 @@ final class TableFetchingTest {
   private ClusterRpc.Tables respond(List<Pubkey> keys, long minSlot, String commitment)
       throws RpcException {
     requestSizes.add(keys.size());
+    if (minSlot > 0) {
+      retryCommitments.add(commitment);
+    }
     long rpcSlot = slot - lagSlots;
     if (isDown) {
       throw new RpcException("connection refused", RpcException.NO_RESPONSE);
@@ -72,6 +77,10 @@ final class TableFetchingTest {
 
   /// Requests the table for a finalized transaction, and returns whether it has to wait.
   private boolean isPending(long table, long transactionSlot) {
+    return isPending(table, transactionSlot, /* isFinalized= */ true);
+  }
+
+  private boolean isPending(long table, long transactionSlot, boolean isFinalized) {
     var message =
         new MessageBuilder(PAYER)
             .add(SystemProgram.transfer(PAYER, RECIPIENT, 1))
@@ -81,7 +90,7 @@ final class TableFetchingTest {
         new Transaction(List.of(Signature.of(new byte[Signature.LENGTH])), message).toByteArray();
     var view = new TransactionView();
     assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
-    return tables.isPending(view, transactionSlot, true);
+    return tables.isPending(view, transactionSlot, isFinalized);
   }
 
   private void advanceSlots(int count) {
@@ -127,6 +136,33 @@ final class TableFetchingTest {
     }
     assertTrue(requestSizes.size() <= 32, requestSizes.size() + " requests in 10 s");
     assertFalse(isPending(45, slot));
+  }
+
+  @Test
+  void manyNewTablesAreFetchedInFullRequests() {
+    int table = -2;
+    for (int i = 0; i < 10 * SLOTS_PER_SECOND; i++) {
+      for (int j = 0; j < 60; j++) {
+        assertTrue(isPending(--table, slot));
+      }
+      advanceSlots(1);
+    }
+    assertTrue(requestSizes.size() <= 36, requestSizes + " in 10 s");
+    assertFalse(isPending(table + 200, slot));
+  }
+
+  @Test
+  void bothCommitmentsGetRetriesWhileFirstAttemptsUseTheBudget() {
+    for (int i = 0; i < 40 * SLOTS_PER_SECOND; i++) {
+      assertTrue(isPending(5_000, 5_001, /* isFinalized= */ false));
+      assertTrue(isPending(5_000, 5_001));
+      assertTrue(isPending(-3 - i, slot));
+      advanceSlots(1);
+    }
+    for (String commitment : List.of("processed", "finalized")) {
+      assertTrue(
+          Collections.frequency(retryCommitments, commitment) >= 12, retryCommitments::toString);
+    }
   }
 
   @Test
