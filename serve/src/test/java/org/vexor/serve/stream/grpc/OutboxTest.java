@@ -38,6 +38,7 @@ final class OutboxTest {
   /// Whether the fake transport stops accepting messages after the next one.
   private boolean blocksAfterSend;
 
+  private final DeliveryDelays delays = new DeliveryDelays();
   private long newestSlot;
   private boolean hasFewConsumers = true;
 
@@ -86,7 +87,7 @@ final class OutboxTest {
             _ -> true,
             () -> newestSlot,
             () -> hasFewConsumers,
-            new DeliveryDelays()));
+            delays));
   }
 
   private static AccessControl accessControl(int maxSubscribers) throws IOException {
@@ -116,6 +117,23 @@ final class OutboxTest {
       outbox.add(message(1_023), System.nanoTime());
     }
     assertEquals(64, sent.size());
+  }
+
+  @Test
+  void onlyAMessageThatWaitedForTheClientIsNotMeasured() throws IOException {
+    Outbox outbox = outbox(accessControl(1));
+    long receivedNs = System.nanoTime() + 1;
+    outbox.add(message(1), receivedNs);
+    outbox.flush();
+    isReady = true;
+    outbox.onReady();
+    delays.everySecond();
+    assertEquals(0, delays.counts().count());
+    // Its shred is as old, but it has waited for a lookup table.
+    outbox.add(message(1), receivedNs);
+    outbox.flush();
+    delays.everySecond();
+    assertEquals(1, delays.counts().count());
   }
 
   @Test
