@@ -18,20 +18,17 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
-import org.vexor.solana.transaction.Instruction;
+import org.vexor.solana.transaction.ComputeBudgetProgram;
 import org.vexor.solana.transaction.MessageBuilder;
-import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
-import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.TransactionSubmitter;
@@ -61,9 +58,6 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   /// The cost of a transfer and of two Compute Budget instructions. The priority fee is charged for
   /// the requested units.
   private static final int COMPUTE_UNITS = 3 * 150;
-
-  private static final int SET_COMPUTE_UNIT_LIMIT = 2;
-  private static final int SET_COMPUTE_UNIT_PRICE = 3;
 
   /// The largest `--count` for which the JDK's Ed25519 signer is used instead of the native one.
   /// The JDK creates this many signatures in less time than the native library takes to load.
@@ -248,19 +242,10 @@ public final class TransferCommand implements Callable<Integer>, Validated {
             .add(SystemProgram.transfer(from.pubkey(), recipient, lamports, reference));
     if (computeUnitPrice > 0) {
       message
-          .add(
-              computeBudget(
-                  new WireWriter(new byte[5]).u8(SET_COMPUTE_UNIT_LIMIT).u32(COMPUTE_UNITS)))
-          .add(
-              computeBudget(
-                  new WireWriter(new byte[9]).u8(SET_COMPUTE_UNIT_PRICE).u64(computeUnitPrice)));
+          .add(ComputeBudgetProgram.setComputeUnitLimit(COMPUTE_UNITS))
+          .add(ComputeBudgetProgram.setComputeUnitPrice(computeUnitPrice));
     }
     return Transaction.sign(message.buildLegacy(blockhash), List.of(from));
-  }
-
-  private static Instruction computeBudget(WireWriter data) {
-    return new Instruction(
-        WellKnownPrograms.COMPUTE_BUDGET, List.of(), Octets.of(data.toByteArray()));
   }
 
   /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
