@@ -4,12 +4,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.CompiledInstruction;
+import org.vexor.solana.transaction.ComputeBudget;
 import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.WellKnownPrograms;
@@ -68,6 +70,20 @@ public final class Bank {
     return Optional.ofNullable(errors.get(signature));
   }
 
+  /// Returns the sum of a message's base fee and priority fee in lamports (unsigned, saturating),
+  /// or empty if its compute budget is invalid.
+  public static OptionalLong fee(Message message) {
+    return ComputeBudget.of(message) instanceof ComputeBudget.Valid budget
+        ? OptionalLong.of(fee(message, budget))
+        : OptionalLong.empty();
+  }
+
+  private static long fee(Message message, ComputeBudget.Valid budget) {
+    long base = LAMPORTS_PER_SIGNATURE * message.requiredSignatures();
+    long total = base + budget.priorityFeeLamports();
+    return Long.compareUnsigned(total, base) < 0 ? -1 : total;
+  }
+
   /// Charges a transaction's fee and executes it.
   public Outcome execute(Transaction transaction) {
     Map<Pubkey, Account> result = new HashMap<>();
@@ -90,16 +106,20 @@ public final class Bank {
   private Outcome execute(
       Transaction transaction, Consumer<String> log, Map<Pubkey, Account> result) {
     Message message = transaction.message();
+    ComputeBudget.Result budget = ComputeBudget.of(message);
+    if (budget instanceof ComputeBudget.Invalid invalid) {
+      return Outcome.refused(invalid.error().toString());
+    }
+    long fee = fee(message, (ComputeBudget.Valid) budget);
     Pubkey payerKey = message.accounts().getFirst();
     Account payer = find(payerKey);
-    long fee = LAMPORTS_PER_SIGNATURE * transaction.signatures().size();
     if (payer.lamports() == 0) {
       return Outcome.refused("\"AccountNotFound\"");
     }
     if (!payer.owner().equals(WellKnownPrograms.SYSTEM)) {
       return Outcome.refused("\"InvalidAccountForFee\"");
     }
-    if (payer.lamports() < fee) {
+    if (Long.compareUnsigned(payer.lamports(), fee) < 0) {
       return Outcome.refused("\"InsufficientFundsForFee\"");
     }
     Account charged = payer.withLamports(payer.lamports() - fee);

@@ -3,8 +3,13 @@ package org.vexor.localnet.bank;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.solana.transaction.ComputeBudgetProgram.requestHeapFrame;
+import static org.vexor.solana.transaction.ComputeBudgetProgram.setComputeUnitLimit;
+import static org.vexor.solana.transaction.ComputeBudgetProgram.setComputeUnitPrice;
+import static org.vexor.solana.transaction.ComputeBudgetProgram.setLoadedAccountsDataSizeLimit;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,6 +58,68 @@ final class BankTest {
     assertEquals(7 * SOL - FEE, balance(bank, rich.pubkey()));
     assertEquals(3 * SOL, balance(bank, other));
     assertEquals(10 * SOL, balance(genesis, rich.pubkey()), "the block before stays as it was");
+  }
+
+  @Test
+  void chargesThePriceTimesTheLimit() {
+    Instruction lamportPerUnit = setComputeUnitPrice(1_000_000);
+    assertEquals(FEE, charged(setComputeUnitLimit(200_000)));
+    assertEquals(FEE + 200_000, charged(setComputeUnitLimit(200_000), lamportPerUnit));
+    assertEquals(FEE + 2, charged(setComputeUnitLimit(1_000_001), setComputeUnitPrice(1)));
+    assertEquals(FEE + 1_400_000, charged(setComputeUnitLimit(-1), lamportPerUnit));
+    assertEquals(FEE, charged(setComputeUnitLimit(0), setComputeUnitPrice(-1)));
+  }
+
+  @Test
+  void theDefaultLimitDependsOnThePrograms() {
+    Instruction lamportPerUnit = setComputeUnitPrice(1_000_000);
+    assertEquals(
+        FEE + 6_000,
+        charged(lamportPerUnit, SystemProgram.transfer(rich.pubkey(), rich.pubkey(), 1)));
+    // An unknown program fails the transaction, which still pays.
+    Instruction unknown = new Instruction(other, List.of(), Octets.EMPTY);
+    assertEquals(FEE + 203_000, charged(lamportPerUnit, unknown));
+    Instruction[] many = new Instruction[9];
+    Arrays.fill(many, unknown);
+    many[0] = lamportPerUnit;
+    assertEquals(FEE + 1_400_000, charged(many));
+  }
+
+  @Test
+  void refusesInvalidAndUnaffordableBudgets() {
+    String invalidData = "{\"InstructionError\":[1,\"InvalidInstructionData\"]}";
+    Instruction truncated =
+        new Instruction(WellKnownPrograms.COMPUTE_BUDGET, List.of(), Octets.of(new byte[] {3, 1}));
+    Map.of(
+            truncated,
+            invalidData,
+            requestHeapFrame((32 << 10) + 1),
+            invalidData,
+            setComputeUnitLimit(1),
+            "{\"DuplicateInstruction\":1}",
+            setLoadedAccountsDataSizeLimit(0),
+            "\"InvalidLoadedAccountsDataSizeLimit\"",
+            setComputeUnitPrice(-1),
+            "\"InsufficientFundsForFee\"")
+        .forEach(
+            (instruction, error) -> {
+              Transaction transaction = paidByRich(setComputeUnitLimit(1_000_000), instruction);
+              assertEquals(Outcome.refused(error), genesis.simulate(transaction, _ -> {}));
+              assertEquals(0, charged(setComputeUnitLimit(1_000_000), instruction));
+            });
+  }
+
+  private Transaction paidByRich(Instruction... instructions) {
+    var message = new MessageBuilder(rich.pubkey());
+    List.of(instructions).forEach(message::add);
+    return Transaction.sign(message.buildLegacy(Hash.ZERO), List.of(rich));
+  }
+
+  /// Returns the lamports that the payer loses by executing the instructions.
+  private long charged(Instruction... instructions) {
+    Bank bank = genesis.next();
+    Outcome _ = bank.execute(paidByRich(instructions));
+    return 10 * SOL - balance(bank, rich.pubkey());
   }
 
   @Test

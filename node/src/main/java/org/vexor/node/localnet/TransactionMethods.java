@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -19,9 +20,13 @@ import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
+import org.vexor.solana.codec.WireReader;
+import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.rpc.Preflight;
+import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
 /// A localnet's JSON-RPC methods for the statuses, simulation and fees of transactions.
@@ -35,6 +40,9 @@ record TransactionMethods(Localnet localnet) {
   /// The compute units that one system program instruction consumes (Agave's
   /// DEFAULT_COMPUTE_UNITS).
   private static final int COMPUTE_UNITS_PER_INSTRUCTION = 150;
+
+  /// The first byte of a version 1 message, whose signatures follow it on the wire.
+  private static final int V1_PREFIX = 0x81;
 
   Optional<TransactionStatus> status(Signature signature) {
     ChainView chain = localnet.view();
@@ -135,23 +143,23 @@ record TransactionMethods(Localnet localnet) {
   private ObjectNode execute(TransactionView view, RpcContext context) {
     ObjectNode value = Preflight.unexecuted("");
     ArrayNode logs = value.putArray("logs");
+    Transaction transaction = Transaction.of(view);
     Outcome outcome =
         localnet
             .banks()
-            .map(banks -> banks.at(context.slot()).simulate(Transaction.of(view), logs::add))
+            .map(banks -> banks.at(context.slot()).simulate(transaction, logs::add))
             .orElseGet(() -> new Outcome(true, Optional.empty()));
     ErrorJson.put(value, outcome.error());
     if (outcome.isCharged()) {
       // Nothing is logged if a program is missing, because no instruction runs then.
       int instructions = logs.isEmpty() ? 0 : view.instructionCount();
       value.put("unitsConsumed", COMPUTE_UNITS_PER_INSTRUCTION * instructions);
-      value.put("fee", Bank.LAMPORTS_PER_SIGNATURE * view.signatureCount());
+      value.set("fee", feeJson(transaction.message()));
     }
     return value;
   }
 
-  /// Implements `getFeeForMessage`. The fee depends on the number of required signatures, which is
-  /// the first byte of the message header.
+  /// Implements `getFeeForMessage`, whose value is null if the compute budget is invalid.
   JsonNode feeForMessage(RpcParams params) throws RpcParams.Invalid {
     RpcContext context = RpcContext.of(localnet.view(), params, 1);
     byte[] message;
@@ -160,12 +168,34 @@ record TransactionMethods(Localnet localnet) {
     } catch (IllegalArgumentException e) {
       throw new RpcParams.Invalid("invalid base64 encoding: " + e.getMessage());
     }
-    // A first byte whose high bit is set is a version prefix, which precedes the header.
-    int headerOffset = message.length > 0 && message[0] < 0 ? 1 : 0;
-    if (message.length <= headerOffset) {
-      throw new RpcParams.Invalid("Invalid params: the message is empty");
+    return context.wrap(feeJson(parseMessage(message)));
+  }
+
+  private static JsonNode feeJson(Message message) {
+    OptionalLong fee = Bank.fee(message);
+    return fee.isPresent()
+        ? JSON.numberNode(new BigInteger(Long.toUnsignedString(fee.getAsLong())))
+        : JSON.nullNode();
+  }
+
+  /// Parses and sanitizes a message, as part of a transaction with blank signatures.
+  private static Message parseMessage(byte[] message) throws RpcParams.Invalid {
+    var header = new WireReader(message);
+    int first = header.u8();
+    // A first byte whose high bit is set is a version prefix, which precedes the signature count.
+    int count = first < 0x80 ? first : header.u8();
+    byte[] signatures = new byte[count * Signature.LENGTH];
+    var wire = new WireWriter(new byte[1 + signatures.length + message.length]);
+    if (first == V1_PREFIX) {
+      wire.bytes(message).bytes(signatures);
+    } else {
+      wire.u8(count).bytes(signatures).bytes(message);
     }
-    return context.wrap(
-        JSON.numberNode(Byte.toUnsignedInt(message[headerOffset]) * Bank.LAMPORTS_PER_SIGNATURE));
+    var view = new TransactionView();
+    if (view.parseExact(wire.toByteArray(), 0, wire.length()) != TransactionRefusal.NONE
+        || view.sanitize() != TransactionRefusal.NONE) {
+      throw new RpcParams.Invalid("invalid transaction message");
+    }
+    return Transaction.of(view).message();
   }
 }

@@ -2,14 +2,12 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Base64;
 import org.vexor.solana.Base58;
-import org.vexor.solana.Pubkey;
-import org.vexor.solana.transaction.InstructionCursor;
+import org.vexor.solana.transaction.ComputeBudget;
+import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Decodes and sanitizes the transaction parameter of a call, with Agave's limits and error
 /// messages (`decode_and_deserialize` and `sanitize_transaction` in rpc/src/rpc.rs).
@@ -22,10 +20,6 @@ public final class TransactionDecoder {
   /// Base64 text that sorts at or after this prefix starts with a version 1 transaction's first
   /// byte, or with one of a later version.
   private static final String V1_BASE64_PREFIX = "gQ";
-
-  /// The minimum data length of each Compute Budget instruction, by its tag from 1 to 4: heap size,
-  /// unit limit, unit price, and the limit of loaded account data.
-  private static final int[] COMPUTE_BUDGET_LENGTHS = {5, 5, 9, 5};
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -110,33 +104,9 @@ public final class TransactionDecoder {
     if (refusal != TransactionRefusal.NONE) {
       throw new RpcParams.Invalid(message(JSON.textNode("SanitizeFailure")));
     }
-    if (view.version() != 1) {
-      checkComputeBudget(view);
-    }
-  }
-
-  /// Rejects malformed and repeated Compute Budget instructions, for which a leader drops the
-  /// transaction. Version 1 has its budget in the header, and ignores such instructions.
-  private static void checkComputeBudget(TransactionView view) throws RpcParams.Invalid {
-    boolean[] isSet = new boolean[COMPUTE_BUDGET_LENGTHS.length];
-    InstructionCursor instruction = new InstructionCursor().wrap(view);
-    for (int index = 0; instruction.next(); index++) {
-      Pubkey program = Pubkey.of(view.bytes(), view.accountOffset(instruction.programIndex()));
-      if (!program.equals(WellKnownPrograms.COMPUTE_BUDGET)) {
-        continue;
-      }
-      int kind = instruction.dataLength() == 0 ? -1 : view.bytes()[instruction.dataOffset()] - 1;
-      ObjectNode error = JSON.objectNode();
-      if (kind < 0
-          || kind >= isSet.length
-          || instruction.dataLength() < COMPUTE_BUDGET_LENGTHS[kind]) {
-        error.putArray("InstructionError").add(index).add("InvalidInstructionData");
-        throw new RpcParams.Invalid(message(error));
-      }
-      if (isSet[kind]) {
-        throw new RpcParams.Invalid(message(error.put("DuplicateInstruction", index)));
-      }
-      isSet[kind] = true;
+    if (ComputeBudget.of(Transaction.of(view).message()) instanceof ComputeBudget.Invalid invalid
+        && invalid.failsSanitization()) {
+      throw new RpcParams.Invalid(message(invalid.error()));
     }
   }
 

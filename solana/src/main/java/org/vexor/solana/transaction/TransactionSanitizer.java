@@ -96,14 +96,15 @@ final class TransactionSanitizer {
       }
     }
     if ((view.configMask() & HEAP_MASK_BIT) != 0) {
-      int heapBytes = view.configWords().getLast(); // the highest known bit
-      if (heapBytes < MIN_HEAP_BYTES
-          || heapBytes > MAX_HEAP_BYTES
-          || heapBytes % HEAP_UNIT_BYTES != 0) {
+      if (!isValidHeapSize(view.configWords().getLast())) { // the highest known bit
         return TransactionRefusal.CONFIG_MASK;
       }
     }
     return TransactionRefusal.NONE;
+  }
+
+  static boolean isValidHeapSize(long bytes) {
+    return bytes >= MIN_HEAP_BYTES && bytes <= MAX_HEAP_BYTES && bytes % HEAP_UNIT_BYTES == 0;
   }
 
   private static TransactionRefusal checkDistinct(TransactionView view) {

@@ -13,6 +13,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -30,9 +32,13 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcResponse;
+import org.vexor.solana.transaction.ComputeBudgetProgram;
+import org.vexor.solana.transaction.Instruction;
+import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.testkit.Await;
@@ -144,6 +150,45 @@ final class LocalnetRpcTest {
   }
 
   @Test
+  void reportsAndChargesPriorityFeesInEveryVersion() throws RpcException {
+    TransactionSigner payer = fundedPayer();
+    Hash blockhash = rpc.latestBlockhash("processed").blockhash();
+    MessageBuilder builder =
+        new MessageBuilder(payer.pubkey())
+            .add(ComputeBudgetProgram.setComputeUnitLimit(200_000))
+            .add(ComputeBudgetProgram.setComputeUnitPrice(1_000_000));
+    OptionalInt unset = OptionalInt.empty();
+    var config = TransactionConfig.of(OptionalLong.of(77), unset, unset, unset);
+    Map<Message, Long> fees =
+        Map.of(
+            builder.buildLegacy(blockhash), 205_000L,
+            builder.buildV0(blockhash), 205_000L,
+            builder.buildV1(blockhash, config), 5_077L);
+    for (var expected : fees.entrySet()) {
+      long fee = expected.getValue();
+      Transaction transaction = Transaction.sign(expected.getKey(), List.of(payer));
+      assertEquals(fee, feeForMessage(transaction.message()).asLong());
+      assertEquals(fee, simulate(transaction).path("fee").asLong());
+      long before = processedBalance(payer.pubkey());
+      cluster.awaitBlockWith(send(transaction));
+      assertEquals(before - fee, processedBalance(payer.pubkey()));
+    }
+
+    Message unaffordable =
+        new MessageBuilder(payer.pubkey())
+            .add(ComputeBudgetProgram.setComputeUnitLimit(1_400_000))
+            .add(ComputeBudgetProgram.setComputeUnitPrice(-1))
+            .buildLegacy(blockhash);
+    assertEquals("18446744073709551615", feeForMessage(unaffordable).asText());
+    RpcException preflight =
+        assertThrows(
+            RpcException.class, () -> send(Transaction.sign(unaffordable, List.of(payer))));
+    assertTrue(preflight.toString().contains("Insufficient funds for fee"), preflight.toString());
+    builder.add(ComputeBudgetProgram.setComputeUnitPrice(1));
+    assertTrue(feeForMessage(builder.buildLegacy(blockhash)).isNull(), "a duplicate instruction");
+  }
+
+  @Test
   void simulatingInvalidBase58IsAnInvalidParamsError() {
     RpcException error =
         assertThrows(RpcException.class, () -> client.call("simulateTransaction", "0OIl"));
@@ -203,12 +248,42 @@ final class LocalnetRpcTest {
 
   private Signature sendTransfer(TransactionSigner from, Pubkey to, long lamports)
       throws RpcException {
-    Transaction transaction =
-        Transaction.sign(
-            new MessageBuilder(from.pubkey())
-                .add(SystemProgram.transfer(from.pubkey(), to, lamports))
-                .buildLegacy(rpc.latestBlockhash("processed").blockhash()),
-            List.of(from));
+    return send(sign(from, SystemProgram.transfer(from.pubkey(), to, lamports)));
+  }
+
+  private Transaction sign(TransactionSigner payer, Instruction instruction) throws RpcException {
+    return Transaction.sign(
+        new MessageBuilder(payer.pubkey())
+            .add(instruction)
+            .buildLegacy(rpc.latestBlockhash("processed").blockhash()),
+        List.of(payer));
+  }
+
+  private TransactionSigner fundedPayer() throws RpcException {
+    cluster.awaitBlock();
+    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+    JsonNode airdrop =
+        client.call("requestAirdrop", payer.pubkey().toString(), ONE_SOL_IN_LAMPORTS);
+    cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
+    return payer;
+  }
+
+  private JsonNode feeForMessage(Message message) throws RpcException {
+    return client
+        .call("getFeeForMessage", Base64.getEncoder().encodeToString(message.toByteArray()))
+        .path("value");
+  }
+
+  private JsonNode simulate(Transaction transaction) throws RpcException {
+    return client
+        .call(
+            "simulateTransaction",
+            Base64.getEncoder().encodeToString(transaction.toByteArray()),
+            Map.of("encoding", "base64", "commitment", "processed"))
+        .path("value");
+  }
+
+  private Signature send(Transaction transaction) throws RpcException {
     String base64 = Base64.getEncoder().encodeToString(transaction.toByteArray());
     return Signature.fromBase58(
         client
