@@ -1,4 +1,4 @@
-"""The lane of an account filter. Its node follows bench/mainnet, because a localnet has no lookup tables."""
+"""The lane of an account filter. Its node follows bench/mainnet, because a localnet generates no transactions with lookup tables."""
 import asyncio
 import re
 from pathlib import Path

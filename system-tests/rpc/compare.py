@@ -8,7 +8,7 @@ VOLATILE = {"slot", "contextSlot", "apiVersion"}
 PARSER_ERROR = re.compile(r"Invalid params:|Invalid parameters|`params` should|No parameters were|invalid base(58|64) encoding|failed to deserialize")
 
 # Members for which a localnet has no value, or only its own.
-LOCALNET_OMITS = {"preBalances", "postBalances", "preTokenBalances", "postTokenBalances", "loadedAddresses", "loadedAccountsDataSize", "epochCredits"}
+LOCALNET_OMITS = {"preBalances", "postBalances", "preTokenBalances", "postTokenBalances", "loadedAccountsDataSize", "epochCredits"}
 
 # In getClusterNodes, any node may lack any address or attribute.
 OPTIONAL_NODE_MEMBERS = {"tvu", "tpu", "tpuQuic", "tpuForwards", "tpuForwardsQuic", "tpuVote", "serveRepair", "rpc", "pubsub", "version", "clientId", "featureSet"}

@@ -33,7 +33,7 @@ final class BlockBuilder {
   private final RecentBlocks recent;
 
   private final List<BlockShredder> shredders;
-  private BlockContent content = new BlockContent(Optional.empty());
+  private BlockContent content = new BlockContent(0, Optional.empty());
   private EntryChain chain = new EntryChain(Hash.ZERO);
   private Tip parent;
   private long slot;
@@ -75,7 +75,7 @@ final class BlockBuilder {
     parent = newParent;
     shreds = 0;
     leaderPools.begin(slot, parent.block().slot());
-    content = new BlockContent(banks.map(all -> all.at(parent.block().slot())));
+    content = new BlockContent(slot, banks.map(all -> all.at(parent.block().slot())));
     chain = new EntryChain(parent.blockhash());
     Header header = new Header(parent.block().slot(), parent.block().id());
     shredders.get(leader).begin(slot, header, parent.lastRoot().bytes(), shredsTo(output));
@@ -102,7 +102,7 @@ final class BlockBuilder {
   void updateParent(Tip newParent, Consumer<byte[]> output) {
     parent = newParent;
     leaderPools.begin(slot, parent.block().slot());
-    content.restart(banks.map(all -> all.at(parent.block().slot())));
+    content.restart(slot, banks.map(all -> all.at(parent.block().slot())));
     chain = new EntryChain(parent.blockhash());
     shredders
         .get(leader)

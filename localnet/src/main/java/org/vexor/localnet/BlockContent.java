@@ -19,20 +19,20 @@ final class BlockContent {
   private int entries;
 
   /// @param parent the parent block's bank; empty if transactions are not executed
-  BlockContent(Optional<Bank> parent) {
-    bank = parent.map(Bank::next);
+  BlockContent(long slot, Optional<Bank> parent) {
+    bank = parent.map(from -> from.next(slot));
   }
 
   /// Discards the transactions so far, after a parent change. The digests still cover them, as a
   /// receiver's do.
-  void restart(Optional<Bank> parent) {
-    bank = parent.map(Bank::next);
+  void restart(long slot, Optional<Bank> parent) {
+    bank = parent.map(from -> from.next(slot));
     transactions = 0;
     votes = 0;
     entries = 0;
   }
 
-  /// Executes and adds a transaction. Returns false if its fee cannot be paid.
+  /// Executes and adds a transaction. Returns false if the bank refuses it.
   boolean add(Transaction transaction) {
     if (bank.isPresent() && !bank.get().execute(transaction).isCharged()) {
       return false;

@@ -38,7 +38,7 @@ final class BlockProducer {
   private final List<Shredder> shredders;
   private final EntryChain chain;
 
-  private BlockContent content = new BlockContent(Optional.empty());
+  private BlockContent content = new BlockContent(0, Optional.empty());
   private long parentSlot;
   private byte[] parentRoot;
   private Hash recentBlockhash;
@@ -79,7 +79,7 @@ final class BlockProducer {
     leader = newLeader;
     ticks = 0;
     shreds = 0;
-    content = new BlockContent(banks.map(all -> all.at(parentSlot)));
+    content = new BlockContent(slot, banks.map(all -> all.at(parentSlot)));
     shredders.get(leader).startSlot(slot, parentSlot, parentRoot);
   }
 

@@ -25,29 +25,36 @@ public final class Bank {
   private static final Pubkey MEMO =
       Pubkey.fromBase58("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
-  private static final List<Pubkey> NO_OP_PROGRAMS =
-      List.of(WellKnownPrograms.VOTE, WellKnownPrograms.COMPUTE_BUDGET, MEMO);
+  private static final List<Pubkey> PROGRAMS =
+      List.of(
+          WellKnownPrograms.SYSTEM,
+          WellKnownPrograms.ADDRESS_LOOKUP_TABLE,
+          WellKnownPrograms.VOTE,
+          WellKnownPrograms.COMPUTE_BUDGET,
+          MEMO);
 
   /// The rooted state, shared by all banks.
   private final Map<Pubkey, Account> rootedAccounts;
 
+  private final SlotHistory history;
   private final Map<Pubkey, Account> changed = new HashMap<>();
   private final Map<Signature, String> errors = new HashMap<>();
   private volatile @Nullable Bank parent;
 
-  private Bank(Map<Pubkey, Account> rootedAccounts, @Nullable Bank parent) {
+  private Bank(Map<Pubkey, Account> rootedAccounts, SlotHistory history, @Nullable Bank parent) {
     this.rootedAccounts = rootedAccounts;
+    this.history = history;
     this.parent = parent;
   }
 
   /// Creates the genesis bank.
   public static Bank genesis(Map<Pubkey, Account> accounts) {
-    return new Bank(new ConcurrentHashMap<>(accounts), null);
+    return new Bank(new ConcurrentHashMap<>(accounts), SlotHistory.GENESIS, null);
   }
 
-  /// Creates a child bank for the next block.
-  public Bank next() {
-    return new Bank(rootedAccounts, this);
+  /// Creates a child bank for the block of a later slot.
+  public Bank next(long slot) {
+    return new Bank(rootedAccounts, history.next(slot), this);
   }
 
   /// Returns an account, or empty if it has no lamports.
@@ -68,6 +75,11 @@ public final class Bank {
   /// Returns the error of a failed transaction in this block, as JSON.
   public Optional<String> error(Signature signature) {
     return Optional.ofNullable(errors.get(signature));
+  }
+
+  /// Resolves a message's address table lookups in this bank's slot.
+  public LoadedAddresses loadAddresses(Message message) {
+    return LoadedAddresses.of(message, this::account, history);
   }
 
   /// Returns the sum of a message's base fee and priority fee in lamports (unsigned, saturating),
@@ -106,6 +118,10 @@ public final class Bank {
   private Outcome execute(
       Transaction transaction, Consumer<String> log, Map<Pubkey, Account> result) {
     Message message = transaction.message();
+    LoadedAddresses loaded = loadAddresses(message);
+    if (loaded.error().isPresent()) {
+      return Outcome.refused('"' + loaded.error().get() + '"');
+    }
     ComputeBudget.Result budget = ComputeBudget.of(message);
     if (budget instanceof ComputeBudget.Invalid invalid) {
       return Outcome.refused(invalid.error().toString());
@@ -127,11 +143,9 @@ public final class Bank {
       return Outcome.refused(insufficientFundsForRent(0));
     }
     result.put(payerKey, charged);
-    if (!message.lookups().isEmpty()) {
-      return Outcome.refused("\"AddressLookupTableNotFound\"");
-    }
     TransactionContext context =
-        new TransactionContext(message, key -> key.equals(payerKey) ? charged : find(key), log);
+        new TransactionContext(
+            message, loaded, history, key -> key.equals(payerKey) ? charged : find(key), log);
     Outcome outcome = run(message, context);
     if (outcome.error().isEmpty()) {
       result.putAll(context.changed());
@@ -143,7 +157,7 @@ public final class Bank {
     List<CompiledInstruction> instructions = message.instructions();
     for (CompiledInstruction instruction : instructions) {
       Pubkey program = message.accounts().get(instruction.programIndex());
-      if (!program.equals(WellKnownPrograms.SYSTEM) && !NO_OP_PROGRAMS.contains(program)) {
+      if (!PROGRAMS.contains(program)) {
         return Outcome.failed("\"ProgramAccountNotFound\"");
       }
     }
@@ -153,6 +167,8 @@ public final class Bank {
       try {
         if (program.equals(WellKnownPrograms.SYSTEM)) {
           SystemProgramProcessor.run(instructions.get(i), context);
+        } else if (program.equals(WellKnownPrograms.ADDRESS_LOOKUP_TABLE)) {
+          new LookupTableProcessor(instructions.get(i), context).run();
         }
         context.log("Program " + program + " success");
       } catch (InstructionFailure e) {

@@ -16,6 +16,14 @@ final class InstructionFailure extends Exception {
     return new InstructionFailure('"' + name + '"', message);
   }
 
+  static InstructionFailure invalidData() {
+    return named("InvalidInstructionData", "invalid instruction data");
+  }
+
+  static InstructionFailure invalidArgument() {
+    return named("InvalidArgument", "invalid program argument");
+  }
+
   /// Creates a program-specific error.
   static InstructionFailure custom(int number) {
     return new InstructionFailure(

@@ -32,7 +32,7 @@ final class SystemProgramProcessor {
       // As in Agave, an unknown instruction is reported before a missing account.
       int tag = data.getInt();
       if (tag < 0 || tag > LAST_TAG) {
-        throw invalidData();
+        throw InstructionFailure.invalidData();
       }
       Pubkey first = context.key(instruction, 0);
       switch (tag) {
@@ -53,16 +53,12 @@ final class SystemProgramProcessor {
         case ALLOCATE -> allocate(context, first, data.getLong());
         default -> {
           context.log("the localnet does not support system instruction " + tag);
-          throw invalidData();
+          throw InstructionFailure.invalidData();
         }
       }
     } catch (BufferUnderflowException e) {
-      throw invalidData();
+      throw InstructionFailure.invalidData();
     }
-  }
-
-  private static InstructionFailure invalidData() {
-    return InstructionFailure.named("InvalidInstructionData", "invalid instruction data");
   }
 
   private static Pubkey key(ByteBuffer data) {
@@ -71,13 +67,13 @@ final class SystemProgramProcessor {
     return Pubkey.of(key);
   }
 
-  private static void transfer(TransactionContext context, Pubkey from, Pubkey to, long lamports)
+  static void transfer(TransactionContext context, Pubkey from, Pubkey to, long lamports)
       throws InstructionFailure {
     context.requireSigner(from);
     Account payer = context.account(from);
     if (payer.data().length() > 0) {
       context.log("Transfer: `from` must not carry data");
-      throw InstructionFailure.named("InvalidArgument", "invalid program argument");
+      throw InstructionFailure.invalidArgument();
     }
     if (Long.compareUnsigned(lamports, payer.lamports()) > 0) {
       context.log(

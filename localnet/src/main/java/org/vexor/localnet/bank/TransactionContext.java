@@ -13,16 +13,31 @@ import org.vexor.solana.transaction.Message;
 /// thread-safe.
 final class TransactionContext {
   private final Message message;
+  private final LoadedAddresses loaded;
+  private final List<Pubkey> keys;
+  private final SlotHistory history;
   private final Function<Pubkey, Account> before;
   private final Consumer<String> log;
   private final Map<Pubkey, Account> changed = new HashMap<>();
 
   /// @param before looks up the state before the transaction, with [Account#EMPTY] for missing
   ///   accounts
-  TransactionContext(Message message, Function<Pubkey, Account> before, Consumer<String> log) {
+  TransactionContext(
+      Message message,
+      LoadedAddresses loaded,
+      SlotHistory history,
+      Function<Pubkey, Account> before,
+      Consumer<String> log) {
     this.message = message;
+    this.loaded = loaded;
+    keys = loaded.accountKeys(message);
+    this.history = history;
     this.before = before;
     this.log = log;
+  }
+
+  SlotHistory history() {
+    return history;
   }
 
   Account account(Pubkey key) {
@@ -30,8 +45,26 @@ final class TransactionContext {
     return updated == null ? before.apply(key) : updated;
   }
 
-  void put(Pubkey key, Account account) {
+  void put(Pubkey key, Account account) throws InstructionFailure {
+    Account previous = account(key);
+    if (!isWritable(keys.indexOf(key)) && !account.equals(previous)) {
+      throw account.lamports() != previous.lamports()
+          ? InstructionFailure.named(
+              "ReadonlyLamportChange", "instruction changed the balance of a read-only account")
+          : InstructionFailure.named(
+              "ReadonlyDataModified", "instruction modified data of a read-only account");
+    }
     changed.put(key, account);
+  }
+
+  private boolean isWritable(int index) {
+    int staticCount = message.accounts().size();
+    if (index < message.requiredSignatures()) {
+      return index < message.requiredSignatures() - message.readonlySigned();
+    }
+    return index < staticCount
+        ? index < staticCount - message.readonlyUnsigned()
+        : index < staticCount + loaded.writable().size();
   }
 
   void log(String line) {
@@ -44,11 +77,11 @@ final class TransactionContext {
       throw InstructionFailure.named(
           "NotEnoughAccountKeys", "insufficient account keys for instruction");
     }
-    return message.accounts().get(instruction.accountIndexes().at(index));
+    return keys.get(instruction.accountIndexes().at(index));
   }
 
   void requireSigner(Pubkey key) throws InstructionFailure {
-    int index = message.accounts().indexOf(key);
+    int index = keys.indexOf(key);
     if (index >= message.requiredSignatures()) {
       log.accept("signature of " + key + " is missing");
       throw InstructionFailure.named(
@@ -58,7 +91,6 @@ final class TransactionContext {
 
   /// Returns the index of a changed account that is neither empty nor rent-exempt, or -1.
   int firstAccountBelowRent() {
-    List<Pubkey> keys = message.accounts();
     for (int i = 0; i < keys.size(); i++) {
       Account updated = changed.get(keys.get(i));
       if (updated != null && updated.lamports() != 0 && !updated.isRentExempt()) {

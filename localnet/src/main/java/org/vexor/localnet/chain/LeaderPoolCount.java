@@ -10,7 +10,7 @@ public enum LeaderPoolCount {
   MALFORMED,
   /// A signature is invalid.
   BAD_SIGNATURE,
-  /// Its fee cannot be paid.
+  /// Its fee cannot be paid, or its compute budget or an address table lookup is invalid.
   UNPAID,
   /// Its blockhash is not among the last 150.
   OLD_BLOCKHASH,

@@ -98,7 +98,7 @@ public final class LeaderPools {
 
   /// Dequeues up to `limit` of a leader's transactions, and executes and returns the valid ones.
   ///
-  /// @param block adds a transaction to the block, or returns false if its fee cannot be paid
+  /// @param block adds a transaction to the block, or returns false if the bank refuses it
   public List<Transaction> take(int leader, int limit, Predicate<Transaction> block) {
     List<Transaction> taken = new ArrayList<>();
     for (int i = 0; i < limit; i++) {

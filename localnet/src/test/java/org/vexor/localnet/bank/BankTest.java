@@ -53,7 +53,7 @@ final class BankTest {
 
   @Test
   void movesLamportsAndTakesTheFee() {
-    Bank bank = genesis.next();
+    Bank bank = genesis.next(1);
     assertEquals(Outcome.SUCCESS, bank.execute(transfer(rich, other, 3 * SOL)));
     assertEquals(7 * SOL - FEE, balance(bank, rich.pubkey()));
     assertEquals(3 * SOL, balance(bank, other));
@@ -117,7 +117,7 @@ final class BankTest {
 
   /// Returns the lamports that the payer loses by executing the instructions.
   private long charged(Instruction... instructions) {
-    Bank bank = genesis.next();
+    Bank bank = genesis.next(1);
     Outcome _ = bank.execute(paidByRich(instructions));
     return 10 * SOL - balance(bank, rich.pubkey());
   }
@@ -128,7 +128,7 @@ final class BankTest {
   }
 
   private void assertTransferErrorsMatchAgave() {
-    Bank bank = genesis.next();
+    Bank bank = genesis.next(1);
     assertEquals(Outcome.refused("\"AccountNotFound\""), bank.execute(transfer(poor, other, SOL)));
     Transaction tooMuch = transfer(rich, other, 11 * SOL);
     List<String> log = new ArrayList<>();
@@ -149,7 +149,7 @@ final class BankTest {
 
   @Test
   void rejectsBalanceBelowRentExemption() {
-    Outcome outcome = genesis.next().execute(transfer(rich, other, 5));
+    Outcome outcome = genesis.next(1).execute(transfer(rich, other, 5));
     assertEquals(
         Optional.of("{\"InsufficientFundsForRent\":{\"account_index\":1}}"), outcome.error());
   }
@@ -177,7 +177,7 @@ final class BankTest {
                 AccountMeta.writableSigner(rich.pubkey()),
                 AccountMeta.writableSigner(poor.pubkey())),
             Octets.of(data));
-    Bank bank = genesis.next();
+    Bank bank = genesis.next(1);
     assertEquals(Outcome.SUCCESS, bank.execute(transaction(create, rich, poor)));
     Account created = bank.account(poor.pubkey()).orElseThrow();
     assertEquals(new Account(SOL, owner, Octets.of(new byte[165])), created);
@@ -190,7 +190,7 @@ final class BankTest {
 
   @Test
   void rejectsTruncatedInstructionsAndUnknownPrograms() {
-    Bank bank = genesis.next();
+    Bank bank = genesis.next(1);
     for (int length = 0; length < 12; length++) {
       byte[] truncated = new byte[length];
       if (length > 0) {
@@ -213,15 +213,15 @@ final class BankTest {
 
   @Test
   void forksDoNotSeeEachOtherAndSettlingChangesNoBalance() {
-    Bank base = genesis.next();
+    Bank base = genesis.next(1);
     Outcome _ = base.execute(transfer(rich, other, SOL));
-    Bank left = base.next();
+    Bank left = base.next(2);
     Outcome _ = left.execute(transfer(rich, other, SOL));
-    Bank right = base.next();
+    Bank right = base.next(3);
     assertEquals(2 * SOL, balance(left, other));
     assertEquals(SOL, balance(right, other));
     right.settle();
-    assertEquals(SOL, balance(right.next(), other));
+    assertEquals(SOL, balance(right.next(4), other));
     assertEquals(8 * SOL + SOL - FEE, balance(right, rich.pubkey()));
   }
 }

@@ -11,11 +11,13 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.chain.ChainView;
 import org.vexor.localnet.chain.RecentBlocks;
+import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcMethods;
 import org.vexor.serve.rpc.RpcOutcome;
 import org.vexor.serve.rpc.RpcParams;
 import org.vexor.serve.rpc.SendTransactionMethod;
 import org.vexor.serve.rpc.SubmitResult;
+import org.vexor.serve.rpc.TransactionDecoder;
 import org.vexor.solana.rpc.RankMapRpc;
 
 /// Serves JSON-RPC from the state of the first node of a localnet, which is a cluster that runs in
@@ -57,7 +59,10 @@ public final class LocalnetRpc implements RpcMethods {
     if (!method.equals("sendTransaction")) {
       return new RpcOutcome.Result(result(method, params));
     }
-    var _ = TransactionMethods.decode(params); // also if preflight is skipped
+    // As in Agave, a failed lookup rejects the call even if preflight is skipped.
+    var _ =
+        transactions.loadAddresses(
+            TransactionDecoder.decode(params), RpcContext.at(chain, Commitment.PROCESSED));
     return sendTransaction.prepare(params).run();
   }
 

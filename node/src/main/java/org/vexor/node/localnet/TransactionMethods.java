@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.bank.Bank;
+import org.vexor.localnet.bank.LoadedAddresses;
 import org.vexor.localnet.bank.Outcome;
 import org.vexor.localnet.chain.ChainView;
 import org.vexor.serve.rpc.Commitment;
@@ -19,6 +21,7 @@ import org.vexor.serve.rpc.TransactionDecoder;
 import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
@@ -107,7 +110,8 @@ record TransactionMethods(Localnet localnet) {
     if (verifies && replacesBlockhash) {
       throw new RpcParams.Invalid("sigVerify may not be used with replaceRecentBlockhash");
     }
-    TransactionView view = decode(params);
+    TransactionView view = TransactionDecoder.decode(params);
+    LoadedAddresses loaded = loadAddresses(view, context);
     Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
     ObjectNode value;
     if (verifies && !view.verify()) {
@@ -123,21 +127,28 @@ record TransactionMethods(Localnet localnet) {
       value = execute(view, context);
     }
     if (listsInnerInstructions && value.hasNonNull("fee")) {
-      value.putArray("innerInstructions"); // the supported programs invoke no others
+      value.putArray("innerInstructions"); // none are recorded
     }
+    ObjectNode addresses = value.putObject("loadedAddresses");
+    loaded.writable().stream().map(Pubkey::toString).forEach(addresses.putArray("writable")::add);
+    loaded.readonly().stream().map(Pubkey::toString).forEach(addresses.putArray("readonly")::add);
     return context.wrap(value);
   }
 
-  /// Decodes the transaction of a call. A localnet has no address lookup tables, so it rejects a
-  /// transaction that uses one.
-  static TransactionView decode(RpcParams params) throws RpcParams.Invalid {
-    TransactionView view = TransactionDecoder.decode(params);
-    if (view.lookupCount() > 0) {
+  /// Resolves a transaction's address table lookups, or rejects the call. A localnet without
+  /// account state has no tables.
+  LoadedAddresses loadAddresses(TransactionView view, RpcContext context) throws RpcParams.Invalid {
+    LoadedAddresses loaded =
+        localnet
+            .banks()
+            .map(banks -> banks.at(context.slot()))
+            .orElseGet(() -> Bank.genesis(Map.of()))
+            .loadAddresses(Transaction.of(view).message());
+    if (loaded.error().isPresent()) {
       throw new RpcParams.Invalid(
-          "invalid transaction: "
-              + TransactionErrorText.of(JSON.textNode("AddressLookupTableNotFound")));
+          "invalid transaction: " + TransactionErrorText.of(JSON.textNode(loaded.error().get())));
     }
-    return view;
+    return loaded;
   }
 
   private ObjectNode execute(TransactionView view, RpcContext context) {

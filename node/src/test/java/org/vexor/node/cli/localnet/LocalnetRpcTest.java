@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
@@ -18,29 +19,36 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.vexor.base.Digests;
 import org.vexor.localnet.Cluster;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.chain.ChainView;
+import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankMapJson;
+import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcResponse;
+import org.vexor.solana.transaction.AccountMeta;
+import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.ComputeBudgetProgram;
 import org.vexor.solana.transaction.Instruction;
 import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.TransactionView;
+import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.testkit.Await;
 import org.vexor.testkit.rpc.RecordedExchange;
 
@@ -186,6 +194,67 @@ final class LocalnetRpcTest {
     assertTrue(preflight.toString().contains("Insufficient funds for fee"), preflight.toString());
     builder.add(ComputeBudgetProgram.setComputeUnitPrice(1));
     assertTrue(feeForMessage(builder.buildLegacy(blockhash)).isNull(), "a duplicate instruction");
+  }
+
+  @Test
+  void servesLookupTablesAndLoadsTheirAddresses() throws RpcException {
+    TransactionSigner payer = fundedPayer();
+    Pubkey payee = Keypair.generate().publicKey();
+    Pubkey reference = Keypair.generate().publicKey();
+    var table = new AddressTable(createTable(payer), List.of(reference, payee));
+    Transaction transfer =
+        Transaction.sign(
+            new MessageBuilder(payer.pubkey())
+                .add(SystemProgram.transfer(payer.pubkey(), payee, 1_000_000, reference))
+                .addLookupTable(table)
+                .buildV0(rpc.latestBlockhash("processed").blockhash()),
+            List.of(payer));
+    RpcException tooEarly = assertThrows(RpcException.class, () -> send(transfer));
+    assertTrue(tooEarly.toString().contains("uses an invalid index"), tooEarly.toString());
+
+    var extend = new WireWriter(new byte[76]).u32(2).u64(2);
+    table.addresses().forEach(address -> extend.bytes(address.bytes()));
+    cluster.awaitBlockWith(send(tableTransaction(payer, table.key(), extend)));
+    assertEquals(List.of(table), rpc.addressTables(List.of(table.key())));
+    RecentBlocks blocks = cluster.localnet().view().blocks();
+    long extended = blocks.latest().slot();
+    Await.until("the next block", () -> blocks.latest().slot() > extended);
+    assertEquals(
+        "{\"writable\":[\"%s\"],\"readonly\":[\"%s\"]}".formatted(payee, reference),
+        simulate(transfer).path("loadedAddresses").toString());
+    cluster.awaitBlockWith(send(transfer));
+    assertEquals(1_000_000, processedBalance(payee));
+  }
+
+  /// Creates a table with the highest bump seed that the program accepts.
+  private Pubkey createTable(TransactionSigner payer) throws RpcException {
+    long slot = cluster.localnet().view().rootedSlot();
+    RecentBlocks blocks = cluster.localnet().view().blocks();
+    Await.until("a later block", () -> blocks.latest().slot() > slot);
+    for (int bump = 255; bump >= 0; bump--) {
+      var seeds = new WireWriter(new byte[94]).bytes(payer.pubkey().bytes()).u64(slot).u8(bump);
+      seeds.bytes(WellKnownPrograms.ADDRESS_LOOKUP_TABLE.bytes());
+      seeds.bytes("ProgramDerivedAddress".getBytes(StandardCharsets.US_ASCII));
+      Pubkey table = Pubkey.of(Digests.sha256().digest(seeds.toByteArray()));
+      Transaction create =
+          tableTransaction(payer, table, new WireWriter(new byte[13]).u32(0).u64(slot).u8(bump));
+      if (simulate(create).path("err").isNull()) {
+        cluster.awaitBlockWith(send(create));
+        return table;
+      }
+    }
+    throw new AssertionError("no bump seed was accepted");
+  }
+
+  private Transaction tableTransaction(TransactionSigner payer, Pubkey table, WireWriter data)
+      throws RpcException {
+    AccountMeta signer = AccountMeta.writableSigner(payer.pubkey());
+    return sign(
+        payer,
+        new Instruction(
+            WellKnownPrograms.ADDRESS_LOOKUP_TABLE,
+            List.of(AccountMeta.writable(table), signer, signer),
+            Octets.of(data.toByteArray())));
   }
 
   @Test
