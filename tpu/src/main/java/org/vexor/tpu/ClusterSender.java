@@ -87,7 +87,8 @@ public final class ClusterSender implements AutoCloseable {
     return connect(node, identity, SendOptions.DEFAULT);
   }
 
-  /// Like [#connect(String, Keypair)], with another commitment level, fanout or leader filter.
+  /// Like [#connect(String, Keypair)], with another commitment level, fanout, leader filter or
+  /// limit of retries.
   public static ClusterSender connect(String node, Keypair identity, SendOptions sendOptions)
       throws IOException {
     List<RpcUrl> urls = RpcUrl.parseAll(List.of(node));
@@ -129,15 +130,16 @@ public final class ClusterSender implements AutoCloseable {
 
   /// Sends a signed, serialized transaction, and resends it for as long as it can land. Submitting
   /// the same bytes again is safe: a transaction is executed at most once. One with an invalid
-  /// signature is not sent, and is [TransactionOutcome.Rejected].
+  /// signature is not sent, and is [TransactionOutcome.Rejected]. Cancelling the future stops the
+  /// retries, but a copy that was already sent can still land.
   ///
-  /// @return a future that never completes exceptionally. It may complete on an internal thread,
-  ///   which must not be blocked.
+  /// @return a future that completes exceptionally only if it is cancelled. It may complete on an
+  ///   internal thread, which must not be blocked.
   /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionOutcome> sendAndConfirm(byte[] transaction) {
     TransactionView view = parseCopy(transaction);
     return view.verify()
-        ? submit(view)
+        ? stopOnCancel(submit(view), signatureOf(view))
         : CompletableFuture.completedFuture(new TransactionOutcome.Rejected(INVALID_SIGNATURE));
   }
 
@@ -159,8 +161,19 @@ public final class ClusterSender implements AutoCloseable {
     TransactionView view = parseCopy(transaction);
     Signature signature = signatureOf(view);
     return view.verify()
-        ? submit(view).thenCompose(_ -> story(signature))
+        ? stopOnCancel(submit(view).thenCompose(_ -> story(signature)), signature)
         : CompletableFuture.completedFuture(refusal(signature));
+  }
+
+  private <T> CompletableFuture<T> stopOnCancel(CompletableFuture<T> future, Signature signature) {
+    var _ =
+        future.whenComplete(
+            (_, _) -> {
+              if (future.isCancelled()) {
+                service.stopRetries(signature);
+              }
+            });
+    return future;
   }
 
   /// The sender's own history is not used, since a valid transaction may have the same signature.

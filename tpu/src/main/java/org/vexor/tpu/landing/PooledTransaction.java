@@ -88,6 +88,9 @@ final class PooledTransaction {
 
   boolean isPaused;
 
+  /// Whether the caller has given it up since its last submission.
+  boolean isStopped;
+
   /// The outcome that the caller was given while the transaction is still tracked, if any.
   Optional<TransactionOutcome> reported = Optional.empty();
 
@@ -171,6 +174,7 @@ final class PooledTransaction {
 
   /// Records a first or repeated submission. Each restarts the 150 blocks of a durable nonce.
   void onSubmitted(SendRequest request, long slot, long nowNs) {
+    isStopped = false;
     submittedNs = nowNs;
     lastValidNs = nowNs;
     expectedLastSlot = request.lastValidSlot();
@@ -323,7 +327,7 @@ final class PooledTransaction {
   ///
   /// @param areLeadersUnknown whether the slot has been extrapolated for too long to select leaders
   boolean shouldSend(ChainView chain, long blockHeight, boolean areLeadersUnknown, long nowNs) {
-    if (inclusion.isPresent() && isHeldBy(inclusion.get(), chain, nowNs)) {
+    if (isStopped || (inclusion.isPresent() && isHeldBy(inclusion.get(), chain, nowNs))) {
       return false;
     }
     return nowNs - submittedNs < FIRST_ATTEMPT_NS

@@ -176,6 +176,14 @@ final class TransactionPool {
     }
   }
 
+  synchronized void stopRetries(Signature signature, long nowNs) {
+    PooledTransaction entry = entries.get(signature);
+    if (entry != null) {
+      entry.isStopped = true;
+      updateRetries(entry, nowNs);
+    }
+  }
+
   synchronized void close() {
     List.copyOf(entries.values())
         .forEach(entry -> end(entry, EndReason.CLOSED, "the sender was closed"));

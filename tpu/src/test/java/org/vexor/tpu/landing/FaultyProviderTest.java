@@ -137,7 +137,7 @@ final class FaultyProviderTest {
     }
   }
 
-  private static Transaction transfer(TransactionSigner payer, long lamports) {
+  static Transaction transfer(TransactionSigner payer, long lamports) {
     return Transaction.sign(
         new MessageBuilder(payer.pubkey())
             .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), lamports))

@@ -48,6 +48,20 @@ final class RetriesTest extends SendTransactionFixture {
   }
 
   @Test
+  void stopUntilTheNextSubmissionAndTheOutcomeIsStillReported() {
+    SendRequest request = newRequest();
+    Signature signature = submit(request);
+    service.stopRetries(signature);
+    assertEquals(0, sendsDuring(signature, () -> stall(Duration.ofSeconds(10))));
+    assertEquals(Submission.DUPLICATE, service.submit(request));
+    assertEquals(5, sendsDuring(signature, () -> stall(Duration.ofSeconds(10))));
+    service.stopRetries(signature);
+    recentStatuses.put(signature, status(slot, "finalized"));
+    advanceBlocks(20);
+    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
+  }
+
+  @Test
   void pauseWithoutAnySlotAndResumeWhenTheClusterReturns() {
     Signature signature = submit(newRequest());
     isRpcDown = true;
