@@ -101,9 +101,10 @@ public final class LeakGuard {
     return List.of(
         "add chain %s late { type filter hook input priority filter; }",
         "add rule %s late " + late + "iif != lo drop",
-        // A transparent tunnel's own responses.
+        // The responses of a transparent tunnel, and of a name server on this host.
         "add chain %s late_own { type filter hook output priority filter; }",
-        "add rule %s late_own " + late + "fib saddr type != local drop");
+        "add rule %s late_own " + late + "fib saddr type != local drop",
+        "add rule %s late_own " + late + "oif != lo drop");
   }
 
   /// NAT cannot change the address family, so a query of another one is dropped.

@@ -145,8 +145,8 @@ public final class NameServers {
   }
 
   /// Makes the current NAT rules apply to a resolver that keeps its socket. Call it after a
-  /// redirection of queries has been installed, changed or removed. The redirection must include
-  /// [LeakGuard#lateResponseRules].
+  /// redirection of queries has been installed, changed or removed. It also deletes the flows that
+  /// a response has started, and [LeakGuard#lateResponseRules] prevent new ones.
   public static void resetQueryFlows() {
     try {
       Conntrack.deleteUdpFlows(DNS_PORT);

@@ -27,7 +27,7 @@ public final class ResolverCheck implements HostState.Setting {
   private final BooleanSupplier isFull;
   private final List<ResolverProbe> probes = new ArrayList<>();
 
-  /// Probes of a split tunnel's own servers, whose errors a local resolver would obscure.
+  /// Probes of a split tunnel's own servers, since the host's may be others.
   private final List<ResolverProbe> splitProbes = new ArrayList<>();
 
   private List<InetAddress> servers = List.of();
@@ -86,9 +86,9 @@ public final class ResolverCheck implements HostState.Setting {
     }
     probes.forEach(ResolverProbe::send);
     splitProbes.forEach(ResolverProbe::send);
-    if (probes.stream().anyMatch(ResolverProbe::hasResolved)
-        || splitProbes.stream().anyMatch(ResolverProbe::respondsWithError)
-        || hasNoResolver()) {
+    probes.forEach(ResolverProbe::receive);
+    splitProbes.forEach(ResolverProbe::receive);
+    if (succeeds() || hasNoResolver()) {
       failure = Optional.empty();
       hasResolved = true;
       closeProbes();
@@ -96,6 +96,15 @@ public final class ResolverCheck implements HostState.Setting {
       failure = Optional.of(reason() + "; " + action());
       start(listed);
     }
+  }
+
+  /// If a split tunnel's server refuses public names, the host's servers need only respond.
+  private boolean succeeds() {
+    if (splitProbes.stream().anyMatch(ResolverProbe::hasError)) {
+      return probes.stream().anyMatch(each -> each.hasResolved() || each.hasError());
+    }
+    return probes.stream().anyMatch(ResolverProbe::hasResolved)
+        && (splitProbes.isEmpty() || splitProbes.stream().anyMatch(ResolverProbe::hasResolved));
   }
 
   private boolean hasElapsed(long durationNs) {

@@ -26,6 +26,7 @@ final class ResolverProbe implements AutoCloseable {
   private final InetAddress server;
   private Optional<DatagramSocket> socket = Optional.empty();
   private Optional<DnsResponseCode> error = Optional.empty();
+  private boolean hasResolved;
   private boolean isPortClosed;
 
   ResolverProbe(InetAddress server) {
@@ -60,24 +61,29 @@ final class ResolverProbe implements AutoCloseable {
     return socket.get();
   }
 
-  /// Reads the responses so far, and returns whether one says that the name exists or does not.
-  boolean hasResolved() {
+  /// Reads the responses so far.
+  void receive() {
     var response = new DatagramPacket(new byte[HEADER_BYTES], HEADER_BYTES);
     try {
-      for (int i = 0; i < MAX_RESPONSES; i++) {
+      for (int i = 0; i < MAX_RESPONSES && !hasResolved; i++) {
         connected().receive(response);
         DnsResponseCode code = DnsResponseCode.valueOf(response.getData()[3] & 0xf);
         if (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)) {
-          return true;
+          hasResolved = true;
+        } else {
+          error = Optional.of(code);
         }
-        error = Optional.of(code);
       }
     } catch (SocketTimeoutException _) {
       // No more responses.
     } catch (IOException | UnsupportedAddressTypeException e) {
       onFailure(e);
     }
-    return false;
+  }
+
+  /// Whether a response has said that the name exists or does not.
+  boolean hasResolved() {
+    return hasResolved;
   }
 
   private void onFailure(Exception failure) {
@@ -93,9 +99,8 @@ final class ResolverProbe implements AutoCloseable {
     return error.map(code -> responder.getHostAddress() + " responds with " + code);
   }
 
-  /// Reads the responses so far, and returns whether one is an error, such as REFUSED.
-  boolean respondsWithError() {
-    return !hasResolved() && error.isPresent();
+  boolean hasError() {
+    return error.isPresent();
   }
 
   /// Whether the server is a loopback address on which nothing listens.

@@ -1,6 +1,7 @@
 package org.vexor.linux.netlink;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
@@ -11,16 +12,18 @@ public final class Conntrack {
   private static final int CTA_TUPLE_ORIG = 1;
   private static final int CTA_TUPLE_PROTO = 2;
   private static final int CTA_PROTO_NUM = 1;
+  private static final int CTA_PROTO_SRC_PORT = 2;
   private static final int CTA_PROTO_DST_PORT = 3;
   private static final int NLA_F_NESTED = 0x8000;
   private static final int IPPROTO_UDP = 17;
 
   private Conntrack() {}
 
-  /// Deletes the entries of the UDP flows to a port, so that the current NAT rules apply to them.
+  /// Deletes the entries of the UDP flows to or from a port, so that the current NAT rules apply to
+  /// them.
   ///
   /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL without `nf_conntrack_netlink`
-  public static void deleteUdpFlows(int destinationPort) {
+  public static void deleteUdpFlows(int port) {
     var dump = new Request("dump of conntrack", IPCTNL_MSG_CT_GET, NetlinkSocket.NLM_F_DUMP);
     try (var socket = NetlinkSocket.open(Nftables.NETLINK_NETFILTER, 0)) {
       for (Message entry : socket.dump(dump.header(new byte[Nftables.NFGENMSG_BYTES]))) {
@@ -28,7 +31,7 @@ public final class Conntrack {
             .body()
             .after(Nftables.NFGENMSG_BYTES)
             .attribute(CTA_TUPLE_ORIG)
-            .filter(tuple -> isUdpFlow(tuple, destinationPort))
+            .filter(tuple -> isUdpFlow(tuple, port))
             .ifPresent(tuple -> delete(socket, entry.body().u8(0), tuple));
       }
     }
@@ -37,8 +40,10 @@ public final class Conntrack {
   private static boolean isUdpFlow(Bytes tuple, int port) {
     Optional<Bytes> transport = tuple.attribute(CTA_TUPLE_PROTO);
     Bytes protocol = transport.flatMap(each -> each.attribute(CTA_PROTO_NUM)).orElse(Bytes.none());
-    Bytes to = transport.flatMap(each -> each.attribute(CTA_PROTO_DST_PORT)).orElse(Bytes.none());
-    return protocol.u8(0) == IPPROTO_UDP && (to.u8(0) << Byte.SIZE | to.u8(1)) == port;
+    return protocol.u8(0) == IPPROTO_UDP
+        && Stream.of(CTA_PROTO_SRC_PORT, CTA_PROTO_DST_PORT)
+            .flatMap(type -> transport.flatMap(each -> each.attribute(type)).stream())
+            .anyMatch(value -> (value.u8(0) << Byte.SIZE | value.u8(1)) == port);
   }
 
   private static void delete(NetlinkSocket socket, int family, Bytes tuple) {

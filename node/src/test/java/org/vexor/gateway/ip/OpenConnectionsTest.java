@@ -26,11 +26,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Verifies that outbound connections from before a full tunnel do not bypass it.
 @RequiresRoot
@@ -171,30 +173,65 @@ final class OpenConnectionsTest {
 
   /// A local socket with the server's address stands for the transparent tunnel's own response.
   @ParameterizedTest
-  @CsvSource({"ip --route 203.0.113.0/24, false", "transparent, false", "transparent, true"})
-  void aLateResponseDoesNotMakeLaterQueriesDirect(String mode, boolean isOwn) throws Exception {
+  @CsvSource({
+    "ip --route 203.0.113.0/24, false, false",
+    "ip --route 203.0.113.0/24, false, true",
+    "transparent, false, false",
+    "transparent, true, false"
+  })
+  void aLateResponseDoesNotMakeLaterQueriesDirect(
+      String mode, boolean isOwn, boolean precedesTunnel) throws Exception {
     var old = new InetSocketAddress(InetAddress.ofLiteral("198.51.100.53"), 53);
     sh(lab.router, "ip addr add 198.51.100.53 dev lo; ip addr add 203.0.113.54 dev lo");
     lab.startServer(lab.router, "203.0.113.54", 53);
     var _ = lab.startProxy(PROXY, 99);
     try (var resolver = runOn(lab.laptop, () -> new DatagramSocket()).join()) {
+      resolver.setSoTimeout(20_000);
+      if (precedesTunnel) {
+        sendFromPort53(lab.router, "198.51.100.53", LAPTOP, resolver.getLocalPort());
+        resolver.receive(new DatagramPacket(new byte[4], 4));
+      }
       var _ = lab.startTunnel(mode + " --dns 203.0.113.54");
       await("the tunnel", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(PROXY));
-      // 19 is IP_TRANSPARENT. The send fails if an output rule drops the datagram.
-      sh(
-          isOwn ? lab.laptop : lab.router,
-          """
-          python3 -c 'import socket; s = socket.socket(2, 2); s.setsockopt(0, 19, 1)
-          s.bind(("198.51.100.53", 53)); s.sendto(b"late", ("%s", %d))' || true
-          """
-              .formatted(LAPTOP, resolver.getLocalPort()));
+      await(
+          "the rules", () -> lab.sourceSeenOverTcp(lab.laptop, "198.51.100.53", 53).equals(PROXY));
+      if (!precedesTunnel) {
+        sendFromPort53(
+            isOwn ? lab.laptop : lab.router, "198.51.100.53", LAPTOP, resolver.getLocalPort());
+      }
       var query = new DatagramPacket(new byte[64], 64, old);
       query.getData()[2] = 1; // it asks for recursion
-      resolver.setSoTimeout(20_000);
       resolver.send(query);
       resolver.receive(query);
       assertEquals(PROXY, new String(query.getData(), StandardCharsets.UTF_8).trim());
     }
+  }
+
+  @Test
+  void aLateResponseOfTheHostsOwnServerDoesNotCutOffItsClient() throws Exception {
+    var _ = lab.startProxy(PROXY, 99);
+    var _ = lab.startTunnel("transparent --dns " + NetworkLab.DNS);
+    await("the tunnel", () -> lab.sourceSeenOverTcp(lab.laptop, SERVER, PORT).equals(PROXY));
+    var remote = InetAddress.ofLiteral(SERVER);
+    try (var client = runOn(lab.router, () -> new DatagramSocket(0, remote)).join()) {
+      sendFromPort53(lab.laptop, LAPTOP, SERVER, client.getLocalPort());
+      lab.startServer(lab.laptop, LAPTOP, 53);
+      client.connect(InetAddress.ofLiteral(LAPTOP), 53);
+      client.setSoTimeout(20_000);
+      assertEquals(SERVER, sourceSeenBy(client));
+    }
+  }
+
+  /// Option 19 is IP_TRANSPARENT. The send fails if an output rule drops the datagram.
+  private static void sendFromPort53(Host host, String source, String target, int port) {
+    sh(
+        host,
+        """
+        python3 -c 'import contextlib, socket
+        s = socket.socket(2, 2); s.setsockopt(0, 19, 1); s.bind(("%s", 53))
+        with contextlib.suppress(PermissionError): s.sendto(b"late", ("%s", %d))'
+        """
+            .formatted(source, target, port));
   }
 
   static String sourceSeenBy(DatagramSocket socket) {

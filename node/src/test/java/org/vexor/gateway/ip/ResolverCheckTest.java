@@ -13,6 +13,8 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +87,34 @@ final class ResolverCheckTest {
       await("readiness with --dns", () -> isReady(lab));
       Files.writeString(directory.resolve("etc/resolv.conf"), "");
       await("the loss of readiness without a name server", () -> !isReady(lab));
+    }
+  }
+
+  @Test
+  void aSplitTunnelNeedsItsOwnServerAndThatOfTheHost() throws Exception {
+    try (var lab = new NetworkLab(directory)) {
+      sh(lab.router, "ip addr add %s dev lo".formatted(REFUSING));
+      var _ =
+          lab.spawn(
+              lab.router, "provider", "dnsmasq -d -C /dev/null -R -h -z -I lo -a " + REFUSING);
+      var _ =
+          lab.spawn(
+              lab.laptop, "resolver", "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.2 -A /com/");
+      await("the name server", () -> sh(lab.router, "ss -lun").contains(REFUSING + ":53"));
+      await("the local resolver", () -> sh(lab.laptop, "ss -lun").contains("127.0.0.2:53"));
+      var _ = lab.startProxy(PROXY, 99);
+      Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
+      // The host's queries are redirected to the silent server, or never reach it.
+      for (var each : Map.of("192.0.2.1", " --dns " + REFUSING, "127.0.0.2", "").entrySet()) {
+        useNameServers(each.getKey());
+        VexorProcess tunnel =
+            lab.startTunnel(
+                "ip --metrics 9100 --route 203.0.113.0/24 --dns " + SILENT + each.getValue());
+        tunnel.await(
+            () -> output(tunnel).contains("no response through the tunnel from " + SILENT));
+        assertFalse(isReady(lab));
+        assertEquals(0, tunnel.terminate());
+      }
     }
   }
 
