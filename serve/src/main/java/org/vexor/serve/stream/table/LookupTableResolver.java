@@ -142,7 +142,7 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   }
 
   private boolean isDue(TableRequests queue) {
-    return queue.hasFirstAttempts() || mayRetry(queue);
+    return queue.firstAttemptCount() > 0 || mayRetry(queue);
   }
 
   private boolean mayRetry(TableRequests queue) {
@@ -212,9 +212,13 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     if (request.queue().equals(requests)) {
       finalizedNeeds.onResponse(request, response.slot(), key -> addresses(key, true).length);
     }
-    return request.queue().queuedCountLike(request) >= keyLimit.get()
-        ? pacing.beforeFullRequest()
-        : pacing.after(request, /* hasFailed= */ false);
+    Duration pause =
+        request.queue().queuedCountLike(request) >= keyLimit.get()
+            ? pacing.beforeFullRequest()
+            : pacing.after(request, /* hasFailed= */ false);
+    int firstAttempts =
+        Math.max(requests.firstAttemptCount(), provisionalRequests.firstAttemptCount());
+    return firstAttempts >= keyLimit.get() ? Duration.ZERO : pause;
   }
 
   /// Returns the table's known addresses.

@@ -161,8 +161,8 @@ final class TableRequests {
     request.keys().forEach(key -> queue.putLast(key, Objects.requireNonNull(queue.get(key))));
   }
 
-  boolean hasFirstAttempts() {
-    return !firstAttempts.isEmpty();
+  int firstAttemptCount() {
+    return firstAttempts.size();
   }
 
   boolean hasRetries() {

@@ -152,6 +152,25 @@ final class TableFetchingTest {
   }
 
   @Test
+  void aSmallRequestDoesNotPauseTheOtherCommitmentsBacklog() {
+    assertTrue(isPending(5_000, 5_001, /* isFinalized= */ false));
+    assertEquals(Duration.ZERO, tables.fetch());
+    for (int table = 1; table <= 2_000; table++) {
+      assertTrue(isPending(-2 - table, slot));
+    }
+    for (int i = 0; i < 10; i++) {
+      assertEquals(Duration.ZERO, tables.fetch());
+    }
+    requestSizes.clear();
+    // The finalized response lacked this table, so it is now requested at `processed`.
+    assertTrue(isPending(5_000, 5_001, /* isFinalized= */ false));
+    for (int i = 0; i < 3; i++) {
+      assertEquals(Duration.ZERO, tables.fetch());
+    }
+    assertEquals(List.of(1, 100, 100), requestSizes);
+  }
+
+  @Test
   void bothCommitmentsGetRetriesWhileFirstAttemptsUseTheBudget() {
     for (int i = 0; i < 40 * SLOTS_PER_SECOND; i++) {
       assertTrue(isPending(5_000, 5_001, /* isFinalized= */ false));
