@@ -10,7 +10,7 @@ import org.vexor.solana.Pubkey;
 /// Parses the value of `--instruction`: `PROGRAM[,OFFSET=HEX...][,size=BYTES]`.
 final class InstructionOption {
   private static final Pattern CONDITION =
-      Pattern.compile("size=(?<size>\\d{1,9})|(?<offset>\\d{1,9})=(?<hex>\\p{XDigit}+)");
+      Pattern.compile("size=(?<size>\\d{1,9})|(?<offset>\\d{1,9})=(?<hex>(\\p{XDigit}{2}){1,128})");
 
   private InstructionOption() {}
 
@@ -24,11 +24,11 @@ final class InstructionOption {
       boolean isMatch = condition.matches();
       if (isMatch && condition.group("size") != null && !filter.hasDataSize()) {
         filter.setDataSize(Integer.parseInt(condition.group("size")));
-      } else if (isMatch && condition.group("hex") instanceof String hex && hex.length() % 2 == 0) {
+      } else if (isMatch && condition.group("hex") != null) {
         filter
             .addMemcmpBuilder()
             .setOffset(Integer.parseInt(condition.group("offset")))
-            .setBytes(ByteString.copyFrom(HexFormat.of().parseHex(hex)));
+            .setBytes(ByteString.copyFrom(HexFormat.of().parseHex(condition.group("hex"))));
       } else {
         throw new IllegalArgumentException(
             "expected OFFSET=HEX, such as 0=02000000, or one size=BYTES, but got '%s'"
