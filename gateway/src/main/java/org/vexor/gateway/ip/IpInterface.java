@@ -100,6 +100,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
         ResolverCheck.keep(
             host,
             options.dns(),
+            options.dns(),
             () -> carriesQueries() && isConfigured && outage.isEmpty(),
             this::hasBeenFull);
     host.start();

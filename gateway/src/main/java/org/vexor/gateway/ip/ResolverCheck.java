@@ -23,6 +23,7 @@ public final class ResolverCheck implements HostState.Setting {
       List.of(InetAddress.ofLiteral("127.0.0.1"));
 
   private final List<InetAddress> tunnelServers;
+  private final List<InetAddress> tunnelAddresses;
   private final BooleanSupplier isActive;
   private final BooleanSupplier isFull;
   private final List<ResolverProbe> probes = new ArrayList<>();
@@ -36,7 +37,11 @@ public final class ResolverCheck implements HostState.Setting {
   private volatile boolean hasResolved;
 
   private ResolverCheck(
-      List<InetAddress> tunnelServers, BooleanSupplier isActive, BooleanSupplier isFull) {
+      List<InetAddress> tunnelServers,
+      List<InetAddress> tunnelAddresses,
+      BooleanSupplier isActive,
+      BooleanSupplier isFull) {
+    this.tunnelAddresses = tunnelAddresses;
     this.isFull = isFull;
     this.tunnelServers = tunnelServers;
     this.isActive = isActive;
@@ -45,15 +50,17 @@ public final class ResolverCheck implements HostState.Setting {
   /// Has `host` run a check, and report its failures.
   ///
   /// @param tunnelServers those of `--dns`
+  /// @param tunnelAddresses the addresses at which this host reaches them
   /// @param isActive whether the tunnel is connected, and carries the host's queries
   /// @param isFull if false, an error of a `--dns` server counts, since it may know only internal
   ///   names
   public static ResolverCheck keep(
       HostState host,
       List<InetAddress> tunnelServers,
+      List<InetAddress> tunnelAddresses,
       BooleanSupplier isActive,
       BooleanSupplier isFull) {
-    var check = new ResolverCheck(tunnelServers, isActive, isFull);
+    var check = new ResolverCheck(tunnelServers, tunnelAddresses, isActive, isFull);
     host.keep("the host's DNS queries", Duration.ZERO, check);
     return check;
   }
@@ -123,7 +130,7 @@ public final class ResolverCheck implements HostState.Setting {
     startedNs = System.nanoTime();
     listed.forEach(server -> probes.add(new ResolverProbe(server)));
     if (!isFull.getAsBoolean()) {
-      tunnelServers.forEach(server -> splitProbes.add(new ResolverProbe(server)));
+      tunnelAddresses.forEach(server -> splitProbes.add(new ResolverProbe(server)));
     }
   }
 

@@ -30,6 +30,10 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
   static final List<Network> SAMPLE_DESTINATIONS =
       List.of(Network.parse("192.88.99.1"), Network.parse("3fff::1"));
 
+  /// Addresses whose queries are always captured, whereas the host may have no route to [#dns].
+  public static final List<InetAddress> QUERY_ADDRESSES =
+      List.of(InetAddress.ofLiteral("192.88.99.2"), InetAddress.ofLiteral("3fff::2"));
+
   private static final String SET_MARKS = "ct mark set " + MARK + " meta mark set " + MARK;
   private static final String QUERY = "meta l4proto { tcp, udp } th dport " + DNS_PORT + " ";
 

@@ -110,6 +110,7 @@ public final class TransparentMode implements TunnelMode {
                     ResolverCheck.keep(
                         host,
                         servers,
+                        RedirectRules.QUERY_ADDRESSES,
                         () -> proxy.client().status().version().isPresent(),
                         killSwitch::isPresent));
     host.start();

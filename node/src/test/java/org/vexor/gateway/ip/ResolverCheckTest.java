@@ -118,6 +118,20 @@ final class ResolverCheckTest {
     }
   }
 
+  @Test
+  void aTransparentTunnelsServerNeedsNoRouteOnTheHost() throws Exception {
+    try (var lab = new NetworkLab(directory)) {
+      var _ = lab.startProxy(PROXY, 99);
+      sh(lab.laptop, "ip route add unreachable " + DNS);
+      Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
+      useNameServers("192.0.2.1");
+      var _ =
+          lab.startTunnel("transparent --metrics 9100 --route 203.0.113.0/24 --dns " + DNS)
+              .awaitErr(line -> line.contains("/metrics"));
+      await("readiness", () -> isReady(lab));
+    }
+  }
+
   private void useNameServers(String... addresses) throws IOException {
     Files.writeString(
         directory.resolve("etc/resolv.conf"),
