@@ -30,8 +30,8 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
   static final List<Network> SAMPLE_DESTINATIONS =
       List.of(Network.parse("192.88.99.1"), Network.parse("3fff::1"));
 
-  /// Addresses whose queries are always captured, whereas the host may have no route to [#dns].
-  public static final List<InetAddress> QUERY_ADDRESSES =
+  /// For each of [#SAMPLE_DESTINATIONS], an address whose queries are captured on any route.
+  private static final List<InetAddress> PROBE_ADDRESSES =
       List.of(InetAddress.ofLiteral("192.88.99.2"), InetAddress.ofLiteral("3fff::2"));
 
   private static final String SET_MARKS = "ct mark set " + MARK + " meta mark set " + MARK;
@@ -52,6 +52,17 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
   public UdpTarget target(InetSocketAddress destination) {
     int port = destination.getPort();
     return UdpTarget.of(dns.filter(_ -> port == DNS_PORT).orElse(destination.getAddress()), port);
+  }
+
+  /// The addresses at which this host may reach [#dns]. It can lack a route to that server, or a
+  /// default route.
+  public List<InetAddress> probeAddresses() {
+    return Stream.concat(PROBE_ADDRESSES.stream(), dns.filter(this::isSelected).stream()).toList();
+  }
+
+  private boolean isSelected(InetAddress address) {
+    Endpoint host = Endpoint.of(address, 0);
+    return only.stream().anyMatch(each -> each.contains(host.high(), host.low()));
   }
 
   /// Rules that mark local traffic, which policy routing sends to the loopback, and divert it there
@@ -98,7 +109,10 @@ public record RedirectRules(List<Network> only, List<Network> outside, Optional<
       String family = family(sample);
       String address = Endpoint.address(sample.high(), sample.low()).getHostAddress();
       String version = family.equals("ip") ? "meta nfproto ipv4 " : "meta nfproto ipv6 ";
-      exemptQueries(family).forEach(match -> rules.add(rule + version + match + " return"));
+      String probe = PROBE_ADDRESSES.get(SAMPLE_DESTINATIONS.indexOf(sample)).getHostAddress();
+      String notProbe = family + " daddr != " + probe + " ";
+      exemptQueries(family)
+          .forEach(match -> rules.add(rule + version + notProbe + match + " return"));
       rules.add(rule + version + QUERY + SET_MARKS + " dnat " + family + " to " + address);
       // A socket that is bound to an interface avoids the route to the loopback.
       rules.add("add rule %s guard oif != lo " + family + " daddr " + address + " drop");

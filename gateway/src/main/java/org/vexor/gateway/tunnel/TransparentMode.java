@@ -110,7 +110,7 @@ public final class TransparentMode implements TunnelMode {
                     ResolverCheck.keep(
                         host,
                         servers,
-                        RedirectRules.QUERY_ADDRESSES,
+                        selection.probeAddresses(),
                         () -> proxy.client().status().version().isPresent(),
                         killSwitch::isPresent));
     host.start();

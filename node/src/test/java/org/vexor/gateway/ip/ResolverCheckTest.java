@@ -118,11 +118,16 @@ final class ResolverCheckTest {
     }
   }
 
-  @Test
-  void aTransparentTunnelsServerNeedsNoRouteOnTheHost() throws Exception {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ip route add unreachable " + DNS,
+        "for net in 198.51.100.0/24 203.0.113.0/24; do ip route add $net via 192.0.2.1; done; ip route del default; ip -6 route flush default"
+      })
+  void aTransparentTunnelNeedsOnlyOneRouteForItsProbes(String routes) throws Exception {
     try (var lab = new NetworkLab(directory)) {
       var _ = lab.startProxy(PROXY, 99);
-      sh(lab.laptop, "ip route add unreachable " + DNS);
+      sh(lab.laptop, routes);
       Files.writeString(directory.resolve("etc/hosts"), PROXY + " proxy.test\n");
       useNameServers("192.0.2.1");
       var _ =
