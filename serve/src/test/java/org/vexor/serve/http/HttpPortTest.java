@@ -11,7 +11,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -156,7 +155,6 @@ final class HttpPortTest {
           @Override
           public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
             events.add(status + " " + reason);
-            var _ = socket.sendText("late", true);
             return new CompletableFuture<>(); // never responds with a Close frame
           }
         };
@@ -165,9 +163,12 @@ final class HttpPortTest {
       WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
       try {
         socket.sendText("close", true).join();
-        for (String event : List.of("joined", "1011 requested", "still open", "left")) {
-          assertEquals(event, events.poll(2, TimeUnit.MINUTES));
-        }
+        assertEquals("joined", events.poll(2, TimeUnit.MINUTES));
+        assertEquals("1011 requested", events.poll(2, TimeUnit.MINUTES));
+        // Not in onClose, where the first send may still be pending, so that this one would fail.
+        socket.sendText("late", true).join();
+        assertEquals("still open", events.poll(2, TimeUnit.MINUTES));
+        assertEquals("left", events.poll(2, TimeUnit.MINUTES));
       } finally {
         socket.abort();
       }
