@@ -1,10 +1,10 @@
 package org.vexor.serve.stream.filter;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.InstructionCursor;
+import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Selects a top-level instruction by its program and its data.
@@ -17,38 +17,21 @@ public record InstructionFilter(
   private static final int MAX_COMPARED_BYTES = 128;
 
   /// Bytes at an offset of the instruction's data. Data that ends before them does not match.
-  public static final class Memcmp {
-    private final long offset;
-    private final byte[] bytes;
-
+  public record Memcmp(long offset, Octets bytes) {
     /// @throws IllegalArgumentException if `offset` is negative, or `bytes` is empty or too long
-    public Memcmp(long offset, byte[] bytes) {
-      if (offset < 0 || bytes.length == 0 || bytes.length > MAX_COMPARED_BYTES) {
+    public Memcmp {
+      if (offset < 0 || bytes.length() == 0 || bytes.length() > MAX_COMPARED_BYTES) {
         throw new IllegalArgumentException(
             "a memcmp needs an offset, and 1 to %d bytes".formatted(MAX_COMPARED_BYTES));
       }
-      this.offset = offset;
-      this.bytes = bytes.clone();
     }
 
     private boolean matches(byte[] source, int dataOffset, int dataLength) {
-      if (offset > dataLength - bytes.length) {
-        return false;
+      boolean isMatch = offset <= dataLength - bytes.length();
+      for (int i = 0; isMatch && i < bytes.length(); i++) {
+        isMatch = bytes.at(i) == Byte.toUnsignedInt(source[dataOffset + (int) offset + i]);
       }
-      int start = dataOffset + (int) offset;
-      return Arrays.equals(bytes, 0, bytes.length, source, start, start + bytes.length);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Memcmp that
-          && offset == that.offset
-          && Arrays.equals(bytes, that.bytes);
-    }
-
-    @Override
-    public int hashCode() {
-      return 31 * Long.hashCode(offset) + Arrays.hashCode(bytes);
+      return isMatch;
     }
   }
 

@@ -10,6 +10,7 @@ import org.vexor.serve.stream.filter.InstructionFilter;
 import org.vexor.serve.stream.filter.StaticConditions;
 import org.vexor.serve.stream.filter.TransactionFilter;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.transaction.Octets;
 
 /// Converts the transaction filters of Yellowstone's requests. Each method throws a
 /// `StatusRuntimeException` if the filter is invalid or not supported.
@@ -73,7 +74,7 @@ final class TransactionFilters {
                 memcmp ->
                     new InstructionFilter.Memcmp(
                         Integer.toUnsignedLong(memcmp.getOffset()),
-                        memcmp.getBytes().toByteArray()))
+                        Octets.of(memcmp.getBytes().toByteArray())))
             .toList(),
         filter.hasDataSize()
             ? OptionalLong.of(Integer.toUnsignedLong(filter.getDataSize()))

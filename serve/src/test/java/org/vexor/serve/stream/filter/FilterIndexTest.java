@@ -140,7 +140,7 @@ final class FilterIndexTest {
       int offset = random.nextInt(4);
       byte[] bytes = randomBytes(random, random.nextInt(1, 3));
       int end = offset + bytes.length;
-      comparisons.add(new InstructionFilter.Memcmp(offset, bytes));
+      comparisons.add(new InstructionFilter.Memcmp(offset, Octets.of(bytes)));
       matches.removeIf(
           each ->
               each.data().length() < end
