@@ -89,6 +89,7 @@ BENCHMARKS = {
     "fec-set": Benchmark(2, "", [Run("bench/fec-set " + ROUNDS)]),
     "retransmit": Benchmark(2, "root ip c/xsk-tx", [Run("bench/retransmit --seconds {3|1} " + ROUNDS)]),
     "latency": Benchmark(3, "root", [Run("bench/latency " + ROUNDS)]),
+    "reaction": Benchmark(4, "root tcpdump", [Run("bench/reaction --triggers {60|10} " + ROUNDS)]),
     "streams": Benchmark(14, "curl", [
         Run(STREAMS, label="One subscriber"),
         Run(STREAMS + " --gzip 50 --stalled 200", label="50 gzip, 200 stalled"),

@@ -215,6 +215,7 @@ final class ExamplesTest {
             CaptureBlocks.class,
             ClusterNodes.class,
             Echo.class,
+            CopyBot.class,
             EmbeddedNode.class,
             EmbeddedProxy.class,
             NatsConsumer.class,

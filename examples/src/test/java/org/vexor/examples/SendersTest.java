@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +25,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.Main;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.VexorNode;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -34,8 +38,13 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.Await;
 import org.vexor.tpu.ClusterSender;
+import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.history.TransactionStory;
+import org.vexor.tpu.landing.SendOptions;
+import org.vexor.turbine.block.BlockSummary;
 
 /// Runs the examples that send transactions against `vexor localnet`.
 @Timeout(300)
@@ -97,6 +106,40 @@ final class SendersTest {
         Thread.sleep(500);
       }
       assertTrue(sent.stream().anyMatch(line.get()::contains), line.get());
+    }
+  }
+
+  @Test
+  void aNodeSendsWithItsOwnBlockhashAndSeesTheLandingInItsBlocks() throws Exception {
+    var blocks = new CountDownLatch(12);
+    NodeConfig config =
+        NodeConfig.builder()
+            .entrypoint(rpc.client().call("getClusterNodes").path(0).path("gossip").asText())
+            .rpc(url)
+            .tvuBind("127.0.0.1:0")
+            .warmUp(Optional.empty())
+            .sender(SendOptions.DEFAULT)
+            .listener(
+                new NodeListener() {
+                  @Override
+                  public void finished(BlockSummary block) {
+                    blocks.countDown();
+                  }
+                })
+            .build();
+    try (VexorNode node = VexorNode.start(config)) {
+      Hash fromRpc = node.recentBlockhash();
+      blocks.await();
+      Await.until(() -> !node.recentBlockhash().equals(fromRpc));
+      node.sender().close(); // has no effect
+      var message =
+          new MessageBuilder(payer.publicKey())
+              .add(SystemProgram.transfer(payer.publicKey(), to, 4_000_000))
+              .buildLegacy(node.recentBlockhash());
+      TransactionStory story =
+          node.sender().send(Transaction.sign(message, List.of(TransactionSigner.of(payer)))).get();
+      assertInstanceOf(TransactionOutcome.Succeeded.class, story.outcome());
+      assertEquals(Sighting.Via.TURBINE, story.inclusion().orElseThrow().via());
     }
   }
 

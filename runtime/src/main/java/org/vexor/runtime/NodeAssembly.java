@@ -32,7 +32,7 @@ final class NodeAssembly {
   private final Optional<RetransmitQueue> retransmitQueue;
   private final Optional<RetransmitQueue> forwardQueue;
 
-  /// The configuration's services, and then the warm-up.
+  /// The sender, the configuration's services, and then the warm-up.
   private final List<Service> added;
 
   NodeAssembly(NodeContext node) {
@@ -43,6 +43,7 @@ final class NodeAssembly {
     retransmitQueue = config.retransmit.map(_ -> new RetransmitQueue());
     forwardQueue = config.forward.isEmpty() ? Optional.empty() : Optional.of(new RetransmitQueue());
     added = new ArrayList<>(config.services);
+    node.sender.ifPresent(added::addFirst);
   }
 
   /// Opens all parts. If that fails, the caller closes the supervisor and the context's services.

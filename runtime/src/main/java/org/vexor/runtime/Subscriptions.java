@@ -17,6 +17,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.block.ShredArrivals;
 import org.vexor.turbine.block.TransactionVisitor;
+import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.fec.DataShredSink;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.source.ShredSource;
@@ -46,11 +47,14 @@ public final class Subscriptions {
 
   Subscriptions() {}
 
-  /// Every data shred, before [#shreds].
+  /// Supplies a stream with every data shred, before [#shreds], and with the blocks and the chain.
   ///
   /// @hidden
-  public void dataShreds(DataShredSink sink) {
-    dataShreds = dataShreds.and(sink);
+  public void entries(EntryStream stream) {
+    dataShreds = dataShreds.and(stream);
+    blocks(stream);
+    chain(stream::follow);
+    unverifiedChain(stream::followUnverified);
   }
 
   /// Every verified shred, received or recovered. The last subscriber is called first.
@@ -78,10 +82,11 @@ public final class Subscriptions {
   /// [#decodedBlocks], blocks are then decoded on the thread that delivers [#shreds], which slows
   /// reception.
   ///
-  /// @throws IllegalStateException if another service has subscribed to them
+  /// @throws IllegalStateException if another service, or the node's sender, has subscribed to them
   public void transactions(TransactionVisitor value) {
     if (visitor.isPresent()) {
-      throw new IllegalStateException("a node has only one transaction visitor");
+      throw new IllegalStateException(
+          "a node has only one transaction visitor, which its sender needs too; use EarlyTransactions");
     }
     visitor = Optional.of(value);
   }

@@ -50,23 +50,26 @@ public final class ClusterSender implements AutoCloseable {
   private static final String INVALID_SIGNATURE =
       "a signature is missing or invalid; sign the final message with every required key";
 
-  private final ClusterRpc rpc;
-  private final TransactionSubmitter submitter;
+  private final Optional<ClusterRpc> rpc;
   private final SendTransactionService service;
 
-  private ClusterSender(ClusterRpc rpc, Keypair identity, SendOptions sendOptions)
-      throws IOException {
+  /// Runs the service; empty if its owner does.
+  private final Optional<TransactionSubmitter> submitter;
+
+  ClusterSender(
+      Optional<ClusterRpc> rpc,
+      SendTransactionService service,
+      Optional<TransactionSubmitter> submitter) {
     this.rpc = rpc;
-    var wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
-    submitter =
-        new TransactionSubmitter(
-            rpc,
-            Optional.empty(),
-            loops -> LeaderPaths.direct(loops, wildcardAddress, 1, identity),
-            sendOptions,
-            HistoryListener.NONE,
-            problem -> LOG.log(System.Logger.Level.DEBUG, problem));
-    service = submitter.service();
+    this.service = service;
+    this.submitter = submitter;
+  }
+
+  /// Returns a sender on a service that its owner runs and closes.
+  ///
+  /// @hidden
+  public static ClusterSender of(ClusterRpc rpc, SendTransactionService service) {
+    return new ClusterSender(Optional.of(rpc), service, Optional.empty());
   }
 
   /// Connects with a new, unstaked identity.
@@ -94,16 +97,26 @@ public final class ClusterSender implements AutoCloseable {
     List<RpcUrl> urls = RpcUrl.parseAll(List.of(node));
     var client = new RpcClient(urls, RPC_TIMEOUT);
     try {
-      var sender = new ClusterSender(new ClusterRpc(client), identity, sendOptions);
-      sender.start(urls.getFirst());
-      return sender;
+      var rpc = new ClusterRpc(client);
+      var wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
+      var submitter =
+          new TransactionSubmitter(
+              rpc,
+              Optional.empty(),
+              loops -> LeaderPaths.direct(loops, wildcardAddress, 1, identity),
+              sendOptions,
+              HistoryListener.NONE,
+              problem -> LOG.log(System.Logger.Level.DEBUG, problem));
+      start(submitter, urls.getFirst());
+      return new ClusterSender(Optional.of(rpc), submitter.service(), Optional.of(submitter));
     } catch (IOException | RuntimeException e) {
       client.close();
       throw e;
     }
   }
 
-  private void start(RpcUrl url) throws IOException {
+  private static void start(TransactionSubmitter submitter, RpcUrl url) throws IOException {
+    SendTransactionService service = submitter.service();
     submitter.subscribeSlots();
     submitter.start();
     long startNs = System.nanoTime();
@@ -190,7 +203,7 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private CompletableFuture<TransactionStory> story(Signature signature) {
-    Optional<Throwable> failure = submitter.failure();
+    Optional<Throwable> failure = submitter.flatMap(TransactionSubmitter::failure);
     if (failure.isPresent()) {
       return CompletableFuture.failedFuture(
           new IOException("the sender failed; " + signature + " may still land", failure.get()));
@@ -237,7 +250,7 @@ public final class ClusterSender implements AutoCloseable {
 
   /// The RPC client, for blockhashes, balances and other queries.
   public ClusterRpc rpc() {
-    return rpc;
+    return rpc.orElseThrow();
   }
 
   /// The underlying service, with the current leaders and the transaction history.
@@ -248,10 +261,12 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   /// Closes the client and completes all pending futures. A transaction that has not been seen in a
-  /// block ends in [Stage#ENDED].
+  /// block ends in [Stage#ENDED]. Does nothing to the sender of a node, which closes it.
   @Override
   public void close() {
-    submitter.close();
-    rpc.client().close();
+    if (submitter.isPresent()) {
+      submitter.get().close();
+      rpc().client().close();
+    }
   }
 }

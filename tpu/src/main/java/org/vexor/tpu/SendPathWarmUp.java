@@ -16,10 +16,21 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.quic.cache.CacheObserver;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.transaction.ComputeBudgetProgram;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.landing.ClusterSources;
+import org.vexor.tpu.landing.SendDriver;
+import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
@@ -51,6 +62,11 @@ public final class SendPathWarmUp {
   /// The number of transactions that are submitted without a pause at the start of each round. It
   /// exceeds the server's [#STREAM_LIMIT], so that the code that waits for stream credit runs too.
   private static final int BURST_SIZE = 64;
+
+  /// The round that begins with the path of a program: from building a transaction to the pool.
+  private static final int SIGNING_ROUND = 0;
+
+  private static final int SIGNED_TRANSACTIONS = 6_000;
 
   private static final int STREAM_LIMIT = 16;
 
@@ -104,6 +120,10 @@ public final class SendPathWarmUp {
                 (_, _) -> delivered.increment());
         LeaderPaths paths = LeaderPaths.direct(loops, loopback, 1, identity)) {
       List<TpuTarget> leaders = List.of(new TpuTarget(identity.publicKey(), server.localAddress()));
+      if (round == SIGNING_ROUND) {
+        signAndSend(identity, paths, leaders, shouldStop);
+        delivered.reset();
+      }
       TransactionHistory history = history(round);
       // Vary the options and the requests, so that both outcomes of the sender's conditionals on
       // them occur.
@@ -140,6 +160,42 @@ public final class SendPathWarmUp {
       }
     }
     return delivered.sum();
+  }
+
+  private static void signAndSend(
+      Keypair identity, LeaderPaths paths, List<TpuTarget> leaders, BooleanSupplier shouldStop) {
+    var cluster =
+        new ClusterSources(
+            System::nanoTime,
+            _ -> Optional.empty(),
+            _ -> Optional.empty(),
+            () -> -1,
+            /* receivesBlocks= */ true,
+            Optional.empty(),
+            Optional.of(() -> leaders));
+    var driver =
+        new SendDriver(
+            cluster,
+            SendTransactionService.SenderFactory.quic(paths, paths.timer()),
+            SendOptions.DEFAULT.withMaxRetries(0),
+            HistoryListener.NONE,
+            SIGNED_TRANSACTIONS);
+    try (SendTransactionService service = driver.service()) {
+      var sender = new ClusterSender(Optional.empty(), service, Optional.empty());
+      var payer = TransactionSigner.of(identity);
+      for (int i = 0; i < SIGNED_TRANSACTIONS && !shouldStop.getAsBoolean(); i++) {
+        var message =
+            new MessageBuilder(payer.pubkey())
+                .add(ComputeBudgetProgram.setComputeUnitLimit(i))
+                .add(ComputeBudgetProgram.setComputeUnitPrice(i))
+                .add(SystemProgram.transfer(payer.pubkey(), Pubkey.ZERO, i));
+        var _ =
+            sender.sendAndConfirm(
+                Transaction.sign(
+                    i % 2 == 0 ? message.buildLegacy(Hash.ZERO) : message.buildV0(Hash.ZERO),
+                    List.of(payer)));
+      }
+    }
   }
 
   /// Returns a history for this round. The three cases look identical on purpose: each lambda

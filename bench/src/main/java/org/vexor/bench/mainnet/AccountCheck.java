@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.runtime.health.JobHealth;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.runtime.table.LookupTableResolver;
 
 /// Checks that a filter for [TransactionMix#WATCHED], which resumes with `from_slot`, gets the
 /// first transaction of every finalized block once. Thread-safe.

@@ -69,8 +69,7 @@ public final class EmbeddedReceiver implements Service {
     var stream =
         new EntryStream(
             blocks, task -> thread.execute(() -> lock.run(task)), lock, Optional.empty());
-    node.subscriptions().dataShreds(stream);
-    node.subscriptions().blocks(stream);
+    node.subscriptions().entries(stream);
   }
 
   private void onEvent(StreamEvent event) {

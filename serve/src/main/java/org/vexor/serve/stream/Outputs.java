@@ -19,6 +19,7 @@ import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Row;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.geyser.FinalitySource;
@@ -32,7 +33,6 @@ import org.vexor.serve.stream.history.StoredBlocks;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsFeed;
 import org.vexor.serve.stream.sse.SseFeed;
-import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.entries.EntryStream;
@@ -217,10 +217,7 @@ final class Outputs implements ComponentSource {
 
   /// Subscribes the outputs to a node's shreds, blocks and finalized chain.
   void subscribe(Subscriptions node) {
-    node.dataShreds(sink());
-    node.blocks(blocks());
-    node.chain(this::finalized);
-    node.unverifiedChain(entryStream::followUnverified);
+    node.entries(entryStream);
     if (history.stored().isEmpty()) {
       // Apply backpressure to the node only without a ledger. With a ledger, dropped shreds are
       // read back from it, whereas backpressure would pause repair, which could time out and cause

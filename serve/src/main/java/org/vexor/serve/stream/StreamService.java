@@ -20,12 +20,12 @@ import org.vexor.runtime.ledger.StoredBlockVerifier;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.serve.stream.access.SubscriberInfo;
 import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.grpc.DeliveryDelays;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.history.GapLog;
-import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 
 /// Streams a node's entries and finality over gRPC, server-sent events and NATS.

@@ -37,9 +37,8 @@ import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.serve.stream.access.StreamLimits;
-import org.vexor.serve.stream.table.LookupTableResolver;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 

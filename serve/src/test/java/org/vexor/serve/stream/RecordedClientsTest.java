@@ -41,7 +41,6 @@ import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.turbine.store.ChainEntry;

@@ -19,7 +19,6 @@ import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 

@@ -18,6 +18,7 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.CallSetup;
 import org.vexor.serve.stream.history.EventDispatcher;
@@ -25,8 +26,6 @@ import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.sse.SseFeed;
-import org.vexor.serve.stream.table.LookupTableResolver;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.turbine.entries.StreamLock;
 
 /// A node's stream outputs without threads or sockets, for simulations. The caller runs them step

@@ -36,7 +36,6 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.Base58;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;

@@ -52,7 +52,6 @@ import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.GrpcServer;
-import org.vexor.serve.stream.table.TestResolvers;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;

@@ -59,6 +59,13 @@ public sealed interface ChainEntry {
       this.description = description;
     }
 
+    /// Returns the reason as a phrase for people.
+    ///
+    /// @hidden
+    public String description() {
+      return description;
+    }
+
     /// Returns the name used in JSON and metrics.
     public String label() {
       return name().toLowerCase(Locale.ROOT);

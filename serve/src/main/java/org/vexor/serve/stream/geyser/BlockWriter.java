@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
-import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.runtime.filter.FilterIndex;
+import org.vexor.runtime.table.LookupTableResolver;
+import org.vexor.runtime.table.Resolution;
+import org.vexor.runtime.table.TransactionAccounts;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.table.LookupTableResolver;
-import org.vexor.serve.stream.table.Resolution;
-import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.StreamEvent;
@@ -112,7 +112,7 @@ final class BlockWriter {
           if (selection != null
               && Objects.requireNonNull(route.block).includesTransactions()
               && !selection.transactions().get(transactions.size())
-              && route.matches(reader.transaction(), accounts, !accounts.isComplete())) {
+              && route.filter.matches(reader.transaction(), accounts, !accounts.isComplete())) {
             selection.transactions().set(transactions.size());
             selected.set(transactions.size());
           }

@@ -17,7 +17,7 @@ import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
-import org.vexor.serve.stream.filter.TransactionFilter;
+import org.vexor.runtime.filter.TransactionFilter;
 
 /// The validated filters of a Yellowstone `Subscribe` or `SubscribeDeshred` request. Effectively
 /// immutable.

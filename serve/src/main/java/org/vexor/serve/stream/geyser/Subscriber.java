@@ -12,14 +12,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.filter.FilterIndex;
+import org.vexor.runtime.filter.TransactionFilter;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
-import org.vexor.serve.stream.filter.FilterIndex;
-import org.vexor.serve.stream.filter.TransactionFilter;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
-import org.vexor.serve.stream.table.TransactionAccounts;
-import org.vexor.solana.transaction.TransactionView;
 
 /// The state of one Yellowstone `Subscribe` or `SubscribeDeshred` call. Its requests are parsed and
 /// indexed on a gRPC worker thread, and its updates are produced on the stream thread.
@@ -78,15 +76,6 @@ class Subscriber {
       this.requestFilters = requestFilters;
       this.filter = filter;
       this.name = Updates.names(List.of(name));
-    }
-
-    /// @param isUndecidable whether some loaded accounts will stay unknown. The transaction then
-    ///   matches unless its known accounts rule that out.
-    boolean matches(
-        TransactionView transaction, TransactionAccounts accounts, boolean isUndecidable) {
-      return isUndecidable
-          ? filter.mayMatch(transaction, accounts)
-          : filter.matches(transaction, accounts);
     }
   }
 

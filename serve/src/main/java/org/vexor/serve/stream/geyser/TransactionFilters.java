@@ -2,14 +2,13 @@ package org.vexor.serve.stream.geyser;
 
 import io.grpc.Status;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
-import org.vexor.serve.stream.filter.InstructionFilter;
-import org.vexor.serve.stream.filter.StaticConditions;
-import org.vexor.serve.stream.filter.TransactionFilter;
+import org.vexor.runtime.filter.InstructionFilter;
+import org.vexor.runtime.filter.TransactionFilter;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.Octets;
 
 /// Converts the transaction filters of Yellowstone's requests. Each method throws a
@@ -43,16 +42,25 @@ final class TransactionFilters {
         filter.hasCuckooAccountInclude(),
         "cuckoo_account_include is not supported; use account_include");
     try {
-      return new TransactionFilter(
-          filter.hasVote() ? Optional.of(filter.getVote()) : Optional.empty(),
-          bounded(filter.getAccountIncludeList()),
-          bounded(filter.getAccountExcludeList()),
-          bounded(filter.getAccountRequiredList()),
-          filter.hasSignature() ? Optional.of(bounded(filter.getSignature())) : Optional.empty(),
-          new StaticConditions(
-              bounded(filter.getSignerIncludeList()),
-              bounded(filter.getSignerExcludeList()),
-              filter.getInstructionsList().stream().map(TransactionFilters::parse).toList()));
+      TransactionFilter.Builder builder =
+          TransactionFilter.builder()
+              .accountExclude(keys(filter.getAccountExcludeList()))
+              .accountRequired(keys(filter.getAccountRequiredList()))
+              .signerExclude(keys(filter.getSignerExcludeList()));
+      if (filter.getAccountIncludeCount() > 0) {
+        builder.accountInclude(keys(filter.getAccountIncludeList()));
+      }
+      if (filter.getSignerIncludeCount() > 0) {
+        builder.signerInclude(keys(filter.getSignerIncludeList()));
+      }
+      if (filter.hasVote()) {
+        builder.vote(filter.getVote());
+      }
+      if (filter.hasSignature()) {
+        builder.signature(Signature.fromBase58(bounded(filter.getSignature())));
+      }
+      filter.getInstructionsList().forEach(instruction -> builder.instruction(parse(instruction)));
+      return builder.build();
     } catch (IllegalArgumentException e) {
       throw Status.INVALID_ARGUMENT
           .withDescription("filter '" + name + "': " + e.getMessage())
@@ -81,9 +89,8 @@ final class TransactionFilters {
             : OptionalLong.empty());
   }
 
-  private static List<String> bounded(List<String> keys) {
-    keys.forEach(TransactionFilters::bounded);
-    return keys;
+  private static List<Pubkey> keys(List<String> base58) {
+    return base58.stream().map(key -> Pubkey.fromBase58(bounded(key))).toList();
   }
 
   private static String bounded(String key) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.runtime.filter.FilterIndex;
+import org.vexor.runtime.table.LookupTableResolver;
+import org.vexor.runtime.table.Resolution;
+import org.vexor.runtime.table.TransactionAccounts;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
-import org.vexor.serve.stream.table.LookupTableResolver;
-import org.vexor.serve.stream.table.Resolution;
-import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.StreamEvent;
@@ -221,7 +221,7 @@ final class TransactionRouter {
         && subscriber.filters == route.requestFilters
         && route.lastTestedSequence != sequence) {
       route.lastTestedSequence = sequence;
-      if (route.matches(view, accounts, isUndecidable)) {
+      if (route.filter.matches(view, accounts, isUndecidable)) {
         if (subscriber.matches.isEmpty()) {
           matchedSubscribers.add(subscriber);
         }

@@ -19,7 +19,7 @@ import org.vexor.proto.SubscribeUpdateDeshredTransaction;
 import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
 import org.vexor.proto.SubscribeUpdateTransaction;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
-import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.runtime.table.TransactionAccounts;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;

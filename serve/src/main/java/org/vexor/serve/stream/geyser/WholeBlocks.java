@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.function.Supplier;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
-import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.runtime.filter.FilterIndex;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.history.EventDispatcher;
 import org.vexor.serve.stream.history.EventHistory;
-import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.entries.StreamEvent;
 
 /// Serves the `blocks` filters of `Subscribe`: collects the batches of each block, and sends one

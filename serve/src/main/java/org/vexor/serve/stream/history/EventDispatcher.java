@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.SentPieces;
 import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 

@@ -13,7 +13,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.entries.FutureSlotCheck;
 import org.vexor.turbine.entries.LiveBlocks;

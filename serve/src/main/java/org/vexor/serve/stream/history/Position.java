@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.turbine.entries.FutureSlotCheck;
 import org.vexor.turbine.entries.LiveBlocks;
+import org.vexor.turbine.entries.SentPieces;
 import org.vexor.turbine.entries.StreamBlock;
 import org.vexor.turbine.entries.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.entries.StreamBlock;
 import org.vexor.turbine.entries.StreamEvent;

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeRequest;
+import org.vexor.runtime.filter.FilterIndex;
+import org.vexor.runtime.filter.TransactionFilter;
 import org.vexor.serve.stream.TestBlock;
-import org.vexor.serve.stream.filter.FilterIndex;
-import org.vexor.serve.stream.filter.TransactionFilter;
 import org.vexor.solana.Pubkey;
 
 /// Tests the validation of subscription requests.

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.serve.stream.TestBlock;
-import org.vexor.serve.stream.table.TestResolvers;
+import org.vexor.serve.stream.TestResolvers;
 import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.entries.StreamEvent;

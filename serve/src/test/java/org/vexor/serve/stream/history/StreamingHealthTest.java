@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.serve.stream.table.TestResolvers;
+import org.vexor.serve.stream.TestResolvers;
 import org.vexor.turbine.entries.StreamLock;
 import org.vexor.turbine.store.ChainEntry;
 

@@ -1,6 +1,0 @@
-/// Resolves address lookup tables. The tables are fetched over RPC or learned from received blocks,
-/// cached in memory, and saved to a file in the ledger directory.
-@NullMarked
-package org.vexor.serve.stream.table;
-
-import org.jspecify.annotations.NullMarked;
