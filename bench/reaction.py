@@ -60,8 +60,18 @@ def tcpdump(ports: set[int], condition: str, *options: str) -> list[str]:
 
 
 def receives_shreds(pid: str) -> bool:
-    command = ["timeout", "2", *tcpdump(udp_ports(pid), f"and greater {DATA_SHRED_BYTES}", "-c", "1000", "-w", os.devnull)]
+    command = ["timeout", "2", *tcpdump(udp_ports(pid), f"and greater {DATA_SHRED_BYTES}", "--immediate-mode", "-c", "64", "-w", os.devnull)]
     return subprocess.run(command, stderr=subprocess.DEVNULL).returncode == 0
+
+
+def is_warmed_up(pid: str) -> bool:
+    """Whether the process uses less than a quarter of a core for a second."""
+    def ticks() -> int:
+        return sum(map(int, Path("/proc", pid, "stat").read_text().rpartition(") ")[2].split()[11:13]))
+
+    before = ticks()
+    time.sleep(1)
+    return ticks() - before < os.sysconf("SC_CLK_TCK") / 4
 
 
 def datagrams(capture: bytes) -> Iterator[tuple[int, int, int, bytes]]:
@@ -138,10 +148,12 @@ def send_triggers(count: int) -> list[bytes]:
 
 def measure(directory: Path, column: str, pid: str, count: int) -> None:
     wait_for("shreds at the node", lambda: receives_shreds(pid))
+    wait_for("the end of the node's warm-up", lambda: is_warmed_up(pid))
     ports, file = udp_ports(pid), directory / "capture"
     with subprocess.Popen(tcpdump(ports, "", "-B", "65536", "--time-stamp-precision=nano", "-w", str(file)), stderr=subprocess.PIPE) as capture:
         try:
             assert capture.stderr and b"listening" in capture.stderr.readline()
+            time.sleep(1)  # so that the capture has the beginning of the first trigger's slot
             signatures = send_triggers(count)
             time.sleep(4)  # until the last answer is confirmed
         finally:

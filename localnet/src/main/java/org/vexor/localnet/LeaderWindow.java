@@ -11,8 +11,11 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 
 /// Produces the consecutive blocks of one Alpenglow leader window. Not thread-safe.
 final class LeaderWindow {
-  /// Entry batches per block. Agave coalesces entries for about 50 ms per batch (broadcast_utils).
-  private static final int BATCHES = 4;
+  /// Agave coalesces entries for about this long per batch (broadcast_utils).
+  private static final double BATCH_NS = 50_000_000;
+
+  private static final int MIN_BATCHES = 4;
+  private static final int MAX_BATCHES = 8;
 
   /// A block is finished this long before its slot ends (Agave's block production offset).
   private static final long MARGIN_NS = 56_000_000;
@@ -29,6 +32,7 @@ final class LeaderWindow {
   private final int leader;
   private final long firstSlot;
   private final long startNs;
+  private final int batchCount;
   private final long batchIntervalNs;
   private long lastSlot;
   private Tip parent;
@@ -88,7 +92,9 @@ final class LeaderWindow {
     this.parent = parent;
     this.startNs = startNs;
     slot = firstSlot;
-    batchIntervalNs = (context.slotNs() - Math.min(MARGIN_NS, context.slotNs() / 4)) / BATCHES;
+    long producingNs = context.slotNs() - Math.min(MARGIN_NS, context.slotNs() / 4);
+    batchCount = Math.clamp(Math.round((double) producingNs / BATCH_NS), MIN_BATCHES, MAX_BATCHES);
+    batchIntervalNs = producingNs / batchCount;
   }
 
   int leader() {
@@ -121,13 +127,13 @@ final class LeaderWindow {
     }
     lastBatchNs = nowNs;
     recipients &= context.faults().reachableFrom(leader);
-    context.builder().addEntries(BATCHES, this::send);
+    context.builder().addEntries(batchCount, this::send);
     batch++;
     if (optimisticParent.isPresent()) {
       optimisticParent = Optional.empty();
       context.builder().updateParent(parent, this::send);
     }
-    if (batch == BATCHES) {
+    if (batch == batchCount) {
       isProducing = false;
       if (context.leaderFaults().aborts(slot)) {
         context.faults().onWithheld(slot, "its leader aborted the block");
