@@ -1,8 +1,10 @@
-"""Repeats each SOL transfer of the followed wallets, with at most 0.001 SOL. Arguments: HOST:PORT RPC_URL PAYER_KEYPAIR WALLETS_FILE"""
+"""Repeats the first SOL transfer of each transaction of the followed wallets, up to 0.001 SOL.
+Arguments: HOST:PORT RPC_URL PAYER_KEYPAIR WALLETS_FILE"""
 import asyncio
 import signal
 import sys
 import time
+from collections import deque
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +26,7 @@ geyser, services = grpc.protos_and_services("geyser.proto")
 address, url, keypair_file, wallets_file = sys.argv[1:]
 payer, rpc = Keypair.from_json(Path(keypair_file).read_text()), AsyncClient(url, Confirmed)
 TRANSFER = bytes([2, 0, 0, 0])
+seen: deque[bytes] = deque(maxlen=10_000)  # a transaction can arrive again after a retraction
 
 
 async def copy(update: Any, blockhash: Hash, newest_slot: int) -> None:
@@ -31,13 +34,14 @@ async def copy(update: Any, blockhash: Hash, newest_slot: int) -> None:
     keys = [*trigger.transaction.message.account_keys, *trigger.loaded_writable_addresses, *trigger.loaded_readonly_addresses]
     transfer = next(each for each in trigger.transaction.message.instructions
                     if keys[each.program_id_index] == bytes(SYSTEM) and each.data.startswith(TRANSFER) and len(each.data) == 12)
-    if transfer.accounts[1] >= len(keys) or newest_slot - slot > 2:  # an unknown lookup table, or an old block
+    is_old = newest_slot - slot > 4 or time.time_ns() - update.created_at.ToNanoseconds() > 10**9
+    if is_old or trigger.signature in seen or transfer.accounts[1] >= len(keys):  # the last one: an unknown lookup table
         return print("skipped a transaction of slot", slot, flush=True)
-    lamports = min(int.from_bytes(transfer.data[4:], "little"), 1_000_000)
+    seen.append(trigger.signature)
     accounts = [AccountMeta(payer.pubkey(), True, True), AccountMeta(Pubkey(keys[transfer.accounts[1]]), False, True),
                 AccountMeta(Pubkey(trigger.signature[:32]), False, False)]  # the last one makes each answer unique
     instructions = [set_compute_unit_limit(1_000), set_compute_unit_price(1_000_000),
-                    Instruction(SYSTEM, TRANSFER + lamports.to_bytes(8, "little"), accounts)]
+                    Instruction(SYSTEM, TRANSFER + min(int.from_bytes(transfer.data[4:], "little"), 1_000_000).to_bytes(8, "little"), accounts)]
     answer = Transaction.new_signed_with_payer(instructions, payer.pubkey(), [payer], blockhash)
     signature = (await rpc.send_raw_transaction(bytes(answer), TxOpts(skip_preflight=True, max_retries=0))).value
     reaction_us = (time.time_ns() - update.created_at.ToNanoseconds()) // 1000

@@ -2,7 +2,9 @@ package org.vexor.examples;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import org.vexor.runtime.EarlyTransaction;
 import org.vexor.runtime.EarlyTransactions;
 import org.vexor.runtime.NodeConfig;
@@ -10,6 +12,7 @@ import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.filter.InstructionFilter;
 import org.vexor.runtime.filter.TransactionFilter;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.transaction.ComputeBudgetProgram;
 import org.vexor.solana.transaction.MessageBuilder;
@@ -19,8 +22,11 @@ import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.tpu.landing.SendOptions;
 
-/// Repeats each SOL transfer of the followed wallets, with at most 0.001 SOL.
+/// Repeats the first SOL transfer of each transaction of the followed wallets, up to 0.001 SOL.
 public final class CopyBot {
+  /// A transaction can arrive again after a retraction.
+  private static final SequencedSet<Signature> SEEN = new LinkedHashSet<>();
+
   public static void main(String[] arguments) throws Exception {
     if (arguments.length != 4) {
       System.err.println("usage: CopyBot ENTRYPOINT RPC_URL PAYER_KEYPAIR WALLETS_FILE");
@@ -44,9 +50,11 @@ public final class CopyBot {
   private static void copy(EarlyTransaction trigger, TransactionSigner payer) {
     var transfer = trigger.matchedInstructions().getFirst();
     var to = transfer.account(1); // empty if it is in a lookup table that is not known yet
-    if (to.isEmpty() || trigger.slotsBehind() > 2) {
+    if (to.isEmpty() || trigger.age().toMillis() > 1_000 || !SEEN.add(trigger.signature())) {
       IO.println("skipped " + trigger.signature());
       return;
+    } else if (SEEN.size() > 100_000) {
+      SEEN.removeFirst();
     }
     long lamports = Math.clamp(transfer.data().getLong(4), 0, 1_000_000);
     var reference = Pubkey.of(trigger.signature().bytes(), 0); // makes each answer unique

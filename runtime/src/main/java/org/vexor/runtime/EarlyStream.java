@@ -78,8 +78,14 @@ final class EarlyStream {
   private Worker worker() {
     var agent = Worker.agent("early", this::doWork);
     return node.idleMode() == IdleMode.SLEEP
-        ? Worker.parking(agent, () -> LockSupport.parkNanos(RETRY_NS))
+        ? Worker.parking(agent, EarlyStream::park)
         : new Worker(agent, node.idleMode().forQueue()::idle, () -> {}, Worker.Policy.CRITICAL);
+  }
+
+  /// An interrupt status that a consumer has left would end every wait at once.
+  private static void park() {
+    boolean _ = Thread.interrupted();
+    LockSupport.parkNanos(RETRY_NS);
   }
 
   private void submit(Runnable next) {

@@ -2,6 +2,7 @@ package org.vexor.runtime;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,9 @@ import org.vexor.turbine.entries.StreamEvent;
 /// until the consumer returns.
 @API(status = API.Status.STABLE)
 public final class EarlyTransaction {
+  /// The shortest slot duration of a public cluster.
+  private static final long MIN_SLOT_NS = 200_000_000;
+
   private final NodeContext node;
   private final TransactionFilter filter;
   private final StreamEvent.Batch batch;
@@ -95,9 +99,12 @@ public final class EarlyTransaction {
     return batch.slot();
   }
 
-  /// How many slots the node's newest shred is ahead. After an outage, repair delivers old blocks.
-  public long slotsBehind() {
-    return Math.max(0, node.receiver().newestSlot() - slot());
+  /// How old the transaction is at least. It counts the time since [#receivedNs], and the slots by
+  /// which the node's newest shred is ahead, because repair delivers old blocks after an outage.
+  public Duration age() {
+    long slotsBetween = node.receiver().newestSlot() - slot() - 1;
+    return Duration.ofNanos(
+        Math.max(node.environment().nanoTime() - receivedNs(), slotsBetween * MIN_SLOT_NS));
   }
 
   /// The index of the first shred of the transaction's batch; see [EarlyTransactions.Retraction].

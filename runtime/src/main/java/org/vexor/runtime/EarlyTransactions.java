@@ -12,10 +12,11 @@ import org.vexor.runtime.status.ComponentStatus;
 /// verified. **An early transaction has not been executed: it may fail, or be retracted.**
 /// Transactions come in the order of their arrival, which can differ from that in their block.
 ///
-/// All consumers run on this service's thread, so they cannot delay the reception of shreds. While
-/// a consumer blocks, about two seconds of mainnet's shreds are queued, and are then delivered
-/// late. The blocks that do not fit are reported as a [Gap], and so is the slot of a transaction
-/// whose consumer has thrown an exception. Delivery then continues.
+/// All consumers run on this service's thread, so they cannot delay the reception of shreds, except
+/// under [VexorNode#startEmbedded]. While a consumer blocks, about two seconds of mainnet's shreds
+/// are queued, and are then delivered late. The blocks that do not fit are reported as a [Gap], and
+/// so is the slot of a transaction whose consumer has thrown a `RuntimeException`. Delivery then
+/// continues.
 ///
 /// Delivery begins with the first block that arrives after the start. A filter with conditions on
 /// accounts waits for a transaction's lookup tables for up to a minute, and then reports a gap. If

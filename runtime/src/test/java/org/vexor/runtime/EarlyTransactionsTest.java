@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -244,6 +245,27 @@ final class EarlyTransactionsTest {
     }
     send();
     assertEquals(11, nextLamports());
+  }
+
+  @Test
+  void theAgeCountsBothWaitingAndSlots() throws Exception {
+    var ages = new LinkedBlockingQueue<Duration>();
+    afterEach = transaction -> ages.add(transaction.age());
+    start(TRANSFERS_OF_WALLET, false);
+    for (long slot : new long[] {10, 30}) {
+      begin(slot);
+    }
+    send();
+    Await.until(() -> node.orElseThrow().context().receiver().newestSlot() == 30);
+    begin(19);
+    batch(List.of(transfer(WALLET, 1)));
+    send();
+    assertTrue(ages.take().toSeconds() >= 2);
+    skippedNs.set(TimeUnit.SECONDS.toNanos(4));
+    begin(31);
+    batch(List.of(transfer(WALLET, 2)));
+    send();
+    assertTrue(ages.take().toSeconds() >= 4);
   }
 
   @Test

@@ -139,9 +139,7 @@ record TransactionMethods(Localnet localnet) {
   /// account state has no tables.
   LoadedAddresses loadAddresses(TransactionView view, RpcContext context) throws RpcParams.Invalid {
     LoadedAddresses loaded =
-        localnet
-            .banks()
-            .map(banks -> banks.at(context.slot()))
+        nextBank(context)
             .orElseGet(() -> Bank.genesis(Map.of()))
             .loadAddresses(Transaction.of(view).message());
     if (loaded.error().isPresent()) {
@@ -151,14 +149,18 @@ record TransactionMethods(Localnet localnet) {
     return loaded;
   }
 
+  /// The bank in which a new transaction would execute; empty without account state.
+  private Optional<Bank> nextBank(RpcContext context) {
+    return localnet.banks().map(banks -> banks.at(context.slot()).next(context.slot() + 1));
+  }
+
   private ObjectNode execute(TransactionView view, RpcContext context) {
     ObjectNode value = Preflight.unexecuted("");
     ArrayNode logs = value.putArray("logs");
     Transaction transaction = Transaction.of(view);
     Outcome outcome =
-        localnet
-            .banks()
-            .map(banks -> banks.at(context.slot()).simulate(transaction, logs::add))
+        nextBank(context)
+            .map(next -> next.simulate(transaction, logs::add))
             .orElseGet(() -> new Outcome(true, Optional.empty()));
     ErrorJson.put(value, outcome.error());
     if (outcome.isCharged()) {

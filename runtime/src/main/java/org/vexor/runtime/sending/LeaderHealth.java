@@ -21,7 +21,7 @@ import org.vexor.tpu.send.TransactionSender;
 /// Whether a sender reaches the leaders: one of the current or next ones acknowledges transactions
 /// or, while there are none, the handshakes and keep-alives that the sender makes anyway.
 /// Thread-safe.
-final class LeaderHealth {
+public final class LeaderHealth {
   /// After this long without a new slot, the planned leaders are only a guess. It exceeds the
   /// interval at which the RPC node is polled.
   private static final long MAX_SLOT_AGE_NS = TimeUnit.SECONDS.toNanos(7);
@@ -37,7 +37,8 @@ final class LeaderHealth {
   private volatile long advancedNs;
 
   /// @param slotProgress changes when the shreds or the RPC node report a new slot
-  LeaderHealth(SendTransactionService service, LongSupplier slotProgress, LongSupplier clockNs) {
+  public LeaderHealth(
+      SendTransactionService service, LongSupplier slotProgress, LongSupplier clockNs) {
     this.service = service;
     this.sender = service.sender();
     this.slotProgress = slotProgress;
@@ -49,7 +50,7 @@ final class LeaderHealth {
 
   /// Records the leaders' latest responses. An interval with attempts and no acknowledgement is a
   /// failure. Call it once a second.
-  synchronized void sample() {
+  public synchronized void sample() {
     long progress = slotProgress.getAsLong();
     advancedNs = progress == lastProgress ? advancedNs : clockNs.getAsLong();
     lastProgress = progress;
@@ -85,7 +86,7 @@ final class LeaderHealth {
     }
   }
 
-  Optional<Problem> problem() {
+  public Optional<Problem> problem() {
     if (!job.isWorking()) {
       sample();
     }
@@ -93,7 +94,7 @@ final class LeaderHealth {
   }
 
   /// Reports a current leader for which first attempts have waited longer than two slots.
-  Optional<Problem> backlog(long slotNs) {
+  public Optional<Problem> backlog(long slotNs) {
     long cutoffNs = clockNs.getAsLong() - 2 * slotNs;
     return PlannedTargets.of(service.plan().targets()).stream()
         .flatMap(

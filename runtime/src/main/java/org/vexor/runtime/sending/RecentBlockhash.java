@@ -9,7 +9,7 @@ import org.vexor.solana.Hash;
 /// Chooses the blockhash for new transactions from the received blocks. It does not follow the
 /// finalized chain, which a Tower cluster lacks, and which is minutes behind after an outage. One
 /// thread at a time updates it; [#get] is thread-safe.
-final class RecentBlockhash {
+public final class RecentBlockhash {
   /// A block is chosen when this many have been built on it, so that its fork is unlikely to be
   /// dropped. Two leaders' windows.
   private static final int DEPTH = 8;
@@ -25,7 +25,7 @@ final class RecentBlockhash {
   private long chosenSlot = Integer.MIN_VALUE;
   private volatile @Nullable Hash chosen;
 
-  void onBlock(long slot, long parentSlot, Hash hash) {
+  public void onBlock(long slot, long parentSlot, Hash hash) {
     var ancestor = new Block(slot, parentSlot, hash);
     BoundedMaps.putEvictingLowest(blocks, slot, ancestor, MAX_BLOCKS);
     int depth = 0;
@@ -41,14 +41,14 @@ final class RecentBlockhash {
   }
 
   /// Chooses this block, unless a later one has been chosen.
-  void offer(long slot, Hash hash) {
+  public void offer(long slot, Hash hash) {
     if (slot > chosenSlot) {
       chosenSlot = slot;
       chosen = hash;
     }
   }
 
-  Hash get() {
+  public Hash get() {
     Hash hash = chosen;
     if (hash == null) {
       throw new IllegalStateException("no blockhash yet: the node has received no block");

@@ -15,10 +15,10 @@ import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 
 /// The `TPU client` row of the node's status.
-final class SendingRow {
+public final class SendingRow {
   private SendingRow() {}
 
-  static ComponentStatus of(
+  public static ComponentStatus of(
       SendTransactionService service, Optional<Problem> problem, long droppedEvents) {
     LeaderPlan plan = service.plan();
     HistoryCounts counts = service.history().counts();
@@ -59,7 +59,8 @@ final class SendingRow {
 
   /// Describes the transactions that have ended without landing between two readings of
   /// [SendTransactionService#endCounts]; empty if there are none.
-  static Optional<String> describeLosses(Map<EndReason, Long> before, Map<EndReason, Long> after) {
+  public static Optional<String> describeLosses(
+      Map<EndReason, Long> before, Map<EndReason, Long> after) {
     var losses = new StringJoiner(" ");
     after.forEach(
         (reason, total) -> {

@@ -1,7 +1,4 @@
-/// Transaction sending as a service of a node, on the node's own clock, leader schedule, gossip
-/// contacts and finalized chain.
-///
-/// Entry type: [SendingService].
+/// The contacts, blockhash, health and status of a node's transaction sender.
 @NullMarked
 package org.vexor.runtime.sending;
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,6 +85,43 @@ final class SignerFiltersTest {
               .map(each -> sorted(each.getFiltersList()))
               .toList());
       response.complete(new ClusterRpc.Tables(11, List.of()));
+    }
+  }
+
+  @Test
+  void anAccountFilterWaitsForATableOnlyIfItsOtherConditionsMatch(@TempDir Path directory)
+      throws Exception {
+    var table = new AddressTable(key(1), List.of(key(0)));
+    var response = new CompletableFuture<ClusterRpc.Tables>();
+    try (var rig =
+        new StreamRig(
+            directory,
+            StreamRig.grpcConfig(StreamRig.ANY_PORT),
+            Optional.empty(),
+            TestResolvers.fetchingFrom((_, _, _) -> response.join()),
+            Optional.empty())) {
+      String filter = "transactions {key: '%s' value {signer_include: '%s' %s: '%s'}} ";
+      String strangers =
+          filter.formatted("include", key(2), "account_include", key(0))
+              + filter.formatted("exclude", key(2), "account_exclude", key(3))
+              + "transactions "
+              + instruction("size", "data_size: 1} account_required: '%s' instructions {%s")
+                  .formatted(key(0), "program_id: '" + key(4) + "'");
+      String own = filter.formatted("own", TestBlock.PAYER.publicKey(), "account_include", key(0));
+      var unaffected =
+          rig.subscribe(
+              TextFormat.parse("slots {} " + strangers, SubscribeRequest.class).toBuilder());
+      var waiting = rig.subscribe(TextFormat.parse(own, SubscribeRequest.class).toBuilder());
+      rig.receive(
+          TestBlock.of(10, 9, List.of(), List.of(List.of(TestBlock.transferVia(table)))).shreds());
+
+      assertTrue(
+          unaffected.until(StreamRig.status(10, SlotStatus.SLOT_PROCESSED)).stream()
+              .noneMatch(SubscribeUpdate::hasTransaction));
+      response.complete(new ClusterRpc.Tables(11, List.of(table)));
+      assertEquals(
+          List.of("own"),
+          waiting.until(SubscribeUpdate::hasTransaction).getLast().getFiltersList());
     }
   }
 

@@ -9,7 +9,7 @@ import org.vexor.node.cli.files.InputFile;
 import org.vexor.node.cli.options.LeaderListOptions;
 import org.vexor.node.cli.send.TransactionFiles;
 import org.vexor.node.cli.startup.ListenAddress;
-import org.vexor.runtime.sending.SendingService;
+import org.vexor.runtime.SendingService;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;

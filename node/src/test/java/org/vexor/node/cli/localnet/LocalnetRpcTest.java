@@ -24,7 +24,6 @@ import org.vexor.localnet.Cluster;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.chain.ChainView;
-import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -216,9 +215,6 @@ final class LocalnetRpcTest {
     table.addresses().forEach(address -> extend.bytes(address.bytes()));
     cluster.awaitBlockWith(send(tableTransaction(payer, table.key(), extend)));
     assertEquals(List.of(table), rpc.addressTables(List.of(table.key())));
-    RecentBlocks blocks = cluster.localnet().view().blocks();
-    long extended = blocks.latest().slot();
-    Await.until("the next block", () -> blocks.latest().slot() > extended);
     assertEquals(
         "{\"writable\":[\"%s\"],\"readonly\":[\"%s\"]}".formatted(payee, reference),
         simulate(transfer).path("loadedAddresses").toString());
@@ -228,9 +224,7 @@ final class LocalnetRpcTest {
 
   /// Creates a table with the highest bump seed that the program accepts.
   private Pubkey createTable(TransactionSigner payer) throws RpcException {
-    long slot = cluster.localnet().view().rootedSlot();
-    RecentBlocks blocks = cluster.localnet().view().blocks();
-    Await.until("a later block", () -> blocks.latest().slot() > slot);
+    long slot = client.call("getSlot", Map.of("commitment", "processed")).asLong();
     for (int bump = 255; bump >= 0; bump--) {
       var seeds = new WireWriter(new byte[94]).bytes(payer.pubkey().bytes()).u64(slot).u8(bump);
       seeds.bytes(WellKnownPrograms.ADDRESS_LOOKUP_TABLE.bytes());

@@ -33,7 +33,7 @@ final class GeyserFeed extends SubscriberFeed {
     var writer = new TransactionWriter();
     super(
         history,
-        (position, transactionIndex, view, accounts) ->
+        (position, transactionIndex, view, accounts, _) ->
             writer.update(position, transactionIndex, view, accounts, withMeta),
         withMeta
             ? TransactionRouter.LoadedAddresses.AWAITED

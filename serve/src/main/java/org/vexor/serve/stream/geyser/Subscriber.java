@@ -135,6 +135,10 @@ class Subscriber {
   /// The groups that may match that transaction, if some of its accounts stay unknown.
   final List<Group> matchedGroups = new ArrayList<>();
 
+  /// The sequence number of the last transaction whose unknown accounts could satisfy a filter
+  /// outside the groups, such as one with signers.
+  long undecidedSequence;
+
   /// Whether this subscriber is a recipient of the batch that the [TransactionRouter] is
   /// processing.
   boolean isRecipient;

@@ -38,7 +38,11 @@ final class TransactionRouter {
   /// transaction in its block.
   interface Format {
     byte[] write(
-        BatchPosition position, int index, TransactionView view, TransactionAccounts accounts);
+        BatchPosition position,
+        int index,
+        TransactionView view,
+        TransactionAccounts accounts,
+        long receivedNs);
   }
 
   /// A transaction that is waiting for lookup tables.
@@ -226,6 +230,10 @@ final class TransactionRouter {
           matchedSubscribers.add(subscriber);
         }
         subscriber.matches.add(route);
+      } else if (!accounts.isComplete()
+          && !route.filter.mayMatchLoadedAccount()
+          && route.filter.mayMatch(view, accounts)) {
+        subscriber.undecidedSequence = sequence;
       }
     }
   }
@@ -234,7 +242,8 @@ final class TransactionRouter {
     if (matchedSubscribers.isEmpty()) {
       return;
     }
-    var body = new Encoded.Body(format.write(position, transactionIndex, view, accounts));
+    var body =
+        new Encoded.Body(format.write(position, transactionIndex, view, accounts, receivedNs));
     for (int i = 0; i < matchedSubscribers.size(); i++) {
       Subscriber subscriber = matchedSubscribers.get(i);
       if (!subscriber.matchedGroups.isEmpty()) {
@@ -303,11 +312,19 @@ final class TransactionRouter {
   /// tables. That is so if the unknown addresses can change neither which of the subscriber's
   /// filters match nor the update that it receives.
   private boolean isDecided(Subscriber subscriber) {
-    int certainMatches = 0;
-    for (Subscriber.Route route : subscriber.matches) {
-      certainMatches += route.filter.dependsOnAccounts() && !route.filter.hasExclusions() ? 1 : 0;
+    // The filters in groups that an unknown account can satisfy, less those that match already.
+    int openFilters = 0;
+    for (Subscriber.Group group : subscriber.groups) {
+      openFilters += group.filter.mayMatch(view, accounts) ? group.size : 0;
     }
-    return certainMatches == subscriber.accountFilterCount
+    for (Subscriber.Route route : subscriber.matches) {
+      if (route.filter.hasExclusions()) {
+        return false;
+      }
+      openFilters -= route.filter.mayMatchLoadedAccount() ? 1 : 0;
+    }
+    return openFilters == 0
+        && subscriber.undecidedSequence != sequence
         && (loadedAddresses != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
   }
 

@@ -26,6 +26,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
+import org.vexor.turbine.entries.StreamEvent;
 
 /// Serializes Yellowstone transaction updates directly from a transaction's wire bytes, which
 /// avoids the dozens of objects that the generated protobuf builders would allocate. The caller
@@ -66,7 +67,7 @@ final class TransactionWriter {
     out.number(SubscribeUpdateTransaction.SLOT_FIELD_NUMBER, position.slot())
         .number(SubscribeUpdateTransaction.BANK_ID_FIELD_NUMBER, position.bankId())
         .end(updateStart);
-    return finishWithTimestamp(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
+    return finishWithTimestamp(SubscribeUpdate.CREATED_AT_FIELD_NUMBER, /* ageNs= */ 0);
   }
 
   /// Serializes the transaction as a `transactions` field of a `SubscribeUpdateBlock`. The
@@ -103,7 +104,10 @@ final class TransactionWriter {
   }
 
   /// Serializes a `SubscribeUpdateDeshred` with the transaction.
-  byte[] deshred(BatchPosition position, TransactionView view, TransactionAccounts accounts) {
+  ///
+  /// @param receivedNs the arrival time of its shred, or [StreamEvent#NO_TIME]
+  byte[] deshred(
+      BatchPosition position, TransactionView view, TransactionAccounts accounts, long receivedNs) {
     int updateStart = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
     int infoStart = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
     writeInfo(view);
@@ -125,14 +129,15 @@ final class TransactionWriter {
     out.end(infoStart)
         .number(SubscribeUpdateDeshredTransaction.SLOT_FIELD_NUMBER, position.slot())
         .end(updateStart);
-    return finishWithTimestamp(SubscribeUpdateDeshred.CREATED_AT_FIELD_NUMBER);
+    long ageNs = receivedNs == StreamEvent.NO_TIME ? 0 : System.nanoTime() - receivedNs;
+    return finishWithTimestamp(SubscribeUpdateDeshred.CREATED_AT_FIELD_NUMBER, ageNs);
   }
 
-  private byte[] finishWithTimestamp(int timestampField) {
-    Instant now = Instant.now();
+  private byte[] finishWithTimestamp(int timestampField, long ageNs) {
+    Instant time = Instant.now().minusNanos(ageNs);
     int timestampStart = out.begin(timestampField);
-    return out.number(Timestamp.SECONDS_FIELD_NUMBER, now.getEpochSecond())
-        .number(Timestamp.NANOS_FIELD_NUMBER, now.getNano())
+    return out.number(Timestamp.SECONDS_FIELD_NUMBER, time.getEpochSecond())
+        .number(Timestamp.NANOS_FIELD_NUMBER, time.getNano())
         .end(timestampStart)
         .toByteArray();
   }

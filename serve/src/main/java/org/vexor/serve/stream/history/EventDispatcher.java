@@ -225,9 +225,8 @@ public final class EventDispatcher<S> {
 
   private void addRecipient(Position<S> position, StreamEvent event) {
     position.onDelivered(event);
-    recipients
-        .computeIfAbsent(position.pieces.remove(event), _ -> new ArrayList<>())
-        .add(position.consumer);
+    SentPieces.Prefix sent = position.pieces.remove(event);
+    recipients.computeIfAbsent(sent, _ -> new ArrayList<>()).add(position.consumer);
   }
 
   private void deliverToRecipients(StreamEvent event) {

@@ -131,8 +131,14 @@ final class TransactionWriterTest {
         SubscribeUpdate.parseFrom(
             new TransactionWriter().update(POSITION, 7, view, accounts, true));
     var deshred =
-        SubscribeUpdateDeshred.parseFrom(new TransactionWriter().deshred(POSITION, view, accounts));
-    assertTrue(update.hasCreatedAt() && deshred.hasCreatedAt());
+        SubscribeUpdateDeshred.parseFrom(
+            new TransactionWriter()
+                .deshred(POSITION, view, accounts, System.nanoTime() - 600_000_000_000L));
+    assertEquals(
+        600,
+        update.getCreatedAt().getSeconds() - deshred.getCreatedAt().getSeconds(),
+        60.0,
+        "the shred arrived ten minutes ago");
     recordFields(update.getTransaction());
     recordFields(deshred.getDeshredTransaction());
     return update.getTransaction().getTransaction();

@@ -1,4 +1,4 @@
-package org.vexor.runtime.sending;
+package org.vexor.runtime;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +19,6 @@ import org.vexor.quic.PortLoops;
 import org.vexor.quic.cache.Connector;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutedConnection;
-import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;

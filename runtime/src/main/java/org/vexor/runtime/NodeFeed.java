@@ -1,11 +1,10 @@
-package org.vexor.runtime.sending;
+package org.vexor.runtime;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.vexor.runtime.NodeContext;
-import org.vexor.runtime.Service;
+import org.vexor.runtime.sending.GossipContacts;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.landing.ClusterFeed.CompleteBlocks;

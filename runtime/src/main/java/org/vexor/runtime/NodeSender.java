@@ -1,12 +1,10 @@
-package org.vexor.runtime.sending;
+package org.vexor.runtime;
 
 import java.util.List;
 import java.util.Optional;
-import org.vexor.runtime.JobService;
-import org.vexor.runtime.NodeContext;
-import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.route.Egress;
+import org.vexor.runtime.sending.RecentBlockhash;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Hash;
@@ -20,12 +18,12 @@ import org.vexor.turbine.block.BlockSummary;
 
 /// Offers a [SendingService] and a recent blockhash to the program that embeds a node. Thread-safe
 /// once the node has started.
-public final class NodeSender implements JobService {
+final class NodeSender implements JobService {
   private final SendingService sending;
   private final RecentBlockhash blockhash = new RecentBlockhash();
   private volatile Optional<ClusterSender> sender = Optional.empty();
 
-  public NodeSender(SendOptions options) {
+  NodeSender(SendOptions options) {
     sending =
         new SendingService(
             new QuicTransport(() -> Egress.DIRECT, Optional.empty()),
@@ -63,14 +61,14 @@ public final class NodeSender implements JobService {
     }
   }
 
-  public ClusterSender sender() {
+  ClusterSender sender() {
     if (sender.isEmpty()) {
       throw new IllegalStateException("not available before Service.start");
     }
     return sender.get();
   }
 
-  public Hash recentBlockhash() {
+  Hash recentBlockhash() {
     return blockhash.get();
   }
 

@@ -1,4 +1,4 @@
-package org.vexor.runtime.sending;
+package org.vexor.runtime;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -8,11 +8,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.MemoryBudget;
-import org.vexor.runtime.JobService;
-import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.route.Egress;
+import org.vexor.runtime.sending.LeaderHealth;
+import org.vexor.runtime.sending.SendingRow;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
