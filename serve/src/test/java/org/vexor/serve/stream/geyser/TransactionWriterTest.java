@@ -134,11 +134,8 @@ final class TransactionWriterTest {
         SubscribeUpdateDeshred.parseFrom(
             new TransactionWriter()
                 .deshred(POSITION, view, accounts, System.nanoTime() - 600_000_000_000L));
-    assertEquals(
-        600,
-        update.getCreatedAt().getSeconds() - deshred.getCreatedAt().getSeconds(),
-        60.0,
-        "the shred arrived ten minutes ago");
+    long seconds = update.getCreatedAt().getSeconds() - deshred.getCreatedAt().getSeconds();
+    assertTrue(seconds > 540 && seconds <= 601, "the shred arrived ten minutes ago: " + seconds);
     recordFields(update.getTransaction());
     recordFields(deshred.getDeshredTransaction());
     return update.getTransaction().getTransaction();
