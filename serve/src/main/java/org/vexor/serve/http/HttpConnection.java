@@ -99,33 +99,56 @@ final class HttpConnection extends SerialHandler {
     } else if (account.charge(call.body().length)) {
       boolean canChunk = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
       activity.begin();
-      Thread.ofVirtual()
-          .name("http")
-          .start(
-              () -> {
-                try {
-                  respond(context, call, canChunk);
-                } finally {
-                  activity.end();
-                }
-              });
+      Responder responder = site.responder(call.method(), call.path());
+      Optional<ServerResponse> response = respondAtOnce(responder, call);
+      if (response.isPresent()) {
+        finish(context, call, response::get, canChunk);
+      } else {
+        Thread.ofVirtual()
+            .name("http")
+            .start(() -> finish(context, call, () -> respond(responder, call), canChunk));
+      }
     }
   }
 
-  private void respond(ChannelHandlerContext context, HttpCall call, boolean canChunk) {
-    ServerResponse response;
+  private static Optional<ServerResponse> respondAtOnce(Responder responder, HttpCall call) {
     try {
-      response = site.responder(call.method(), call.path()).respond(call);
+      return responder.respondAtOnce(call);
+    } catch (RuntimeException e) {
+      return Optional.of(internalError(call, e));
+    }
+  }
+
+  private static ServerResponse respond(Responder responder, HttpCall call) {
+    try {
+      return responder.respond(call);
     } catch (IOException | RuntimeException e) {
-      LOG.log(System.Logger.Level.WARNING, "cannot handle " + call.method() + ' ' + call.path(), e);
-      response = ServerResponse.INTERNAL_ERROR;
+      return internalError(call, e);
     }
-    if (response.stream().isPresent()) {
-      sendStreamed(context, response, response.stream().get(), canChunk);
-    } else {
-      send(context, response, call);
+  }
+
+  private static ServerResponse internalError(HttpCall call, Exception cause) {
+    LOG.log(
+        System.Logger.Level.WARNING, "cannot handle " + call.method() + ' ' + call.path(), cause);
+    return ServerResponse.INTERNAL_ERROR;
+  }
+
+  private void finish(
+      ChannelHandlerContext context,
+      HttpCall call,
+      Supplier<ServerResponse> source,
+      boolean canChunk) {
+    try {
+      ServerResponse response = source.get();
+      if (response.stream().isPresent()) {
+        sendStreamed(context, response, response.stream().get(), canChunk);
+      } else {
+        send(context, response, call);
+      }
+      account.release(call.body().length);
+    } finally {
+      activity.end();
     }
-    account.release(call.body().length);
   }
 
   /// Sends a response with a complete body. The next request is read only after this response is

@@ -40,6 +40,9 @@ final class RpcDispatcher {
 
   private static final int MAX_JSON_DEPTH = 32;
 
+  /// Holds a call with the largest transaction.
+  private static final int MAX_IMMEDIATE_BYTES = 6 << 10;
+
   /// The maximum number of concurrent calls for which [RpcMethods#buildsLargeResponse]. A further
   /// call waits up to [#LARGE_CALL_WAIT_SECONDS] for its turn.
   private static final int MAX_LARGE_CALLS = 4;
@@ -119,6 +122,34 @@ final class RpcDispatcher {
 
   private static String incompleteResponse(BatchResponse response, IOException cause) {
     return response.failureResponse("the upstream response is incomplete: " + cause.getMessage());
+  }
+
+  /// Executes a single `sendTransaction` call if that needs no wait. Returns empty, and has no
+  /// effect, for any other request.
+  Optional<Reply> replyAtOnce(
+      byte[] request, RpcMethods methods, Optional<InetSocketAddress> connection) {
+    // Other requests are not parsed twice.
+    if (request.length > MAX_IMMEDIATE_BYTES
+        || !new String(request, StandardCharsets.ISO_8859_1).contains("\"skipPreflight\"")) {
+      return Optional.empty();
+    }
+    JsonNode call;
+    try {
+      call = MAPPER.readTree(request);
+    } catch (IOException _) {
+      return Optional.empty(); // reply() reports the error
+    }
+    JsonNode id = call.path("id");
+    if (!isId(id) || !hasSideEffects(call.path("method").asText())) {
+      return Optional.empty();
+    }
+    return methods
+        .sendAtOnce(new RpcParams(call.path("params"), id, connection))
+        .map(submission -> textReply(run(submission).response(id).toString()));
+  }
+
+  private static boolean isId(JsonNode id) {
+    return id.isTextual() || id.isNumber() || id.isNull();
   }
 
   /// Executes a request or batch and returns its response, which may be streamed.
@@ -204,7 +235,7 @@ final class RpcDispatcher {
   private Optional<BatchResponse.Call> parse(
       JsonNode call, RpcMethods methods, Optional<InetSocketAddress> connection) {
     JsonNode id = call.path("id");
-    boolean hasId = id.isTextual() || id.isNumber() || id.isNull();
+    boolean hasId = isId(id);
     if (!call.path("method").isTextual()) {
       return Optional.of(
           new BatchResponse.Call(

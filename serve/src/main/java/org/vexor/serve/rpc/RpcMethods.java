@@ -1,6 +1,7 @@
 package org.vexor.serve.rpc;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /// The JSON-RPC methods of an [RpcServer]. Implementations are thread-safe and may block.
 @FunctionalInterface
@@ -22,6 +23,12 @@ public interface RpcMethods {
   default Completion prepare(String method, RpcParams params)
       throws RpcParams.Invalid, IOException {
     return () -> call(method, params);
+  }
+
+  /// Like [#prepare] for `sendTransaction`, if neither the checks nor the change would block;
+  /// otherwise empty.
+  default Optional<Completion> sendAtOnce(RpcParams params) {
+    return Optional.empty();
   }
 
   /// Whether a method builds a response of several megabytes in memory. Only a few such calls run

@@ -14,6 +14,7 @@ import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.Refusals;
+import org.vexor.serve.http.Responder;
 import org.vexor.serve.http.ServerResponse;
 
 /// Serves JSON-RPC over HTTP and WebSocket. It listens on the configured port and, unless that is
@@ -40,7 +41,7 @@ public final class RpcServer implements AutoCloseable {
     var subscribers = new Subscribers(subscriptions, Scheduler.SYSTEM, refusals);
     this.methods = methods;
     var pubSub = new PubSub(subscribers, this::executeToString);
-    site.on("POST", "/", this::handlePost)
+    site.on("POST", "/", new PostResponder())
         .on("OPTIONS", "/", RpcServer::corsPreflight)
         .get("/health", _ -> withCors(ServerResponse.of("text/plain", health())))
         .socket("/", pubSub);
@@ -90,8 +91,19 @@ public final class RpcServer implements AutoCloseable {
     return dispatcher.executeToString(request.getBytes(StandardCharsets.UTF_8), methods);
   }
 
-  private ServerResponse handlePost(HttpCall call) {
-    RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods, call.peer());
+  private final class PostResponder implements Responder {
+    @Override
+    public ServerResponse respond(HttpCall call) {
+      return toResponse(dispatcher.reply(call.body(), methods, call.peer()));
+    }
+
+    @Override
+    public Optional<ServerResponse> respondAtOnce(HttpCall call) {
+      return dispatcher.replyAtOnce(call.body(), methods, call.peer()).map(RpcServer::toResponse);
+    }
+  }
+
+  private static ServerResponse toResponse(RpcDispatcher.Reply reply) {
     if (reply.rest().isPresent()) {
       var start = new ByteArrayInputStream(reply.start());
       return withCors(

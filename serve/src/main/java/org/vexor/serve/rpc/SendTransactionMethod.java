@@ -66,6 +66,21 @@ public final class SendTransactionMethod {
         .findFirst();
   }
 
+  /// Returns the submission of a valid call that needs no call to the bank; otherwise empty.
+  public Optional<RpcMethods.Completion> prepareAtOnce(RpcParams params) {
+    JsonNode options = params.at(1);
+    if (!options.path("skipPreflight").booleanValue()
+        || options.hasNonNull("minContextSlot")
+        || unknownOption(params).isPresent()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(prepare(params));
+    } catch (RpcParams.Invalid | IOException _) {
+      return Optional.empty(); // the caller's own prepare() handles the error
+    }
+  }
+
   /// Runs the checks of a call, and returns its submission.
   public RpcMethods.Completion prepare(RpcParams params) throws RpcParams.Invalid, IOException {
     params.requireCount(1, 2);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.vexor.serve.http.Refusals;
 
 /// Runs JSON-RPC requests through an [RpcDispatcher], without a server.
@@ -34,7 +35,15 @@ public final class RpcCalls {
   /// Returns the response to a request; JSON null if there is none.
   public JsonNode dispatch(String request) {
     byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
-    return parse(dispatcher.executeToString(bytes, methods).orElse("null"));
+    return dispatchAtOnce(request)
+        .orElseGet(() -> parse(dispatcher.executeToString(bytes, methods).orElse("null")));
+  }
+
+  /// Returns the response that the HTTP server would give on its event loop, if any.
+  public Optional<JsonNode> dispatchAtOnce(String request) {
+    return dispatcher
+        .replyAtOnce(request.getBytes(StandardCharsets.UTF_8), methods, Optional.empty())
+        .map(reply -> parse(new String(reply.start(), StandardCharsets.UTF_8)));
   }
 
   /// Returns the response to a call with ID 7.

@@ -31,7 +31,18 @@ final class RpcServerTest {
   private static final JsonMapper JSON = new JsonMapper();
 
   private volatile RpcOutcome outcome = RpcOutcome.of("ok");
-  private final RpcMethods methods = (_, _) -> outcome;
+  private final RpcMethods methods =
+      new RpcMethods() {
+        @Override
+        public RpcOutcome call(String method, RpcParams params) {
+          return outcome;
+        }
+
+        @Override
+        public Optional<Completion> sendAtOnce(RpcParams params) {
+          return Optional.of(() -> RpcOutcome.of(Thread.currentThread().getName()));
+        }
+      };
   private final FakeSubscriptions subscriptions = new FakeSubscriptions();
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
@@ -199,5 +210,12 @@ final class RpcServerTest {
     assertTrue(
         String.valueOf(failure.getMessage()).contains(String.valueOf(boundAddress.getPort())),
         failure.toString());
+  }
+
+  @Test
+  void aCallWithoutPreflightStartsNoThread() throws Exception {
+    String call = "{'id':1,'method':'sendTransaction','params':['',{'skipPreflight':true}]}";
+    String thread = JSON.readTree(post(call.replace('\'', '"')).body()).path("result").asText();
+    assertTrue(thread.startsWith("vexor-http"), thread);
   }
 }

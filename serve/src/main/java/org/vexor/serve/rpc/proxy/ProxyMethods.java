@@ -150,6 +150,11 @@ final class ProxyMethods implements RpcMethods {
     }
   }
 
+  @Override
+  public Optional<Completion> sendAtOnce(RpcParams params) {
+    return sendTransaction.prepareAtOnce(params);
+  }
+
   /// Reports the upstream node's error if it is unhealthy, and otherwise the local node's health.
   private RpcOutcome health() throws RpcException {
     try {

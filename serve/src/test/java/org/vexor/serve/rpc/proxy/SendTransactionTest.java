@@ -45,8 +45,8 @@ final class SendTransactionTest {
               .add(SystemProgram.transfer(PAYER.pubkey(), ProxyFixture.IDENTITY, 5))
               .buildLegacy(Hash.ZERO),
           List.of(PAYER));
-  private static final String SIGNATURE = TRANSFER.signatures().getFirst().toString();
-  private static final String BASE64 = Base64.getEncoder().encodeToString(TRANSFER.toByteArray());
+  static final String SIGNATURE = TRANSFER.signatures().getFirst().toString();
+  static final String BASE64 = Base64.getEncoder().encodeToString(TRANSFER.toByteArray());
 
   private final ProxyFixture proxy = new ProxyFixture();
 
