@@ -66,7 +66,7 @@ final class EarlyStream {
     entries = new EntryStream(blocks, this::submit, lock, Optional.empty());
     node.subscriptions().entries(entries);
     node.supervisor().everySecond(tables::sampleHealth);
-    node.supervisor().add(worker().with(Worker.Policy.CRITICAL));
+    node.supervisor().add(worker());
     tables.onResponse(
         () -> {
           hasNewTables.set(true);
@@ -78,7 +78,7 @@ final class EarlyStream {
   private Worker worker() {
     var agent = Worker.agent("early", this::doWork);
     return node.idleMode() == IdleMode.SLEEP
-        ? Worker.parking(agent, EarlyStream::park)
+        ? Worker.parking(agent, EarlyStream::park).with(Worker.Policy.CRITICAL)
         : new Worker(agent, node.idleMode().forQueue()::idle, () -> {}, Worker.Policy.CRITICAL);
   }
 

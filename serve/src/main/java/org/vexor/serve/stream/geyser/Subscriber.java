@@ -116,8 +116,8 @@ class Subscriber {
   /// The complete block whose `block` updates wait for memory or lookup tables, if any.
   WholeBlocks.@Nullable Job awaitedBlock;
 
-  /// The number of current transaction filters that list at least one account.
-  long accountFilterCount;
+  /// Whether a current transaction filter lists an account.
+  boolean hasAccountFilter;
 
   /// Whether the call must end at a gap, because it uses `from_slot` or receives only finalized
   /// blocks.
@@ -197,8 +197,7 @@ class Subscriber {
                     Math.max(0, Math.max(cost, newGroups.size()) + (int) blockCost - 1))));
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexable()).toList();
-    long newAccountFilterCount =
-        routes.stream().filter(route -> route.filter.dependsOnAccounts()).count();
+    boolean dependsOnAccounts = routes.stream().anyMatch(route -> route.filter.dependsOnAccounts());
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;
@@ -207,7 +206,7 @@ class Subscriber {
       if (blockRoutes.isEmpty()) {
         openBlocks.clear();
       }
-      accountFilterCount = newAccountFilterCount;
+      hasAccountFilter = dependsOnAccounts;
     };
   }
 

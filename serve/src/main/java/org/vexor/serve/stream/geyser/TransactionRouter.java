@@ -120,7 +120,7 @@ final class TransactionRouter {
 
   /// Whether the subscriber's filters or updates depend on the addresses in lookup tables.
   boolean needsTables(Subscriber subscriber) {
-    return subscriber.accountFilterCount > 0
+    return subscriber.hasAccountFilter
         || (loadedAddresses == LoadedAddresses.AWAITED
             && !subscriber.filters.transactions.isEmpty())
         || blocksNeedTables(subscriber);
