@@ -19,14 +19,13 @@ import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.SendOptions;
 import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.Submission;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.Submission;
 
 /// The entry point of this library: a TPU client that resends each transaction until it lands (is
 /// included in a block) or expires.
@@ -46,7 +45,6 @@ public final class ClusterSender implements AutoCloseable {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(15);
   private static final long CONNECT_TIMEOUT_NS = 30_000_000_000L;
   private static final long POLL_INTERVAL_NS = 5_000_000;
-  private static final int MIN_HISTORY_CAPACITY = 16;
   private static final String INVALID_SIGNATURE =
       "a signature is missing or invalid; sign the final message with every required key";
 
@@ -191,15 +189,13 @@ public final class ClusterSender implements AutoCloseable {
 
   /// The sender's own history is not used, since a valid transaction may have the same signature.
   private static TransactionStory refusal(Signature signature) {
-    var history =
-        new TransactionHistory(
-            MIN_HISTORY_CAPACITY,
-            System::nanoTime,
-            () -> -1,
-            _ -> Optional.empty(),
-            HistoryListener.NONE);
-    boolean _ = history.refused(signature, INVALID_SIGNATURE);
-    return history.find(signature).orElseThrow();
+    return new TransactionStory(
+        signature,
+        Stage.REFUSED,
+        System.nanoTime(),
+        List.of(),
+        Optional.empty(),
+        INVALID_SIGNATURE);
   }
 
   private CompletableFuture<TransactionStory> story(Signature signature) {

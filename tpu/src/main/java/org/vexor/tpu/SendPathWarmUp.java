@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -15,27 +15,25 @@ import org.apiguardian.api.API;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
-import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.transaction.ComputeBudgetProgram;
+import org.vexor.solana.transaction.Instruction;
 import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.ClusterSources;
+import org.vexor.tpu.landing.LeaderSource;
 import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.LeaderSource;
-import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
@@ -63,20 +61,22 @@ public final class SendPathWarmUp {
   /// exceeds the server's [#STREAM_LIMIT], so that the code that waits for stream credit runs too.
   private static final int BURST_SIZE = 64;
 
-  /// The round that begins with the path of a program: from building a transaction to the pool.
-  private static final int SIGNING_ROUND = 0;
+  /// In this round, a program builds and signs the transactions.
+  private static final int SIGNING_ROUND = 7;
 
-  private static final int SIGNED_TRANSACTIONS = 6_000;
+  /// The transactions per block, after which they end and leave the pool.
+  private static final int BLOCK_SIZE = 64;
 
   private static final int STREAM_LIMIT = 16;
 
-  private static final int[] TRANSACTION_SIZES = {360, 680, 1_040, 1_232};
+  private static final int[] INSTRUCTION_SIZES = {200, 500, 850, 1_050};
+  private static final int POOL_SIZE = 4_096;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int UNLIMITED_RATE = 10_000_000;
 
-  /// The minimum pause after each submission that follows the initial burst. The pause is repeated
-  /// until the transaction has arrived. It lets the event loop go idle, so that the next submission
-  /// also exercises the wake-up path.
+  /// The pause after each submission that follows the initial burst. It is repeated until the
+  /// transaction has arrived. It lets the event loop go idle, so that the next submission also
+  /// exercises the wake-up path.
   private static final long PAUSE_NS = 50_000;
 
   private SendPathWarmUp() {}
@@ -120,41 +120,20 @@ public final class SendPathWarmUp {
                 (_, _) -> delivered.increment());
         LeaderPaths paths = LeaderPaths.direct(loops, loopback, 1, identity)) {
       List<TpuTarget> leaders = List.of(new TpuTarget(identity.publicKey(), server.localAddress()));
-      if (round == SIGNING_ROUND) {
-        signAndSend(identity, paths, leaders, shouldStop);
-        delivered.reset();
-      }
-      TransactionHistory history = history(round);
-      // Vary the options and the requests, so that both outcomes of the sender's conditionals on
-      // them occur.
-      boolean isResendEnabled = round % 2 == 0;
-      try (QuicSender sender =
-          QuicSender.start(
-              paths,
-              isResendEnabled
-                  ? SenderOptions.DEFAULT
-                  : SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO),
-              leaderSource(leaders, round),
-              history,
-              paths.timer(),
-              new SplittableRandom(),
-              CacheObserver.NONE)) {
+      SendDriver driver = driver(round, paths, leaders);
+      try (SendTransactionService service = driver.service()) {
+        var sender = new ClusterSender(Optional.empty(), service, Optional.empty());
+        List<Signature> block = new ArrayList<>();
         for (int i = 0; i < TRANSACTIONS_PER_ROUND[round] && !shouldStop.getAsBoolean(); i++) {
-          SendRequest request =
-              SendRequest.of(
-                  signature(i),
-                  new byte[TRANSACTION_SIZES[i % TRANSACTION_SIZES.length]],
-                  SendRequest.NO_LIMIT);
-          if (i % 8 != 0) {
-            boolean _ = history.accepted(request.signature());
+          block.add(round == SIGNING_ROUND ? signAndSend(sender, identity, i) : submit(service, i));
+          while (i >= BURST_SIZE && delivered.sum() <= i && !shouldStop.getAsBoolean()) {
+            LockSupport.parkNanos(PAUSE_NS);
+            int _ = driver.doWork();
           }
-          var _ = sender.submit(i % 3 == 0 ? request.withTargets(leaders) : request);
-          if (i >= BURST_SIZE) {
-            do {
-              LockSupport.parkNanos(PAUSE_NS);
-            } while (delivered.sum() <= i && !shouldStop.getAsBoolean());
-            // Report an earlier transaction as landed, so that the sender stops tracking it.
-            boolean _ = sender.landed(signature(i - BURST_SIZE));
+          if (i >= BURST_SIZE && i % BLOCK_SIZE == 0) {
+            long slot = i / BLOCK_SIZE;
+            driver.complete(slot, slot - 1, Optional.empty(), List.copyOf(block));
+            block.clear();
           }
         }
       }
@@ -162,70 +141,63 @@ public final class SendPathWarmUp {
     return delivered.sum();
   }
 
-  private static void signAndSend(
-      Keypair identity, LeaderPaths paths, List<TpuTarget> leaders, BooleanSupplier shouldStop) {
+  private static Signature signAndSend(ClusterSender sender, Keypair identity, int index) {
+    var payer = TransactionSigner.of(identity);
+    var message =
+        new MessageBuilder(payer.pubkey())
+            .add(ComputeBudgetProgram.setComputeUnitLimit(index))
+            .add(ComputeBudgetProgram.setComputeUnitPrice(index))
+            .add(SystemProgram.transfer(payer.pubkey(), Pubkey.ZERO, index));
+    Transaction transaction =
+        Transaction.sign(
+            index % 2 == 0 ? message.buildLegacy(Hash.ZERO) : message.buildV0(Hash.ZERO),
+            List.of(payer));
+    var _ = sender.sendAndConfirm(transaction);
+    return transaction.signatures().getFirst();
+  }
+
+  /// Submits an unsigned transaction, as the RPC proxy does. The requests vary, so that both
+  /// outcomes of the conditionals on them occur.
+  private static Signature submit(SendTransactionService service, int index) {
+    var signature = Signature.of(ByteBuffer.allocate(Signature.LENGTH).putInt(index).array());
+    var payer = Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putInt(1 + index % 5).array());
+    var data = Octets.of(new byte[INSTRUCTION_SIZES[index % INSTRUCTION_SIZES.length]]);
+    var message = new MessageBuilder(payer).add(new Instruction(Pubkey.ZERO, List.of(), data));
+    byte[] bytes =
+        new Transaction(List.of(signature), message.buildLegacy(Hash.ZERO)).toByteArray();
+    var _ =
+        service.submitUnawaited(
+            service
+                .newRequest(signature, bytes)
+                .withRetries(index % 3 == 0 ? 0 : SendRequest.ANY)
+                .withClient(Optional.of(InetAddress.getLoopbackAddress())));
+    return signature;
+  }
+
+  /// Returns a driver for this round. The three cases look identical on purpose: each lambda
+  /// expression has its own class, so the call sites see three different classes. With only one or
+  /// two, C2 would inline the callbacks, and would discard the compiled code when the application
+  /// later passes its own.
+  private static SendDriver driver(int round, LeaderPaths paths, List<TpuTarget> leaders) {
+    return switch (round % 3) {
+      case 0 -> driver(paths, System::nanoTime, () -> leaders, (_, _, _) -> {});
+      case 1 -> driver(paths, System::nanoTime, () -> leaders, (_, _, _) -> {});
+      default -> driver(paths, System::nanoTime, () -> leaders, (_, _, _) -> {});
+    };
+  }
+
+  private static SendDriver driver(
+      LeaderPaths paths, LongSupplier clockNs, LeaderSource leaders, HistoryListener listener) {
     var cluster =
         new ClusterSources(
-            System::nanoTime,
+            clockNs,
             _ -> Optional.empty(),
             _ -> Optional.empty(),
-            () -> -1,
+            () -> 1,
             /* receivesBlocks= */ true,
             Optional.empty(),
-            Optional.of(() -> leaders));
-    var driver =
-        new SendDriver(
-            cluster,
-            SendTransactionService.SenderFactory.quic(paths, paths.timer()),
-            SendOptions.DEFAULT.withMaxRetries(0),
-            HistoryListener.NONE,
-            SIGNED_TRANSACTIONS);
-    try (SendTransactionService service = driver.service()) {
-      var sender = new ClusterSender(Optional.empty(), service, Optional.empty());
-      var payer = TransactionSigner.of(identity);
-      for (int i = 0; i < SIGNED_TRANSACTIONS && !shouldStop.getAsBoolean(); i++) {
-        var message =
-            new MessageBuilder(payer.pubkey())
-                .add(ComputeBudgetProgram.setComputeUnitLimit(i))
-                .add(ComputeBudgetProgram.setComputeUnitPrice(i))
-                .add(SystemProgram.transfer(payer.pubkey(), Pubkey.ZERO, i));
-        var _ =
-            sender.sendAndConfirm(
-                Transaction.sign(
-                    i % 2 == 0 ? message.buildLegacy(Hash.ZERO) : message.buildV0(Hash.ZERO),
-                    List.of(payer)));
-      }
-    }
-  }
-
-  /// Returns a history for this round. The three cases look identical on purpose: each lambda
-  /// expression has its own class, so the history's call sites see three different classes. With
-  /// only one or two, C2 would inline the callbacks, and would discard the compiled code when the
-  /// application later passes its own.
-  private static TransactionHistory history(int round) {
-    return switch (round % 3) {
-      case 0 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
-      case 1 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
-      default -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
-    };
-  }
-
-  private static TransactionHistory history(
-      LongSupplier clockNs, LongSupplier currentSlot, HistoryListener listener) {
-    return new TransactionHistory(1_024, clockNs, currentSlot, _ -> Optional.empty(), listener);
-  }
-
-  /// Returns one of three classes. The sender asks its source before each write, and code that was
-  /// compiled for a single class would be discarded at the first real transaction.
-  private static LeaderSource leaderSource(List<TpuTarget> leaders, int round) {
-    return switch (round % 3) {
-      case 0 -> () -> leaders;
-      case 1 -> () -> leaders;
-      default -> () -> leaders;
-    };
-  }
-
-  private static Signature signature(int index) {
-    return Signature.of(ByteBuffer.allocate(Signature.LENGTH).putInt(index).array());
+            Optional.of(leaders));
+    var senders = SendTransactionService.SenderFactory.quic(paths, paths.timer());
+    return new SendDriver(cluster, senders, SendOptions.DEFAULT, listener, POOL_SIZE);
   }
 }

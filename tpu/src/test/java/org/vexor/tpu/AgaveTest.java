@@ -15,12 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.AgavePeer;
 import org.vexor.testkit.net.FreePorts;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.StopReason;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.server.ServerEvent;
 import org.vexor.tpu.server.ServerLimits;
@@ -29,10 +25,8 @@ import org.vexor.tpu.server.TpuServer;
 /// Tests interoperability with Agave's TPU server and client.
 @Tag("peer")
 final class AgaveTest {
-  private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT
-          .withRetryInterval(Duration.ZERO)
-          .withUnreachableTimeout(Duration.ofSeconds(20));
+  private static final SenderOptions OPTIONS =
+      SenderOptions.DEFAULT.withUnreachableTimeout(Duration.ofSeconds(20));
   private static final int TRANSACTIONS_PER_SECOND = 2_000;
 
   private final TpuLab lab = new TpuLab();
@@ -68,18 +62,18 @@ final class AgaveTest {
     return lab.clientKey.publicKey() + "=1000000000";
   }
 
-  private List<SendRequest> transfers(int count, TpuTarget target) {
-    var transfers = new ArrayList<SendRequest>();
+  private List<TpuLab.Transfer> transfers(int count, TpuTarget target) {
+    var transfers = new ArrayList<TpuLab.Transfer>();
     for (int i = 0; i < count; i++) {
       transfers.add(lab.transfer(target));
     }
     return transfers;
   }
 
-  private static void submitAtRate(QuicSender sender, List<SendRequest> transfers, int perSecond) {
+  private void submitAtRate(QuicSender sender, List<TpuLab.Transfer> transfers, int perSecond) {
     long startNs = System.nanoTime();
     for (int i = 0; i < transfers.size(); i++) {
-      assertEquals(Submission.ACCEPTED, sender.submit(transfers.get(i)));
+      lab.send(sender, transfers.get(i));
       long dueNs = startNs + i * (1_000_000_000L / perSecond);
       while (System.nanoTime() < dueNs) {
         LockSupport.parkNanos(dueNs - System.nanoTime());
@@ -87,7 +81,7 @@ final class AgaveTest {
     }
   }
 
-  private static long totalBytes(List<SendRequest> transfers) {
+  private static long totalBytes(List<TpuLab.Transfer> transfers) {
     return transfers.stream().mapToLong(each -> each.transaction().length).sum();
   }
 
@@ -95,11 +89,11 @@ final class AgaveTest {
   void everyTransactionOfAStakedClientArrives() throws Exception {
     AgaveServer server = AgaveServer.start(FreePorts.reserve(), 4, "--stake", stakeArgument());
     try (var _ = server.peer()) {
-      List<SendRequest> transfers = transfers(4_000, server.target());
-      submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
+      List<TpuLab.Transfer> transfers = transfers(4_000, server.target());
+      submitAtRate(lab.sender(OPTIONS), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of all transactions",
-          () -> lab.events.endings(StopReason.DELIVERED) == transfers.size());
+          () -> lab.events.acknowledged.get() == transfers.size());
       server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
@@ -110,11 +104,11 @@ final class AgaveTest {
   void everyTransactionOfAnUnstakedClientArrivesEventually() throws Exception {
     AgaveServer server = AgaveServer.start(FreePorts.reserve(), 5);
     try (var _ = server.peer()) {
-      List<SendRequest> transfers = transfers(500, server.target());
-      submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
+      List<TpuLab.Transfer> transfers = transfers(500, server.target());
+      submitAtRate(lab.sender(OPTIONS), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of all transactions",
-          () -> lab.events.endings(StopReason.DELIVERED) == transfers.size());
+          () -> lab.events.acknowledged.get() == transfers.size());
       server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
@@ -122,25 +116,24 @@ final class AgaveTest {
   @Test
   void reconnectsAfterAServerRestart() throws Exception {
     int port = FreePorts.reserve();
-    QuicSender sender =
-        lab.sender(NO_RETRIES.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
+    QuicSender sender = lab.sender(OPTIONS.withAckTimeout(Duration.ofSeconds(1)));
     AgaveServer originalServer = AgaveServer.start(port, 20, "--stake", stakeArgument());
-    List<SendRequest> transfersBeforeRestart = transfers(100, originalServer.target());
+    List<TpuLab.Transfer> transfersBeforeRestart = transfers(100, originalServer.target());
     try (var _ = originalServer.peer()) {
       submitAtRate(sender, transfersBeforeRestart, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of the transfers submitted before the restart",
-          () -> lab.events.endings(StopReason.DELIVERED) == transfersBeforeRestart.size());
+          () -> lab.events.acknowledged.get() == transfersBeforeRestart.size());
       originalServer.peer().kill();
     }
-    List<SendRequest> transfersAfterRestart = transfers(100, originalServer.target());
+    List<TpuLab.Transfer> transfersAfterRestart = transfers(100, originalServer.target());
     submitAtRate(sender, transfersAfterRestart, TRANSACTIONS_PER_SECOND);
     AgaveServer restartedServer = AgaveServer.start(port, 5, "--stake", stakeArgument());
     try (var _ = restartedServer.peer()) {
       TpuLab.await(
           "the delivery of the transfers submitted during the restart",
           () ->
-              lab.events.endings(StopReason.DELIVERED)
+              lab.events.acknowledged.get()
                   == transfersBeforeRestart.size() + transfersAfterRestart.size());
       restartedServer.assertReceived(
           transfersAfterRestart.size(), totalBytes(transfersAfterRestart));
@@ -155,17 +148,15 @@ final class AgaveTest {
         AgaveServer.start(
             FreePorts.reserve(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
     try (var _ = server.peer()) {
-      List<SendRequest> transfers = transfers(2, server.target());
-      QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
-      assertEquals(Submission.ACCEPTED, firstSender.submit(transfers.getFirst()));
-      TpuLab.await(
-          "the delivery by the first sender", () -> lab.events.endings(StopReason.DELIVERED) == 1);
-      QuicSender secondSender =
-          lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
-      assertEquals(Submission.ACCEPTED, secondSender.submit(transfers.getLast()));
+      List<TpuLab.Transfer> transfers = transfers(2, server.target());
+      QuicSender firstSender = lab.sender(OPTIONS);
+      lab.send(firstSender, transfers.getFirst());
+      TpuLab.await("the delivery by the first sender", () -> lab.events.acknowledged.get() == 1);
+      QuicSender secondSender = lab.sender(OPTIONS.withUnreachableTimeout(Duration.ofMillis(800)));
+      lab.send(secondSender, transfers.getLast());
       TpuLab.await(
           "the second sender's transaction to end as undelivered",
-          () -> lab.events.endings(StopReason.UNDELIVERED) == 1);
+          () -> lab.events.failed.get() == 1);
       assertTrue(
           lab.events.lossDetails.stream().anyMatch(each -> each.contains("too_many")),
           lab.events.lossDetails::toString);

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,9 +31,7 @@ import org.vexor.quic.message.MessageReceiver;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.server.ServerLimits;
@@ -43,8 +40,8 @@ import org.vexor.tpu.server.TpuServer;
 
 /// Tests delivery from a QUIC sender to a server: bursts, stream order and event loop setups.
 final class DeliveryTest {
-  private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
+  private static final SenderOptions OPTIONS =
+      SenderOptions.DEFAULT.withAckTimeout(Duration.ofSeconds(30));
   private static final ServerLimits HIGH_LIMITS =
       ServerLimits.DEFAULT
           .withRates(1_000_000, 1_000_000)
@@ -58,23 +55,16 @@ final class DeliveryTest {
     lab.close();
   }
 
-  private SendRequest request(TpuTarget target, int sizeBytes) {
-    return SendRequest.of(lab.transfer().signature(), new byte[sizeBytes], SendRequest.NO_LIMIT)
-        .withTargets(List.of(target));
+  private TpuLab.Transfer request(TpuTarget target, int sizeBytes) {
+    return lab.transfer(target).withSize(sizeBytes);
   }
 
   /// Starts a sender, sends one transaction to `target`, and waits for its acknowledgement.
   private QuicSender connectedSender(LeaderPaths paths, TpuTarget target) {
     QuicSender sender =
         QuicSender.start(
-            paths,
-            NO_RETRIES,
-            LeaderSource.NONE,
-            lab.events,
-            paths.timer(),
-            new SplittableRandom(1),
-            CacheObserver.NONE);
-    var _ = sender.submit(request(target, 100));
+            paths, OPTIONS, paths.timer(), new SplittableRandom(1), CacheObserver.NONE);
+    lab.send(sender, request(target, 100));
     TpuLab.await("the first acknowledgement", () -> lab.events.acknowledged.get() == 1);
     return sender;
   }
@@ -92,7 +82,7 @@ final class DeliveryTest {
       // window.
       network.impair(Impairment.NONE.withLoss(1));
       for (int i = 0; i < 100; i++) {
-        var _ = sender.submit(request(lab.target(server), 1_232));
+        lab.send(sender, request(lab.target(server), 1_232));
       }
       TpuLab.await("100 more transactions in flight", () -> lab.events.sent.get() == 101);
       assertEquals(1, lab.events.acknowledged.get());
@@ -132,7 +122,7 @@ final class DeliveryTest {
             .execute(
                 () -> {
                   for (int i = 0; i < 20; i++) {
-                    var _ = sender.submit(request(target, 4_096));
+                    lab.send(sender, request(target, 4_096));
                   }
                 });
         TpuLab.await("the arrival of all 21 transactions", () -> handler.messageCount.get() == 21);
@@ -189,9 +179,7 @@ final class DeliveryTest {
       // The kernel assigns each client to a loop by a hash of its source port. The chance that all
       // 40 clients get the same loop is 1 in 2^39.
       for (int clientCount = 1; clientCount <= 40 && threads.size() < 2; clientCount++) {
-        var _ =
-            lab.sender(Keypair.generate(), NO_RETRIES, LeaderSource.NONE)
-                .submit(lab.transfer(lab.target(server)));
+        lab.send(lab.sender(Keypair.generate(), OPTIONS), lab.transfer(lab.target(server)));
         int expectedAcks = clientCount;
         TpuLab.await(
             "the acknowledgement of the new client's transaction",

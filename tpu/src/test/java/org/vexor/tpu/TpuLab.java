@@ -1,5 +1,7 @@
 package org.vexor.tpu;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -7,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
@@ -31,15 +35,20 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.testkit.Await;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.ClusterSources;
+import org.vexor.tpu.landing.LeaderSource;
+import org.vexor.tpu.landing.SendDriver;
+import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
+import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendListener;
-import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.SendAttempt;
 import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.StopReason;
 import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.send.TransactionSender;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -58,56 +67,95 @@ public final class TpuLab implements AutoCloseable {
   private final List<Runnable> closeActions = new ArrayList<>();
   private long transferCount;
 
-  /// Records a sender's events.
-  public static final class Events implements SendListener {
-    public final AtomicInteger queued = new AtomicInteger();
+  /// A transaction, and the leaders that [#send] queues it for.
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Transfer(Signature signature, byte[] transaction, List<TpuTarget> targets) {
+    public Transfer withSize(int bytes) {
+      return new Transfer(signature, new byte[bytes], targets);
+    }
+
+    public SendRequest request() {
+      return SendRequest.of(signature, transaction, SendRequest.NO_LIMIT);
+    }
+  }
+
+  /// Records the results of attempts.
+  public static final class Events {
     public final AtomicInteger sent = new AtomicInteger();
     public final AtomicInteger acknowledged = new AtomicInteger();
 
-    /// The number of failed attempts for each reason.
+    /// The number of attempts that have ended without an acknowledgement.
+    public final AtomicInteger failed = new AtomicInteger();
+
+    /// The number of losses for each reason, including those of attempts that were queued again.
     public final Map<LossReason, AtomicInteger> lost = new ConcurrentHashMap<>();
 
     public final Queue<String> lossDetails = new ConcurrentLinkedQueue<>();
 
-    /// How each transaction ended.
-    public final Map<Signature, StopReason> ended = new ConcurrentHashMap<>();
-
-    @Override
-    public void queued(Signature signature, TpuTarget target) {
-      queued.incrementAndGet();
-    }
-
-    @Override
-    public void sent(Signature signature, TpuTarget target, long queueTimeNs) {
-      sent.incrementAndGet();
-    }
-
-    @Override
-    public void acknowledged(Signature signature, TpuTarget target, long latencyNs) {
-      acknowledged.incrementAndGet();
-    }
-
-    @Override
-    public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
-      // Count last: tests wait for the count, and then read the detail.
-      lossDetails.add(detail);
-      lost.computeIfAbsent(reason, _ -> new AtomicInteger()).incrementAndGet();
-    }
-
-    @Override
-    public void ended(Signature signature, StopReason stopReason) {
-      if (ended.put(signature, stopReason) != null) {
-        throw new AssertionError(signature + " ended twice");
-      }
-    }
-
     public int losses(LossReason reason) {
       return lost.getOrDefault(reason, new AtomicInteger()).get();
     }
+  }
 
-    public long endings(StopReason stopReason) {
-      return ended.values().stream().filter(stopReason::equals).count();
+  private final class RecordedAttempt extends SendAttempt {
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+    RecordedAttempt(Transfer transfer, TpuTarget target) {
+      super(target, transfer.transaction, transfer.request().origin(), /* isRetry= */ false);
     }
+
+    @Override
+    protected void onSent(long queueTimeNs) {
+      events.sent.incrementAndGet();
+    }
+
+    @Override
+    protected void onRequeued(LossReason reason, String detail) {
+      // Count last: tests wait for the count, and then read the detail.
+      events.lossDetails.add(detail);
+      events.lost.computeIfAbsent(reason, _ -> new AtomicInteger()).incrementAndGet();
+    }
+
+    @Override
+    protected void onAcknowledged(long latencyNs) {
+      end(events.acknowledged);
+    }
+
+    @Override
+    protected void onLost(LossReason reason, String detail) {
+      onRequeued(reason, detail);
+      end(events.failed);
+    }
+
+    private void end(AtomicInteger counter) {
+      assertFalse(hasEnded.getAndSet(true), "an attempt ended twice");
+      counter.incrementAndGet();
+    }
+  }
+
+  /// Queues a transfer for its targets, and records the results in [#events].
+  public void send(TransactionSender sender, Transfer transfer) {
+    transfer.targets.forEach(target -> sender.send(new RecordedAttempt(transfer, target)));
+  }
+
+  /// Starts a service without an RPC node, whose leaders are `targets` or else those of the
+  /// schedule.
+  public SendDriver driver(
+      SendOptions options,
+      LongSupplier clockNs,
+      LongFunction<Optional<Pubkey>> schedule,
+      LeaderContacts contacts,
+      Optional<LeaderSource> targets) {
+    var driver =
+        new SendDriver(
+            new ClusterSources(
+                clockNs, schedule, contacts, () -> -1, true, Optional.empty(), targets),
+            defaults -> sender(defaults.withUnreachableTimeout(Duration.ofSeconds(30))),
+            options,
+            HistoryListener.NONE,
+            64);
+    closeActions.add(driver.service()::close);
+    return driver;
   }
 
   /// Records the transactions that servers receive.
@@ -194,12 +242,12 @@ public final class TpuLab implements AutoCloseable {
     return new TpuTarget(serverKey.publicKey(), server.localAddress());
   }
 
-  public QuicSender sender(SenderOptions options, LeaderSource leaders) {
-    return sender(clientKey, options, leaders);
+  public QuicSender sender(SenderOptions options) {
+    return sender(clientKey, options);
   }
 
-  public QuicSender sender(Keypair identity, SenderOptions options, LeaderSource leaders) {
-    return sender(identity, options, leaders, System::nanoTime, CacheObserver.NONE);
+  public QuicSender sender(Keypair identity, SenderOptions options) {
+    return sender(identity, options, System::nanoTime, CacheObserver.NONE);
   }
 
   /// Starts a sender whose clock is frozen until its first connection fails or is closed, so that a
@@ -210,7 +258,6 @@ public final class TpuLab implements AutoCloseable {
     return sender(
         identity,
         options,
-        LeaderSource.NONE,
         () -> isRefused.get() ? System.nanoTime() : startNs,
         (event, _, _) -> {
           if (event == CacheEvent.CONNECT_FAILED || event == CacheEvent.LOST) {
@@ -220,29 +267,19 @@ public final class TpuLab implements AutoCloseable {
   }
 
   private QuicSender sender(
-      Keypair identity,
-      SenderOptions options,
-      LeaderSource leaders,
-      LongSupplier clockNs,
-      CacheObserver observer) {
+      Keypair identity, SenderOptions options, LongSupplier clockNs, CacheObserver observer) {
     PortLoops loops = loops();
     LeaderPaths paths = LeaderPaths.direct(loops, anyPort(), 1, identity);
     closeActions.add(paths::close);
     QuicSender sender =
         QuicSender.start(
-            paths,
-            options,
-            leaders,
-            events,
-            Timer.on(loops.executor(), clockNs),
-            new SplittableRandom(1),
-            observer);
+            paths, options, Timer.on(loops.executor(), clockNs), new SplittableRandom(1), observer);
     closeActions.add(sender::close);
     return sender;
   }
 
-  /// Returns a request to send a new, unique signed transfer to `targets`.
-  public SendRequest transfer(TpuTarget... targets) {
+  /// Returns a new, unique signed transfer for `targets`.
+  public Transfer transfer(TpuTarget... targets) {
     transferCount++;
     var signer =
         new TransactionSigner() {
@@ -263,9 +300,8 @@ public final class TpuLab implements AutoCloseable {
                     SystemProgram.transfer(payer.publicKey(), clientKey.publicKey(), transferCount))
                 .buildLegacy(Hash.ZERO),
             List.of(signer));
-    return SendRequest.of(
-            transaction.signatures().getFirst(), transaction.toByteArray(), SendRequest.NO_LIMIT)
-        .withTargets(List.of(targets));
+    return new Transfer(
+        transaction.signatures().getFirst(), transaction.toByteArray(), List.of(targets));
   }
 
   public static void await(String description, BooleanSupplier condition) {

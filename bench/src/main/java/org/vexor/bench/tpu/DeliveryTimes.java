@@ -2,16 +2,20 @@ package org.vexor.bench.tpu;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.tpu.history.TransactionHistory;
-import org.vexor.tpu.send.SendRequest;
+import java.util.stream.Stream;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.ClusterSources;
+import org.vexor.tpu.landing.SendDriver;
+import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
+import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.TpuTarget;
-import org.vexor.tpu.send.TransactionSender;
 
 /// Submits transactions of mainnet's sizes on an open connection, and prints their submission
 /// times. `bench/tpu-delivery.py` compares them with the times at the wire.
@@ -21,21 +25,27 @@ final class DeliveryTimes {
 
   private DeliveryTimes() {}
 
-  /// The listener of a node's sender.
-  static TransactionHistory history() {
-    return new TransactionHistory(
-        1_024, System::nanoTime, () -> 0, _ -> Optional.empty(), (_, _, _) -> {});
-  }
-
-  static void print(TransactionSender sender, TpuTarget target, int count, long gapNs)
+  /// Submits through a service, which also records and tracks each transaction.
+  static void print(LeaderPaths paths, TpuTarget target, int count, long gapNs)
       throws InterruptedException {
+    List<TpuTarget> targets = List.of(target);
+    var cluster =
+        new ClusterSources(
+            System::nanoTime,
+            _ -> Optional.empty(),
+            _ -> Optional.empty(),
+            () -> -1,
+            /* receivesBlocks= */ true,
+            Optional.empty(),
+            Optional.of(() -> targets));
+    var senders = SendTransactionService.SenderFactory.quic(paths, paths.timer());
+    SendTransactionService sender =
+        new SendDriver(cluster, senders, SendOptions.DEFAULT, HistoryListener.NONE, 2 * count + 2)
+            .service();
     var mix = new TransactionMix();
-    var requests = new ArrayList<SendRequest>();
-    for (int i = 0; i < count; i++) {
-      requests.add(request(target, mix));
-    }
+    List<SendRequest> requests = Stream.generate(() -> request(mix)).limit(count).toList();
     // Agave's client needs this transaction to connect, so both send it.
-    var _ = sender.submit(request(target, mix));
+    var _ = sender.submit(request(mix));
     long[] submittedNs = new long[count];
     long _ = epochNs();
     TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
@@ -48,9 +58,8 @@ final class DeliveryTimes {
     System.out.println("{\"submitted_ns\":" + Arrays.toString(submittedNs) + "}");
   }
 
-  private static SendRequest request(TpuTarget target, TransactionMix mix) {
-    return SendRequest.of(mix.uniqueSignature(), mix.next(), SendRequest.NO_LIMIT)
-        .withTargets(List.of(target));
+  private static SendRequest request(TransactionMix mix) {
+    return SendRequest.of(mix.uniqueSignature(), mix.next(), SendRequest.NO_LIMIT);
   }
 
   private static long epochNs() {

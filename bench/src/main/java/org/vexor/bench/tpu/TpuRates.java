@@ -11,7 +11,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -35,14 +34,13 @@ import org.vexor.quic.cache.CacheEvent;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.SendPathWarmUp;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.LeaderSource;
+import org.vexor.tpu.send.LossReason;
+import org.vexor.tpu.send.Origin;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendListener;
-import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.SendAttempt;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.server.ServerLimits;
@@ -129,34 +127,35 @@ public final class TpuRates {
         loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, identity());
   }
 
-  private static QuicSender sender(LeaderPaths paths, SendListener listener) {
+  private static QuicSender sender(LeaderPaths paths) {
     return QuicSender.start(
         paths,
-        SenderOptions.DEFAULT
-            .withRetryInterval(Duration.ZERO)
-            .withPending(2 * PENDING)
-            .withWaiting(2 * PENDING)
-            .withAnyCertificate(_ -> true),
-        LeaderSource.NONE,
-        listener,
+        SenderOptions.DEFAULT.withWaiting(2 * PENDING),
         paths.timer(),
         new SplittableRandom(1),
         CacheObserver.NONE);
   }
 
   /// Records the time from submission to sending, and from sending to acknowledgement.
-  private static final class Meter implements SendListener {
+  private static final class Meter {
     private final ConcurrentHistogram waited = new ConcurrentHistogram(60 * SECOND_NS, 3);
     private final ConcurrentHistogram took = new ConcurrentHistogram(60 * SECOND_NS, 3);
 
-    @Override
-    public void sent(Signature signature, TpuTarget target, long waitedNs) {
-      waited.recordValue(Math.clamp(waitedNs, 0, 60 * SECOND_NS));
-    }
+    SendAttempt attempt(TpuTarget to, byte[] transaction) {
+      return new SendAttempt(to, transaction, Origin.LOCAL, /* isRetry= */ false) {
+        @Override
+        protected void onSent(long waitedNs) {
+          waited.recordValue(Math.clamp(waitedNs, 0, 60 * SECOND_NS));
+        }
 
-    @Override
-    public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
-      took.recordValue(Math.clamp(tookNs, 0, 60 * SECOND_NS));
+        @Override
+        protected void onAcknowledged(long tookNs) {
+          took.recordValue(Math.clamp(tookNs, 0, 60 * SECOND_NS));
+        }
+
+        @Override
+        protected void onLost(LossReason reason, String detail) {} // it lowers the rate
+      };
     }
   }
 
@@ -164,9 +163,9 @@ public final class TpuRates {
     var mix = new TransactionMix();
     int rate = number("--rate", 0);
     var meter = new Meter();
-    QuicSender sender = sender(paths(loops()), meter);
-    List<TpuTarget> to = List.of(new TpuTarget(Pubkey.ZERO, target()));
-    var submitter = new Thread(() -> submit(sender, mix, to, rate), "submitter");
+    QuicSender sender = sender(paths(loops()));
+    var to = new TpuTarget(Pubkey.ZERO, target());
+    var submitter = new Thread(() -> submit(sender, meter, mix, to, rate), "submitter");
     submitter.setDaemon(true);
     submitter.start();
     TimeUnit.SECONDS.sleep(number("--warmup", 3));
@@ -180,10 +179,11 @@ public final class TpuRates {
     print(amount, System.nanoTime() - startNs, system.getProcessCpuTime() - cpuNs, meter);
   }
 
-  private static void submit(QuicSender sender, TransactionMix mix, List<TpuTarget> to, int rate) {
+  private static void submit(
+      QuicSender sender, Meter meter, TransactionMix mix, TpuTarget to, int rate) {
     long startNs = System.nanoTime();
     for (long sent = 0; ; sent++) {
-      while (sender.pending() >= PENDING) {
+      while (sender.counters().inProgress() >= PENDING) {
         LockSupport.parkNanos(PAUSE_NS);
       }
       if (rate > 0) {
@@ -192,10 +192,7 @@ public final class TpuRates {
           LockSupport.parkNanos(dueNs - System.nanoTime());
         }
       }
-      var _ =
-          sender.submit(
-              SendRequest.of(mix.uniqueSignature(), mix.next(), SendRequest.NO_LIMIT)
-                  .withTargets(to));
+      sender.send(meter.attempt(to, mix.next()));
     }
   }
 
@@ -242,7 +239,7 @@ public final class TpuRates {
             ? PortLoops.startBusyPolling("tpu", 1, engine)
             : PortLoops.start("tpu", 1, engine);
     DeliveryTimes.print(
-        sender(paths(loops), DeliveryTimes.history()),
+        paths(loops),
         new TpuTarget(Pubkey.ZERO, target()),
         number("--count", 100),
         TimeUnit.MICROSECONDS.toNanos(number("--gap-us", 0)));
@@ -295,7 +292,7 @@ public final class TpuRates {
     }
     // The default frame count, as for an occasional sender.
     PortLoops loops = PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.ETHERNET));
-    QuicSender sender = sender(paths(loops), SendListener.NONE);
+    QuicSender sender = sender(paths(loops));
     long kilobytes = MeasuredProcess.self().residentKb();
     // Connect in small batches: a thousand concurrent handshakes would time out.
     for (int from = 0; from < count; from += CONNECT_BATCH) {

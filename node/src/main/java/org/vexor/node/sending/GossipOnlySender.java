@@ -25,15 +25,15 @@ import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.ClusterFeed;
 import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.EndReason;
+import org.vexor.tpu.landing.LeaderSource;
 import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
 import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.Submission;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.LeaderSource;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -308,7 +308,7 @@ public final class GossipOnlySender implements LeaderSource, AutoCloseable {
   ///
   /// @return the number of transactions that the cluster has built on
   public long awaitEndings() {
-    while ((receivesBlocks ? service.unconfirmedCount() : service.sender().pending()) > 0) {
+    while ((receivesBlocks ? service.unconfirmedCount() : service.untrackedCount()) > 0) {
       driver.awaitWork();
       int _ = driver.doWork();
     }

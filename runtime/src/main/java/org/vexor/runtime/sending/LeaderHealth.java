@@ -8,8 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
-import org.vexor.tpu.client.PlannedTargets;
-import org.vexor.tpu.history.HistoryListener.Step;
+import org.vexor.tpu.landing.PlannedTargets;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderProblem;
@@ -54,7 +53,7 @@ public final class LeaderHealth {
     long progress = slotProgress.getAsLong();
     advancedNs = progress == lastProgress ? advancedNs : clockNs.getAsLong();
     lastProgress = progress;
-    long attempts = service.history().counts().of(Step.QUEUED);
+    long attempts = sender.counters().queued();
     boolean hasAttempted = attempts != lastAttempts;
     lastAttempts = attempts;
     LeaderPlan plan = service.plan();
@@ -65,15 +64,10 @@ public final class LeaderHealth {
                 Stream.concat(plan.targets().stream(), plan.warm().stream()).toList());
     long previousNs = acknowledgedNs;
     for (TpuTarget target : targets) {
-      // Another implementation may only know whether it is connected.
       sender
           .link(target)
           .map(LeaderLink::acknowledgedNs)
-          .orElseGet(
-              () ->
-                  sender.isConnected(target)
-                      ? OptionalLong.of(clockNs.getAsLong())
-                      : OptionalLong.empty())
+          .orElse(OptionalLong.empty())
           .ifPresent(timeNs -> acknowledgedNs += Math.max(0, timeNs - acknowledgedNs));
     }
     if (acknowledgedNs != previousNs) {

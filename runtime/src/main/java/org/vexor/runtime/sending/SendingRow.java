@@ -13,6 +13,7 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
+import org.vexor.tpu.send.LossReason;
 
 /// The `TPU client` row of the node's status.
 public final class SendingRow {
@@ -41,11 +42,11 @@ public final class SendingRow {
     metrics.counter(
         "cancelled_attempts",
         "Queued attempts that were not sent: the transaction ended or paused, or the leader was excluded",
-        service.history().cancelledAttempts());
+        service.sender().counters().losses(LossReason.NO_LONGER_WANTED));
     metrics.counter(
         "dropped_attempts",
         "Attempts dropped at a leader's full queue",
-        service.history().droppedAttempts());
+        service.sender().counters().losses(LossReason.QUEUE_FULL));
     metrics.counter("dropped_block_events", "Block events dropped at a full queue", droppedEvents);
     return Row.named("TPU client")
         .reason(plan.problem().orElseGet(() -> describe(plan)))

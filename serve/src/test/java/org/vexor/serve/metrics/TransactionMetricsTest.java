@@ -1,20 +1,32 @@
 package org.vexor.serve.metrics;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.vexor.quic.cache.CacheObserver;
+import org.vexor.quic.path.Timer;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.landing.ClusterSources;
+import org.vexor.tpu.landing.SendDriver;
+import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
+import org.vexor.tpu.send.QuicSender;
+import org.vexor.tpu.send.SenderOptions;
+import org.vexor.tpu.send.SimulatedSessions;
 import org.vexor.tpu.send.TpuTarget;
 
 final class TransactionMetricsTest {
@@ -25,13 +37,37 @@ final class TransactionMetricsTest {
       new TpuTarget(
           Keypair.generate().publicKey(),
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 8009));
-  private final TransactionHistory history =
-      new TransactionHistory(
-          16,
-          nowNs::get,
-          () -> 5,
-          slot -> Optional.of(slot < 8 ? leader.identity() : Pubkey.ZERO),
-          HistoryListener.NONE);
+  private final List<TpuTarget> leaders = List.of(leader);
+  private final QuicSender sender =
+      QuicSender.start(
+          _ -> new CompletableFuture<>(),
+          SenderOptions.DEFAULT,
+          new Timer() {
+            @Override
+            public long nowNs() {
+              return nowNs.get();
+            }
+
+            @Override
+            public void after(Duration delay, Runnable task) {}
+          },
+          new SplittableRandom(1),
+          CacheObserver.NONE);
+  private final SendDriver driver =
+      new SendDriver(
+          new ClusterSources(
+              nowNs::get,
+              slot -> Optional.of(slot < 8 ? leader.identity() : Pubkey.ZERO),
+              _ -> Optional.empty(),
+              () -> 5,
+              /* receivesBlocks= */ true,
+              Optional.empty(),
+              Optional.of(() -> leaders)),
+          _ -> sender,
+          SendOptions.DEFAULT,
+          HistoryListener.NONE,
+          16);
+  private final TransactionHistory history = driver.service().history();
 
   private static Signature signature(int number) {
     byte[] bytes = new byte[Signature.LENGTH];
@@ -40,27 +76,26 @@ final class TransactionMetricsTest {
   }
 
   private void recordAcknowledgedSend(int number) {
-    Signature signature = signature(number);
-    history.accepted(signature);
-    history.queued(signature, leader);
-    history.sent(signature, leader, 0);
+    var _ = driver.service().submit(SendRequest.of(signature(number), new byte[200], 1_000));
     nowNs.addAndGet(20 * NS_PER_MS);
-    history.acknowledged(signature, leader, 20 * NS_PER_MS);
+    new SimulatedSessions(sender).send(leader, 1, _ -> {});
   }
 
   @Test
   void exportsStatisticsPerLeader() {
+    driver.refresh();
+    int _ = driver.doWork();
     for (int i = 0; i < 4; i++) {
       recordAcknowledgedSend(i);
     }
     assertFalse(Exposition.of(new TransactionMetrics(history)).contains("landing_ratio{"));
     nowNs.addAndGet(700 * NS_PER_MS);
-    history.seen(
-        signature(3), new Sighting(5, Sighting.Via.TURBINE, nowNs.get(), Optional.empty()));
-    history.seen(
-        signature(2), new Sighting(8, Sighting.Via.TURBINE, nowNs.get(), Optional.empty()));
-    history.creditLeaders(signature(3));
-    history.creditLeaders(signature(2));
+    driver.complete(5, 4, Optional.empty(), List.of(signature(3)));
+    driver.complete(8, 5, Optional.empty(), List.of(signature(2)));
+    for (long slot = 9; slot <= 16; slot++) {
+      driver.complete(slot, slot - 1, Optional.empty(), List.of());
+    }
+    assertEquals(10, driver.doWork());
     List<String> lines = Exposition.of(new TransactionMetrics(history)).lines().toList();
     String leaderLabel = "leader=\"" + leader.identity() + "\"";
     for (String line :

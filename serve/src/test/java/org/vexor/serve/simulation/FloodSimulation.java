@@ -34,17 +34,15 @@ import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
 import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.Submission;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendListener;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.SimulatedSessions;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 
 /// One run of the sending simulation with a flooding client, determined by a seed. The client's
@@ -228,14 +226,11 @@ final class FloodSimulation implements Timer {
                     identity, Optional.of(leader.address()), Optional.empty(), Optional.empty()));
   }
 
-  private QuicSender createSender(
-      SenderOptions options, LeaderSource leaders, SendListener listener) {
+  private QuicSender createSender(SenderOptions options) {
     QuicSender sender =
         QuicSender.start(
             _ -> new CompletableFuture<>(),
             options.withUnreachableTimeout(Duration.ofDays(1)),
-            leaders,
-            listener,
             this,
             random.split(),
             CacheObserver.NONE);

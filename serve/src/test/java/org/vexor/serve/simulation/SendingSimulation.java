@@ -53,15 +53,13 @@ import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.SendDriver;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
 import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.Submission;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.send.LeaderLink;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendListener;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
 /// One run of the sending simulation, determined by a seed. Transactions are sent to an
@@ -339,14 +337,11 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     }
   }
 
-  private TransactionSender createSender(
-      SenderOptions options, LeaderSource leaders, SendListener listener) {
+  private TransactionSender createSender(SenderOptions options) {
     TransactionSender sender =
         QuicSender.start(
             _ -> new CompletableFuture<>(),
             options.withUnreachableTimeout(Duration.ZERO),
-            leaders,
-            listener,
             this,
             random(),
             CacheObserver.NONE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.serve.simulation.Provider.Limit;
-import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.landing.SendRequest;
 
 /// Runs the deterministic simulation of transaction sending. `-Dvexor.seeds=FIRST-LAST` selects
 /// other seeds than the default ones.

@@ -22,15 +22,16 @@ public final class SimulatedSessions {
   public void send(TpuTarget target, int count, Consumer<Signature> leader) {
     TargetQueue queue = queues.queueFor(target);
     for (int sent = 0; sent < count; ) {
-      PendingAttempt attempt = queue.waiting().poll();
+      SendAttempt attempt = queue.waiting().poll();
       if (attempt == null) {
         return;
-      } else if (attempt.pending().isEndedOrPaused()) {
-        queue.table().onLost(attempt, LossReason.NO_LONGER_WANTED, "");
+      } else if (!attempt.isWanted()) {
+        queue.counters().onLost(attempt, LossReason.NO_LONGER_WANTED, "");
       } else {
         sent++;
-        leader.accept(attempt.pending().signature());
-        queue.table().onAcknowledged(attempt, 0);
+        leader.accept(Signature.of(attempt.bytes(), 1));
+        queue.counters().onSent(attempt, attempt.queuedNs);
+        queue.counters().onAcknowledged(attempt, 0);
       }
     }
   }

@@ -19,25 +19,4 @@ public record Attempt(
     long queuedNs,
     OptionalLong sentNs,
     OptionalLong acknowledgedNs,
-    Optional<String> lost) {
-  static Attempt queued(TpuTarget target, long slot, long nowNs) {
-    return new Attempt(
-        target, slot, nowNs, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
-  }
-
-  Attempt withSentTime(long nowNs) {
-    return new Attempt(target, slot, queuedNs, OptionalLong.of(nowNs), acknowledgedNs, lost);
-  }
-
-  Attempt withAcknowledgedTime(long nowNs) {
-    return new Attempt(target, slot, queuedNs, sentNs, OptionalLong.of(nowNs), lost);
-  }
-
-  Attempt withFailure(String reason) {
-    return new Attempt(target, slot, queuedNs, sentNs, acknowledgedNs, Optional.of(reason));
-  }
-
-  boolean isInProgress() {
-    return acknowledgedNs.isEmpty() && lost.isEmpty();
-  }
-}
+    Optional<String> lost) {}

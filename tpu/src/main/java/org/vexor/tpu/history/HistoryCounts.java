@@ -8,13 +8,8 @@ import java.util.Map;
 /// @param open the number of pending transactions
 /// @param kept the number of transactions in the history
 /// @param forgotten the number of transactions evicted from the history
-/// @param forgottenOpen the number of transactions evicted while still pending
 public record HistoryCounts(
-    Map<HistoryListener.Step, Long> steps,
-    long open,
-    long kept,
-    long forgotten,
-    long forgottenOpen) {
+    Map<HistoryListener.Step, Long> steps, long open, long kept, long forgotten) {
   public HistoryCounts {
     steps = Map.copyOf(steps);
   }

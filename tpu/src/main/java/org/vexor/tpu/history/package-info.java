@@ -1,14 +1,13 @@
-/// Records the delivery and outcome of each transaction.
+/// Describes the delivery and outcome of each transaction.
 ///
 /// ```
-/// TransactionSender: queued, sent, acknowledged, lost, ended ─▶ TransactionHistory
-/// received blocks, RPC: included, confirmed, dropped ─────────▶   ├▶ TransactionStory, by signature
-///                                                                 ├▶ HistoryListener, each event
-///                                                                 └▶ LeaderStatistics, by leader
+/// events of pending transactions ─▶ TransactionHistory ─┬▶ HistoryListener, each event
+/// stories of finished ones ───────▶                     ├▶ TransactionStory, by signature
+///                                                       └▶ LeaderStatistics, by leader
 /// ```
 ///
-/// The history is bounded: the oldest entries are evicted and counted. Each event is reported once,
-/// in the order in which it became known. Entry type: [TransactionHistory].
+/// The history is bounded: the oldest stories are evicted and counted. Entry type:
+/// [TransactionHistory].
 @NullMarked
 package org.vexor.tpu.history;
 

@@ -10,7 +10,6 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderProblem;
-import org.vexor.tpu.send.LeaderSource;
 
 /// The cluster state that the owner of a [SendDriver] supplies. All components must be thread-safe.
 ///

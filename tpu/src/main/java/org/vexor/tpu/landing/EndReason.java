@@ -18,7 +18,7 @@ public enum EndReason {
   /// It was sent only once, because the pool was full or its inclusion cannot be observed.
   SENT_ONCE,
 
-  /// The pool was full, and its client had the most transactions in it.
+  /// The pool was full, and its client had the most transactions in it. It is still sent once.
   EVICTED,
 
   /// There is no RPC node, and it is in a block on which the cluster has built.

@@ -4,14 +4,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.send.FairQueue;
 import org.vexor.tpu.send.Origin;
 
-/// The transactions of a [TransactionPool], and how much of it each client uses. Not thread-safe.
+/// A set of pending transactions, and how many each client has. Not thread-safe.
 final class PoolEntries {
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
   private final FairQueue<PooledTransaction> byClient = new FairQueue<>(entry -> entry.origin);
@@ -35,9 +34,13 @@ final class PoolEntries {
     return Math.max(entries.size(), bytes / TransactionView.MAXIMUM_BYTES) >= capacity;
   }
 
-  /// Returns the oldest transaction of the client that has most, if `origin` has fewer.
-  Optional<PooledTransaction> toEvictFor(Origin origin) {
-    return byClient.toDisplaceFor(origin, SequencedSet::getFirst);
+  int size() {
+    return entries.size();
+  }
+
+  /// See [FairQueue#oldestOfLarger].
+  Optional<PooledTransaction> oldestOfLarger(Origin origin, int factor) {
+    return byClient.oldestOfLarger(origin, factor);
   }
 
   /// Adds a transaction, which replaces one with the same signature.

@@ -1,6 +1,7 @@
 package org.vexor.tpu.landing;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -11,14 +12,15 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.Origin;
-import org.vexor.tpu.send.SendRequest;
 
-/// The state of one transaction in the [TransactionPool], and the rule that decides whether it is
-/// being resent. Guarded by the pool's lock.
+/// The record of one pending transaction, and the rule that decides whether it is being resent.
+/// Guarded by the pool's lock.
 final class PooledTransaction {
   /// Marks a slot or block height that is not known or has no limit.
   static final long UNKNOWN = Long.MAX_VALUE;
@@ -50,15 +52,18 @@ final class PooledTransaction {
   final ExpiryProof proof;
 
   /// Whether a caller receives the outcome.
-  final boolean isAwaited;
+  boolean isAwaited;
 
   /// The fee payer; empty if the transaction is malformed.
   final Optional<Pubkey> feePayer;
 
   final Origin origin;
 
+  /// Passed on to the record of other bytes that replace these.
+  final Delivery delivery;
+
   /// Completes when the outcome is reported. It is replaced if that outcome no longer holds.
-  CompletableFuture<TransactionOutcome> outcome;
+  CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
 
   /// Whether the transaction is resent for at most 150 blocks.
   private final boolean isLimited;
@@ -86,8 +91,6 @@ final class PooledTransaction {
   /// An upper bound of the last block height at which the transaction is resent, or [#UNKNOWN].
   private long lastBlockHeight = UNKNOWN;
 
-  boolean isPaused;
-
   /// Whether the caller has given it up since its last submission.
   boolean isStopped;
 
@@ -99,11 +102,17 @@ final class PooledTransaction {
   /// When the RPC node first reported the transaction in a block. Cleared if that block is dropped.
   OptionalLong firstReportedNs = OptionalLong.empty();
 
-  /// The block that currently includes the transaction, if any.
+  /// The block that currently includes the transaction, if any, as it was first seen.
   Optional<Sighting> inclusion = Optional.empty();
 
   /// A later block, on another fork, that also includes the transaction.
   Optional<Sighting> otherInclusion = Optional.empty();
+
+  /// The slots of the latest dropped forks that included the transaction.
+  List<Long> droppedSlots = List.of();
+
+  /// Whether it has been added to the leaders' statistics.
+  boolean isCredited;
 
   /// The commitment level reported by the RPC node; empty until that node has executed the
   /// transaction.
@@ -135,10 +144,8 @@ final class PooledTransaction {
       RecentBlocks blocks,
       SendOptions sendOptions,
       Function<Lifetime, ExpiryProof> proofs,
-      boolean isAwaited,
-      CompletableFuture<TransactionOutcome> outcome) {
-    this.outcome = outcome;
-    this.isAwaited = isAwaited;
+      Delivery delivery) {
+    this.delivery = delivery;
     signature = request.signature();
     bytes = request.transaction();
     var view = new TransactionView();
@@ -146,7 +153,7 @@ final class PooledTransaction {
     // A malformed transaction gets the zero blockhash, which no block has.
     lifetime = isValid ? Lifetime.of(view) : new Lifetime.OfBlockhash(Hash.ZERO);
     feePayer = isValid ? Optional.of(Pubkey.of(bytes, view.accountOffset(0))) : Optional.empty();
-    origin = new Origin(feePayer.orElse(Pubkey.ZERO), request.connection());
+    origin = new Origin(feePayer.orElse(Pubkey.ZERO), request.client());
     isLimited = lifetime instanceof Lifetime.OfBlockhash || sendOptions.limitsNonceRetries();
     // The estimate stands still with its source, which may be stuck while the cluster is not.
     long unreportedSlots =
@@ -184,6 +191,38 @@ final class PooledTransaction {
       startSlot = slot;
       lastBlockHeight = UNKNOWN;
     }
+  }
+
+  /// Takes over the inclusion of an earlier submission.
+  void inherit(TransactionStory earlier) {
+    inclusion = earlier.inclusion();
+    commitment = earlier.commitment();
+    droppedSlots = earlier.dropped();
+    isCredited = true;
+  }
+
+  /// Whether it is in no block, and its outcome was not given up.
+  boolean isOpen() {
+    return inclusion.isEmpty() && !isReportedUnknown();
+  }
+
+  TransactionStory story() {
+    return reported.orElse(null) instanceof TransactionOutcome.Unknown(String reason)
+        ? story(Stage.ENDED, "UNKNOWN: " + reason)
+        : story(delivery.stage(), "");
+  }
+
+  /// Returns its story, which has this stage and reason unless it is in a block.
+  TransactionStory story(Stage stage, String reason) {
+    return new TransactionStory(
+        signature,
+        inclusion.isPresent() ? Stage.SEEN : stage,
+        delivery.acceptedNs,
+        delivery.attempts(),
+        inclusion,
+        inclusion.isPresent() ? "" : reason,
+        commitment,
+        droppedSlots);
   }
 
   /// Whether other bytes with the same first signature should be sent instead. Anyone can submit

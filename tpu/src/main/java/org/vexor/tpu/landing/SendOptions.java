@@ -4,7 +4,6 @@ import java.util.List;
 import org.apiguardian.api.API;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderFilter;
-import org.vexor.tpu.send.SendRequest;
 
 /// The options for sending transactions and for deciding that they have landed.
 ///

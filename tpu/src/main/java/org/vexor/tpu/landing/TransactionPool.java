@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.solana.Signature;
@@ -17,8 +18,6 @@ import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.leader.SlotEstimate;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tracks submitted transactions until they are finalized or have expired, as Agave's
 /// send-transaction-service does. It applies blocks, RPC responses and timeouts to them; see
@@ -59,11 +58,13 @@ final class TransactionPool {
   /// be proved.
   private static final int LINGER_BLOCKS = 16;
 
+  private final Admission admission;
+  private final RetryScheduler scheduler;
   private final Lifecycle lifecycle;
   private final RecentBlocks blocks;
   private final SendOptions sendOptions;
   private final Evidence evidence;
-  private final PoolEntries entries = new PoolEntries();
+  private final PoolEntries entries;
 
   /// The proofs of the tracked transactions, and of those that have ended since the last review.
   private final Map<Lifetime, ExpiryProof> proofs = new HashMap<>();
@@ -83,76 +84,73 @@ final class TransactionPool {
   }
 
   TransactionPool(
-      Lifecycle lifecycle, RecentBlocks blocks, SendOptions sendOptions, Evidence evidence) {
-    this.lifecycle = lifecycle;
+      Admission admission, RecentBlocks blocks, SendOptions sendOptions, Evidence evidence) {
+    this.admission = admission;
     this.blocks = blocks;
     this.sendOptions = sendOptions;
     this.evidence = evidence;
+    scheduler = admission.scheduler;
+    lifecycle = admission.lifecycle;
+    entries = admission.tracked;
   }
 
-  /// Sends a transaction, and tracks it if the pool holds less than `capacity` packet-sized ones. A
-  /// request with retries evicts the oldest transactions of a client that has more.
+  synchronized Submission refuse(SendRequest request, Submission refusal, long nowNs) {
+    return lifecycle.refuse(request, refusal, nowNs);
+  }
+
+  /// Sends a transaction, unless [Admission] refuses it.
   ///
   /// @param isAwaited whether a caller receives the outcome
   synchronized Submission submit(
-      SendRequest request, SlotEstimate estimate, int capacity, boolean isAwaited, long nowNs) {
-    Signature signature = request.signature();
-    PooledTransaction entry = entries.get(signature);
-    if (entry != null) {
-      Submission submission = lifecycle.reopen(entry) ? Submission.ACCEPTED : Submission.DUPLICATE;
-      resubmit(entry, request, estimate, nowNs);
-      return submission;
+      SendRequest request, SlotEstimate estimate, boolean isAwaited, long nowNs) {
+    Optional<Submission> refusal = admission.refusal(request);
+    if (refusal.isPresent()) {
+      return lifecycle.refuse(request, refusal.get(), nowNs);
     }
-    if (lifecycle.isInvalidDuplicate(request)) {
-      return Submission.DUPLICATE;
+    PooledTransaction previous = entries.get(request.signature());
+    if (previous != null) {
+      return resubmit(previous, request, estimate, nowNs);
     }
-    // Without an RPC node, a new history would lose the block that the transaction ended in.
-    if (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature)) {
-      return lifecycle.sendOnce(request.withRetries(0));
+    lastResponseNs = entries.isEmpty() ? nowNs : lastResponseNs;
+    return admission.submit(
+        request,
+        (delivery, isTracked) -> {
+          Function<Lifetime, ExpiryProof> proofOf = isTracked ? this::proofOf : ExpiryProof::new;
+          var entry =
+              new PooledTransaction(request, estimate, blocks, sendOptions, proofOf, delivery);
+          entry.isAwaited = isAwaited;
+          entry.onSubmitted(request, estimate.slot(), nowNs);
+          return entry;
+        },
+        nowNs);
+  }
+
+  private ExpiryProof proofOf(Lifetime lifetime) {
+    return proofs.computeIfAbsent(lifetime, ExpiryProof::new);
+  }
+
+  private Submission resubmit(
+      PooledTransaction previous, SendRequest request, SlotEstimate estimate, long nowNs) {
+    Submission submission = lifecycle.reopen(previous) ? Submission.ACCEPTED : Submission.DUPLICATE;
+    PooledTransaction entry = previous;
+    if (previous.inclusion.isEmpty() && previous.yieldsTo(request.transaction())) {
+      Delivery delivery = previous.delivery;
+      entry =
+          new PooledTransaction(request, estimate, blocks, sendOptions, this::proofOf, delivery);
+      entry.isAwaited = previous.isAwaited;
+      entry.outcome = previous.outcome;
+      scheduler.remove(previous);
+      entries.put(entry);
     }
-    while (entries.isFull(capacity)) {
-      Optional<PooledTransaction> evicted = entries.toEvictFor(request.origin());
-      if (evicted.isEmpty() || request.retries() == 0) {
-        return lifecycle.sendOnce(request);
-      }
-      end(evicted.get(), EndReason.EVICTED, "the retry pool is full, and its client has most");
-    }
-    Submission submission = lifecycle.begin(request);
-    if (submission == Submission.ACCEPTED) {
-      lastResponseNs = entries.isEmpty() ? nowNs : lastResponseNs;
-      add(request, estimate, isAwaited, new CompletableFuture<>())
-          .onSubmitted(request, estimate.slot(), nowNs);
-    }
+    entry.onSubmitted(request, estimate.slot(), nowNs);
+    entry.delivery.isPaused = !shouldSend(entry, nowNs);
+    scheduler.submit(entry, request.retries(), scheduler.leaders(), nowNs);
     return submission;
   }
 
-  private PooledTransaction add(
-      SendRequest request,
-      SlotEstimate estimate,
-      boolean isAwaited,
-      CompletableFuture<TransactionOutcome> outcome) {
-    var entry =
-        new PooledTransaction(
-            request,
-            estimate,
-            blocks,
-            sendOptions,
-            lifetime -> proofs.computeIfAbsent(lifetime, ExpiryProof::new),
-            isAwaited,
-            outcome);
-    entries.put(entry);
-    return entry;
-  }
-
-  private void resubmit(
-      PooledTransaction previous, SendRequest request, SlotEstimate estimate, long nowNs) {
-    PooledTransaction entry = previous;
-    if (previous.inclusion.isEmpty() && previous.yieldsTo(request.transaction())) {
-      entry = add(request, estimate, previous.isAwaited, previous.outcome);
-      entry.isPaused = previous.isPaused;
-    }
-    entry.onSubmitted(request, estimate.slot(), nowNs);
-    lifecycle.resubmit(entry, request, shouldSend(entry, nowNs));
+  /// Starts the retries that are due.
+  synchronized void retry(long nowNs) {
+    scheduler.doWork(nowNs);
   }
 
   private boolean shouldSend(PooledTransaction entry, long nowNs) {
@@ -160,12 +158,16 @@ final class TransactionPool {
   }
 
   private void updateRetries(PooledTransaction entry, long nowNs) {
-    lifecycle.setSending(entry, shouldSend(entry, nowNs));
+    if (shouldSend(entry, nowNs)) {
+      scheduler.resume(entry, nowNs);
+    } else if (!entry.delivery.isPaused) {
+      scheduler.pause(entry);
+    }
   }
 
   private void end(PooledTransaction entry, EndReason reason, String detail) {
     entries.remove(entry.signature);
-    lifecycle.end(entry, reason, detail);
+    lifecycle.finish(entry, lifecycle.stopTracking(entry, reason, detail));
   }
 
   /// Rules out the expiry of a tracked transaction.
@@ -185,6 +187,7 @@ final class TransactionPool {
   }
 
   synchronized void close() {
+    admission.close();
     List.copyOf(entries.values())
         .forEach(entry -> end(entry, EndReason.CLOSED, "the sender was closed"));
   }
@@ -241,6 +244,7 @@ final class TransactionPool {
         }
       }
     }
+    admission.review(nowNs);
     proofs.clear();
     entries.values().forEach(entry -> proofs.put(entry.lifetime, entry.proof));
   }
@@ -336,7 +340,7 @@ final class TransactionPool {
       } else if (entry != null) {
         entry.onNullStatus(statuses.slot());
         if (!entry.isAwaited && entry.isExpired()) {
-          boolean _ = endExpired(entry, "no recent block has it");
+          endExpired(entry, "no recent block has it");
         } else if (!entry.isAwaited) {
           endIfUnobserved(entry);
         }
@@ -345,7 +349,7 @@ final class TransactionPool {
   }
 
   private void onMissingStatus(PooledTransaction entry, Sighting block, long slot, long nowNs) {
-    int replaySlots = block.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
+    int replaySlots = entry.commitment.isEmpty() ? REPLAY_SLOTS : 0;
     if (entry.isConfirmed() && slot >= block.slot() + STATUS_CACHE_SLOTS) {
       onStatus(entry, new SignatureStatus(block.slot(), block.error(), "finalized", 0), nowNs);
     } else if (!entry.isConfirmed() && slot >= block.slot() + replaySlots) {
@@ -444,11 +448,9 @@ final class TransactionPool {
     return entry.inclusion.isEmpty() && entry.equals(entries.get(entry.signature));
   }
 
-  private boolean endExpired(PooledTransaction entry, String lookup) {
-    if (!isInNoBlock(entry)) {
-      return false;
+  private void endExpired(PooledTransaction entry, String lookup) {
+    if (isInNoBlock(entry)) {
+      end(entry, EndReason.EXPIRED, entry.lifetime.expiryReason() + "; " + lookup);
     }
-    end(entry, EndReason.EXPIRED, entry.lifetime.expiryReason() + "; " + lookup);
-    return true;
   }
 }

@@ -1,6 +1,5 @@
 package org.vexor.tpu.landing;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -8,12 +7,10 @@ import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LossReason;
-import org.vexor.tpu.send.Priority;
+import org.vexor.tpu.send.Origin;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendListener;
-import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.SendAttempt;
 import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.vote.VoteStreams;
 
@@ -21,6 +18,7 @@ import org.vexor.tpu.vote.VoteStreams;
 /// retried, since the next one replaces it. Thread-safe.
 public final class VoteQuic implements VoteStreams, AutoCloseable {
   private final QuicSender sender;
+  private final Consumer<String> resultListener;
 
   /// Starts a QUIC sender for votes.
   ///
@@ -29,14 +27,11 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
   /// @param strictKeys whether a leader's TLS key must be its identity key
   /// @param resultListener receives a message with the delivery result of each vote; must not block
   VoteQuic(LeaderPaths paths, boolean strictKeys, Consumer<String> resultListener) {
+    this.resultListener = resultListener;
     sender =
         QuicSender.start(
             paths,
-            SenderOptions.DEFAULT
-                .withRetryInterval(Duration.ZERO)
-                .withAnyCertificate(_ -> !strictKeys),
-            List::of,
-            new DeliveryLog(resultListener),
+            SenderOptions.DEFAULT.withAnyCertificate(_ -> !strictKeys),
             paths.timer(),
             new SplittableRandom(),
             CacheObserver.NONE);
@@ -44,9 +39,8 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
 
   @Override
   public boolean send(Signature signature, byte[] transaction, List<TpuTarget> targets) {
-    SendRequest request =
-        new SendRequest(signature, transaction, SendRequest.NO_LIMIT, Priority.HIGH, targets);
-    return sender.submit(request) == Submission.ACCEPTED;
+    targets.forEach(target -> sender.send(new VoteAttempt(target, transaction)));
+    return !targets.isEmpty();
   }
 
   @Override
@@ -54,16 +48,20 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
     sender.close();
   }
 
-  private record DeliveryLog(Consumer<String> resultListener) implements SendListener {
-    @Override
-    public void acknowledged(Signature signature, TpuTarget target, long latencyNs) {
-      resultListener.accept(
-          "vote port " + target + " acknowledged after " + latencyNs / 1_000_000 + " ms");
+  private final class VoteAttempt extends SendAttempt {
+    VoteAttempt(TpuTarget target, byte[] transaction) {
+      super(target, transaction, Origin.LOCAL, /* isRetry= */ false);
     }
 
     @Override
-    public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
-      resultListener.accept("vote port " + target + ": " + reason + ' ' + detail);
+    protected void onAcknowledged(long latencyNs) {
+      resultListener.accept(
+          "vote port " + target() + " acknowledged after " + latencyNs / 1_000_000 + " ms");
+    }
+
+    @Override
+    protected void onLost(LossReason reason, String detail) {
+      resultListener.accept("vote port " + target() + ": " + reason + ' ' + detail);
     }
   }
 }

@@ -1,10 +1,10 @@
 /// Sends transactions to the leaders, and retries them until they land or expire.
 ///
 /// ```
-/// slot clock, schedule, contacts ─▶ LeaderTracker ─▶ TransactionSender ─▶ leaders, over QUIC
-///                                                        ▲ pause, resume, end
-/// received blocks, finalized chain ──────────────▶ TransactionPool ─▶ TransactionHistory
-/// RPC: statuses, block height, validity ─▶ StatusPoller ─┘
+/// request ─▶ TransactionPool ─▶ RetryScheduler ─▶ TransactionSender ─▶ leaders, over QUIC
+///              ▲    └▶ TransactionHistory  ▲
+///              │                           └─ LeaderTracker ◀─ slot clock, schedule, contacts
+///              └─ received blocks, finalized chain; StatusPoller ◀─ RPC
 /// ```
 ///
 /// Retries end by block height alone. They pause when a transaction is seen in a received block,

@@ -67,6 +67,19 @@ public final class LeaderTracker {
         : select(estimate.get(), nowNs).build(estimate.get());
   }
 
+  /// Returns whether a recent plan has targets, and was made for the current range of slots. With a
+  /// filter it never is, since the filter may have changed.
+  public boolean isCurrent(LeaderPlan plan, long nowNs) {
+    if (isFiltering() || plan.targets().isEmpty()) {
+      return false;
+    }
+    SlotEstimate then = plan.estimate().orElseThrow();
+    SlotEstimate now = clock.estimate(nowNs).orElseThrow();
+    return now.slot() == then.slot()
+        && now.earliest() == then.earliest()
+        && now.latest() == then.latest();
+  }
+
   private PlanBuilder select(SlotEstimate estimate, long nowNs) {
     SlotEstimate basis = estimate;
     if (basis.basis() == SlotEstimate.Basis.COASTING

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectionHandler;
@@ -18,15 +17,19 @@ import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSender.Taken;
 
 /// One QUIC connection to a target leader. It sends the attempts in the target's queue as far as
-/// stream limits, congestion control and pacing allow. An attempt is one delivery of one
-/// transaction to this leader. Confined to the connection's event loop, except where noted.
-final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome<PendingAttempt> {
+/// stream limits, congestion control and pacing allow. Confined to the connection's event loop,
+/// except where noted.
+final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome<SendAttempt> {
   /// The maximum number of in-flight (unacknowledged) transactions.
   private static final int MAX_IN_FLIGHT = 4_096;
 
-  /// An attempt is abandoned once this many connections have closed while it was in flight, because
-  /// its transaction may be the reason why the leader closes them.
-  private static final int MAX_CONNECTIONS_PER_ATTEMPT = 4;
+  /// An attempt is abandoned once this many of its writes have failed, because its transaction may
+  /// be the reason.
+  private static final int MAX_WRITES_PER_ATTEMPT = 4;
+
+  /// A stream is reset after this long if a later one is acknowledged. Firedancer evicts incomplete
+  /// transactions, and never acknowledges the rest of them.
+  private static final long OVERTAKEN_NS = 800_000_000;
 
   /// The probation period, which starts at a connection's first acknowledgement. Until it ends,
   /// acknowledgements are provisional and are not reported. A leader that rejects a client closes
@@ -38,21 +41,21 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   private static final long ADMISSION_NS = 500_000_000;
 
   private final TargetQueue queue;
-  private final PendingTable pendingTable;
-  private final Predicate<TpuTarget> isAllowed;
+  private final SenderCounters counters;
+  private final Duration ackTimeout;
   private final AtomicBoolean isWakeupPending = new AtomicBoolean();
   private final Runnable pumpTask = this::pumpAndFlush;
   private final Runnable pacingTask = this::onPacingTimer;
   private Optional<QuicConnection> connection = Optional.empty();
-  private Optional<MessageSender<PendingAttempt>> sender = Optional.empty();
+  private Optional<MessageSender<SendAttempt>> sender = Optional.empty();
 
   /// An attempt that was dequeued, but that the connection has not accepted yet.
-  private @Nullable PendingAttempt heldAttempt;
+  private @Nullable SendAttempt heldAttempt;
 
   /// The attempts that the connection accepted at the time [#offeredNs], and that have not yet been
   /// reported as sent. Reporting is deferred to [#reportSent], so that the sender's listener does
   /// not delay the packets.
-  private final List<PendingAttempt> unreported = new ArrayList<>();
+  private final List<SendAttempt> unreported = new ArrayList<>();
 
   private long offeredNs;
 
@@ -72,16 +75,12 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   private volatile long acknowledgedNs;
   private volatile boolean hasAcknowledged;
 
-  private record ProvisionalAck(PendingAttempt attempt, long elapsedNs) {}
+  private record ProvisionalAck(SendAttempt attempt, long elapsedNs) {}
 
-  /// Creates a connection.
-  ///
-  /// @param isAllowed selects the targets that may receive transactions. Every transaction is
-  ///   written by a connection, so this is where leader filters are enforced.
-  LeaderConnection(TargetQueue queue, Predicate<TpuTarget> isAllowed) {
-    this.isAllowed = isAllowed;
+  LeaderConnection(TargetQueue queue, Duration ackTimeout) {
+    this.ackTimeout = ackTimeout;
     this.queue = queue;
-    this.pendingTable = queue.table();
+    this.counters = queue.counters();
   }
 
   @Override
@@ -105,7 +104,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   /// Reports the attempts in [#unreported] as sent.
   private void reportSent() {
     for (int i = 0; i < unreported.size(); i++) {
-      pendingTable.onSent(unreported.get(i), offeredNs);
+      counters.onSent(unreported.get(i), offeredNs);
     }
     unreported.clear();
   }
@@ -113,16 +112,18 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
   /// Ends the probation period, and reports the provisional acknowledgements as final.
   private void endProbation() {
     onProbation = false;
-    provisionalAcks.forEach(ack -> pendingTable.onAcknowledged(ack.attempt(), ack.elapsedNs()));
+    provisionalAcks.forEach(ack -> counters.onAcknowledged(ack.attempt(), ack.elapsedNs()));
     provisionalAcks.clear();
   }
 
-  /// Closes the connection if acknowledgements are outstanding and no packet has arrived within
-  /// `timeout`. Otherwise an unresponsive leader would be noticed only at QUIC's idle timeout.
+  /// Closes the connection if acknowledgements are outstanding and no packet has arrived within the
+  /// timeout. Otherwise an unresponsive leader would be noticed only at QUIC's idle timeout.
   /// Thread-safe once the connection is registered with its queue.
-  void closeOnAckTimeout(long nowNs, Duration timeout) {
-    if (awaitsAck && nowNs - lastReceivedNs > timeout.toNanos()) {
-      connection.orElseThrow().close(0, "no acknowledgement for " + timeout.toSeconds() + " s");
+  void checkTimeouts(long nowNs) {
+    if (awaitsAck && nowNs - lastReceivedNs > ackTimeout.toNanos()) {
+      connection.orElseThrow().close(0, "no acknowledgement for " + ackTimeout.toSeconds() + " s");
+    } else if (awaitsAck) {
+      wake(); // a stream can become overdue while no packet arrives
     }
   }
 
@@ -158,13 +159,29 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     if (sender.isEmpty()) {
       return;
     }
-    MessageSender<PendingAttempt> messageSender = sender.get();
+    MessageSender<SendAttempt> messageSender = sender.get();
     messageSender.pollOutcomes();
+    resetOverdueStreams(messageSender);
     offerQueuedAttempts(messageSender);
     if (messageSender.inFlight() > 0 && !awaitsAck) {
       lastReceivedNs = System.nanoTime();
     }
     awaitsAck = messageSender.inFlight() > 0;
+  }
+
+  /// Queues the attempts again whose streams the leader ignores. Without a later acknowledgement,
+  /// the timeout counts up to the last packet, since a silent leader needs a new connection.
+  private void resetOverdueStreams(MessageSender<SendAttempt> messageSender) {
+    while (messageSender.inFlight() > 0) {
+      long nowNs = System.nanoTime();
+      Optional<SendAttempt> overdue =
+          messageSender.resetOverdue(nowNs - OVERTAKEN_NS, lastReceivedNs - ackTimeout.toNanos());
+      if (overdue.isEmpty()) {
+        return;
+      }
+      requeueOrFail(overdue.get(), LossReason.UNACKNOWLEDGED, "", nowNs);
+      messageSender.pollOutcomes();
+    }
   }
 
   /// Returns whether the pacers allow another transaction now. If not, sending resumes on a timer.
@@ -207,7 +224,7 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     }
   }
 
-  private void offerQueuedAttempts(MessageSender<PendingAttempt> messageSender) {
+  private void offerQueuedAttempts(MessageSender<SendAttempt> messageSender) {
     if (!queue.isActive(this)) {
       requeueHeld();
       return;
@@ -216,12 +233,12 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     offeredNs = nowNs;
     streamPacer.update(messageSender.credit(), messageSender.inFlight(), nowNs);
     while (true) {
-      PendingAttempt next = heldAttempt == null ? queue.waiting().poll() : heldAttempt;
+      SendAttempt next = heldAttempt == null ? queue.waiting().poll() : heldAttempt;
       heldAttempt = next;
       if (next == null) {
         return;
       }
-      if (checkSendable(next)) {
+      if (next.isWanted()) {
         byte[] bytes = next.bytes();
         if (!pacerAllows(nowNs) || messageSender.offer(next, bytes, nowNs) != Taken.YES) {
           return;
@@ -231,30 +248,15 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
           pacer.get().onSent(bytes.length, nowNs);
         }
         unreported.add(next);
+      } else {
+        counters.onLost(next, LossReason.NO_LONGER_WANTED, "");
       }
       heldAttempt = null;
     }
   }
 
-  /// Returns whether the attempt should still be sent. If not, reports it as lost.
-  private boolean checkSendable(PendingAttempt attempt) {
-    if (attempt.pending().isEndedOrPaused()) {
-      pendingTable.onLost(attempt, LossReason.NO_LONGER_WANTED, "");
-      return false;
-    }
-    if (pendingTable.isStale(attempt.pending().request())) {
-      pendingTable.onLost(attempt, LossReason.STALE, "");
-      return false;
-    }
-    if (!isAllowed.test(attempt.target())) {
-      pendingTable.onLost(attempt, LossReason.NO_LONGER_WANTED, "the leader is excluded");
-      return false;
-    }
-    return true;
-  }
-
   @Override
-  public void acknowledged(PendingAttempt attempt, long acceptedNs) {
+  public void acknowledged(SendAttempt attempt, long acceptedNs) {
     long nowNs = System.nanoTime();
     acknowledgedNs = nowNs;
     hasAcknowledged = true;
@@ -265,13 +267,13 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
       }
       provisionalAcks.add(new ProvisionalAck(attempt, elapsedNs));
     } else {
-      pendingTable.onAcknowledged(attempt, elapsedNs);
+      counters.onAcknowledged(attempt, elapsedNs);
     }
   }
 
   @Override
-  public void stopped(PendingAttempt attempt, long acceptedNs) {
-    pendingTable.onLost(attempt, LossReason.STOPPED, "");
+  public void stopped(SendAttempt attempt, long acceptedNs) {
+    counters.onLost(attempt, LossReason.STOPPED, "");
   }
 
   @Override
@@ -291,36 +293,41 @@ final class LeaderConnection implements ConnectionHandler, MessageSender.Outcome
     if (code == CloseCode.OTHER) {
       endProbation();
     }
-    provisionalAcks.forEach(ack -> requeueOrFail(ack.attempt(), reason, code, nowNs));
+    provisionalAcks.forEach(ack -> onClosed(ack.attempt(), reason, code, nowNs));
     provisionalAcks.clear();
     if (sender.isPresent()) {
-      MessageSender<PendingAttempt> closedSender = sender.get();
+      MessageSender<SendAttempt> closedSender = sender.get();
       sender = Optional.empty();
       while (closedSender.inFlight() > 0) {
-        requeueOrFail(closedSender.abandon(), reason, code, nowNs);
+        onClosed(closedSender.abandon(), reason, code, nowNs);
       }
     }
   }
 
   /// Returns [#heldAttempt], if any, to the queue, for the next active connection.
   private void requeueHeld() {
-    PendingAttempt unsent = heldAttempt;
+    SendAttempt unsent = heldAttempt;
     heldAttempt = null;
     if (unsent != null) {
       queue.add(unsent);
     }
   }
 
-  private void requeueOrFail(
-      PendingAttempt attempt, CloseReason reason, CloseCode code, long nowNs) {
-    if (!code.isRetryable()) {
-      pendingTable.onLost(attempt, LossReason.INVALID, reason.toString());
-    } else if (attempt.closedConnections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT
-        || attempt.pending().hasEnded()) {
-      pendingTable.onLost(attempt, LossReason.CONNECTION_LOST, reason.toString());
+  private void onClosed(SendAttempt attempt, CloseReason reason, CloseCode code, long nowNs) {
+    if (code.isRetryable()) {
+      requeueOrFail(attempt, LossReason.CONNECTION_LOST, reason.toString(), nowNs);
     } else {
-      pendingTable.onRequeued(attempt, reason.toString());
-      queue.add(attempt.retry(nowNs));
+      counters.onLost(attempt, LossReason.INVALID, reason.toString());
+    }
+  }
+
+  private void requeueOrFail(SendAttempt attempt, LossReason reason, String detail, long nowNs) {
+    if (++attempt.failedWrites >= MAX_WRITES_PER_ATTEMPT || !attempt.isWanted()) {
+      counters.onLost(attempt, reason, detail);
+    } else {
+      counters.onRequeued(attempt, reason, detail);
+      attempt.queuedNs = nowNs;
+      queue.add(attempt);
     }
   }
 }

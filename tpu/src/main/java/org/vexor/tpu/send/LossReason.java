@@ -8,9 +8,8 @@ public enum LossReason {
   /// No connection was established in time.
   NO_CONNECTION,
 
-  /// The transaction's last valid slot passed while it was queued, waiting for the leader to allow
-  /// another QUIC stream.
-  STALE,
+  /// The leader did not acknowledge the stream, although it responded otherwise.
+  UNACKNOWLEDGED,
 
   /// The connection closed before the acknowledgement. The transaction may have arrived
   /// nevertheless.

@@ -3,55 +3,46 @@ package org.vexor.tpu.send;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.base.EnumCounters;
 
-/// The counters of a transaction sender. Thread-safe.
-///
-/// Each accepted transaction is either pending or counted under one [StopReason]. Each queued
-/// attempt (one transaction to one leader) is in progress, acknowledged, or counted under one
-/// [LossReason].
+/// Counts the results of a sender's attempts, and passes them on. Each queued attempt is in
+/// progress, acknowledged, or counted under one [LossReason]; one that is queued again counts as
+/// lost and as a new one. Thread-safe.
 public final class SenderCounters {
-  private final EnumCounters<Submission> submissions = new EnumCounters<>(Submission.class);
-  private final EnumCounters<StopReason> endings = new EnumCounters<>(StopReason.class);
   private final EnumCounters<LossReason> losses = new EnumCounters<>(LossReason.class);
   private final LongAdder queued = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final LongAdder acknowledged = new LongAdder();
+  private final LongAdder lost = new LongAdder();
 
   SenderCounters() {}
 
-  /// Counts a submission result, and returns it.
-  Submission add(Submission submission) {
-    submissions.of(submission).increment();
-    return submission;
-  }
-
-  void add(StopReason stopReason) {
-    endings.of(stopReason).increment();
-  }
-
-  void add(LossReason reason) {
-    losses.of(reason).increment();
-  }
-
-  void addQueued() {
+  void onQueued() {
     queued.increment();
   }
 
-  void addSent() {
+  void onSent(SendAttempt attempt, long nowNs) {
     sent.increment();
+    attempt.onSent(nowNs - attempt.queuedNs);
   }
 
-  void addAcknowledged() {
+  void onRequeued(SendAttempt attempt, LossReason reason, String detail) {
+    queued.increment();
+    attempt.onRequeued(reason, detail);
+    count(reason);
+  }
+
+  void onAcknowledged(SendAttempt attempt, long latencyNs) {
+    attempt.onAcknowledged(latencyNs);
     acknowledged.increment();
   }
 
-  /// The number of submissions with this result.
-  public long submissions(Submission submission) {
-    return submissions.of(submission).sum();
+  void onLost(SendAttempt attempt, LossReason reason, String detail) {
+    attempt.onLost(reason, detail);
+    count(reason);
   }
 
-  /// The number of accepted transactions with this ending.
-  public long endings(StopReason stopReason) {
-    return endings.of(stopReason).sum();
+  private void count(LossReason reason) {
+    losses.of(reason).increment();
+    lost.increment();
   }
 
   /// The number of attempts that failed for this reason.
@@ -64,7 +55,7 @@ public final class SenderCounters {
     return queued.sum();
   }
 
-  /// The number of attempts written to QUIC, including those repeated after a lost connection.
+  /// The number of attempts written to QUIC.
   public long sent() {
     return sent.sum();
   }
@@ -72,5 +63,12 @@ public final class SenderCounters {
   /// The number of attempts that the target acknowledged.
   public long acknowledged() {
     return acknowledged.sum();
+  }
+
+  /// The number of attempts that have no result yet.
+  public long inProgress() {
+    // Read first, so that the result is never too low.
+    long ended = acknowledged.sum() + lost.sum();
+    return queued.sum() - ended;
   }
 }

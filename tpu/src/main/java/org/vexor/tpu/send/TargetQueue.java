@@ -9,8 +9,7 @@ import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Target;
 
 /// The queue of send attempts for one target leader, and the leader's connection (a
-/// [LeaderConnection]) if one is open. An attempt is one delivery of one transaction to this
-/// leader.
+/// [LeaderConnection]) if one is open.
 ///
 /// Any thread may enqueue. The connection's event loop dequeues. While there is no connection, the
 /// sender's timer calls [#expire] to drop the attempts that have waited too long.
@@ -21,7 +20,7 @@ final class TargetQueue {
   private static final String HANDSHAKE_PENDING = "the handshake has not completed";
 
   private final Target target;
-  private final PendingTable table;
+  private final SenderCounters counters;
   private final SenderOptions options;
   private final AttemptQueue waiting;
 
@@ -33,16 +32,16 @@ final class TargetQueue {
   private volatile long touchedNs;
   private volatile String lastFailure = HANDSHAKE_PENDING;
 
-  TargetQueue(Target target, PendingTable table, SenderOptions options, long nowNs) {
+  TargetQueue(Target target, SenderCounters counters, SenderOptions options, long nowNs) {
     this.target = target;
-    this.table = table;
+    this.counters = counters;
     this.options = options;
     this.waiting = new AttemptQueue(options.waiting());
     this.touchedNs = nowNs - 2 * TOUCH_INTERVAL_NS;
   }
 
-  PendingTable table() {
-    return table;
+  SenderCounters counters() {
+    return counters;
   }
 
   /// Returns the attempts that are waiting to be sent.
@@ -50,18 +49,11 @@ final class TargetQueue {
     return waiting;
   }
 
-  /// Queues a new attempt, and connects if necessary.
-  void put(PendingAttempt attempt, ConnectionCache cache, long nowNs) {
-    table.onQueued(attempt);
-    add(attempt);
-    touch(cache, nowNs);
-  }
-
   /// Queues an attempt. If the queue is full, this or another attempt is reported as lost.
-  void add(PendingAttempt attempt) {
-    PendingAttempt dropped = waiting.add(attempt);
+  void add(SendAttempt attempt) {
+    SendAttempt dropped = waiting.add(attempt);
     if (dropped != null) {
-      table.onLost(dropped, LossReason.QUEUE_FULL, "");
+      counters.onLost(dropped, LossReason.QUEUE_FULL, "");
     }
     wake();
   }
@@ -134,20 +126,20 @@ final class TargetQueue {
     wake();
   }
 
-  /// Closes the connection if its acknowledgement timeout has passed. Without a connection, drops
-  /// the attempts that have timed out.
+  /// Checks the connection's timeouts. Without a connection, drops the attempts that have timed
+  /// out.
   void expire(ConnectionCache cache, long nowNs) {
     LeaderConnection connection = active;
     if (connection != null) {
-      connection.closeOnAckTimeout(nowNs, options.silence());
+      connection.checkTimeouts(nowNs);
     }
     if (waiting.isEmpty() || connection != null) {
       return;
     }
     touch(cache, nowNs);
     long cutoffNs = nowNs - options.unreachableTimeout().toNanos();
-    for (PendingAttempt timedOut : waiting.pollOlder(cutoffNs)) {
-      table.onLost(timedOut, LossReason.NO_CONNECTION, lastFailure);
+    for (SendAttempt timedOut : waiting.pollOlder(cutoffNs)) {
+      counters.onLost(timedOut, LossReason.NO_CONNECTION, lastFailure);
     }
   }
 
@@ -159,9 +151,9 @@ final class TargetQueue {
 
   /// Reports all queued attempts as lost.
   void close() {
-    PendingAttempt next = waiting.poll();
+    SendAttempt next = waiting.poll();
     while (next != null) {
-      table.onLost(next, LossReason.CLOSED, "");
+      counters.onLost(next, LossReason.CLOSED, "");
       next = waiting.poll();
     }
   }

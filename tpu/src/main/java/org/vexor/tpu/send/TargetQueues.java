@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.vexor.quic.Application;
 import org.vexor.quic.cache.CacheEvent;
 import org.vexor.quic.cache.Target;
@@ -21,16 +20,12 @@ final class TargetQueues {
 
   private final Map<TpuTarget, Target> connectionTargets = new ConcurrentHashMap<>();
   private final Map<Target, TargetQueue> queues = new ConcurrentHashMap<>();
-  private final PendingTable table;
+  private final SenderCounters counters;
   private final SenderOptions options;
   private final LongSupplier clockNs;
-  private final Predicate<TpuTarget> isAllowed;
 
-  TargetQueues(
-      PendingTable table, SenderOptions options, LeaderSource leaders, LongSupplier clockNs) {
-    this.isAllowed =
-        target -> options.leaderFilter().allows(target.identity()) && leaders.allows(target);
-    this.table = table;
+  TargetQueues(SenderCounters counters, SenderOptions options, LongSupplier clockNs) {
+    this.counters = counters;
     this.options = options;
     this.clockNs = clockNs;
   }
@@ -45,7 +40,7 @@ final class TargetQueues {
 
   private TargetQueue queueFor(Target target) {
     return queues.computeIfAbsent(
-        target, _ -> new TargetQueue(target, table, options, clockNs.getAsLong()));
+        target, _ -> new TargetQueue(target, counters, options, clockNs.getAsLong()));
   }
 
   /// Returns the connection cache's key for a leader: its address and, unless any certificate is
@@ -61,7 +56,8 @@ final class TargetQueues {
   /// Returns the QUIC application that creates a [LeaderConnection] for each new connection to
   /// `target`.
   Application application(Target target) {
-    return new Application.Callbacks(_ -> new LeaderConnection(queueFor(target), isAllowed));
+    return new Application.Callbacks(
+        _ -> new LeaderConnection(queueFor(target), options.silence()));
   }
 
   void onCacheEvent(CacheEvent event, Target target, String detail) {

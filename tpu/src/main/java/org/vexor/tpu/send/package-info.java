@@ -1,18 +1,15 @@
 /// Delivers transactions to the TPU ports of leaders, over QUIC.
 ///
 /// ```
-/// submit ─▶ a queue per target ─▶ one stream each, within the stream credit ─▶ acknowledged or lost
-///               ▲
-///               └── retry to the current leaders, until it has landed or expired
+/// SendAttempt ─▶ a queue per target ─▶ one stream each, within the stream credit ─▶ acknowledged or lost
 /// ```
 ///
-/// Every accepted transaction and every attempt ends exactly once; see [SenderCounters]. All queues
-/// and tables are bounded, and what does not fit is refused or counted. By default a leader may
-/// present any TLS key, as Firedancer does.
+/// Every attempt ends exactly once; see [SenderCounters]. The queues are bounded, and what does not
+/// fit is counted. By default a leader may present any TLS key, as Firedancer does.
 ///
-/// The caller supplies the leaders and reports what has landed. Each transaction is one
-/// client-initiated unidirectional stream without a response (Agave's streamer and
-/// tpu-client-next). Entry type: [TransactionSender].
+/// The caller selects the leaders, and makes the retries. Each transaction is one client-initiated
+/// unidirectional stream without a response (Agave's streamer and tpu-client-next). Entry type:
+/// [TransactionSender].
 @NullMarked
 package org.vexor.tpu.send;
 

@@ -35,8 +35,6 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;

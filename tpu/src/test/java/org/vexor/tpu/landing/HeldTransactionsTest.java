@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.send.SendRequest;
 
 /// Tests transactions that wait for the only allowed leader, whose window begins at slot 1100.
 final class HeldTransactionsTest extends SendTransactionFixture {

@@ -20,8 +20,6 @@ import org.vexor.tpu.history.TransactionOutcome.Failed;
 import org.vexor.tpu.history.TransactionOutcome.Rejected;
 import org.vexor.tpu.history.TransactionOutcome.Succeeded;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tests the outcome that a caller gets, and that each ending is counted.
 final class OutcomeTest extends SendTransactionFixture {
@@ -248,10 +246,13 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
-  void aDuplicateThatLeftTheHistoryIsNotRejected() {
-    Signature signature = newRequest().signature();
-    assertTrue(service.history().refused(signature, Submission.DUPLICATE.name()));
-    assertInstanceOf(Unknown.class, outcome(signature));
+  void aRefusalDoesNotHideAPendingCopy() {
+    Signature signature = submit(newRequest());
+    assertEquals(Submission.EMPTY, service.submit(SendRequest.of(signature, new byte[0], slot)));
+    assertEquals(
+        Submission.TOO_LARGE, service.submit(SendRequest.of(signature, new byte[4_097], slot)));
+    assertEquals(Stage.QUEUED, story(signature).stage());
+    assertNull(outcome(signature));
   }
 
   @Test

@@ -28,8 +28,6 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
 import org.vexor.tpu.leader.FanOut;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tests when a node resends a transaction, and which bytes.
 final class RetriesTest extends SendTransactionFixture {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +50,10 @@ import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.LeaderProblem;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendListener;
-import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.SendAttempt;
 import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.Submission;
+import org.vexor.tpu.send.SimulatedSessions;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
@@ -122,7 +121,7 @@ abstract class SendTransactionFixture {
   boolean hasAccountData = true;
   long finalityLagSlots;
 
-  /// The bytes that the sender has for each transaction.
+  /// The bytes of the latest attempt of each transaction.
   final Map<Signature, byte[]> sentBytes = new HashMap<>();
 
   final ClusterRpc rpc =
@@ -133,6 +132,8 @@ abstract class SendTransactionFixture {
   final List<LeaderProblem> ownTroubles = new ArrayList<>();
   boolean isLeaderInGossip = true;
   long newestShredSlot = -1;
+  private Optional<SimulatedSessions> sessions = Optional.empty();
+  private Signature queuedSignature = Signature.of(new byte[Signature.LENGTH]);
   final SendDriver driver;
   final SlotClock clock;
   final SendTransactionService service;
@@ -183,12 +184,23 @@ abstract class SendTransactionFixture {
     advanceSlots(1);
   }
 
+  /// With a long timeout, attempts stay queued until a test calls [#acknowledgeAll].
+  Duration unreachableTimeout() {
+    return Duration.ZERO;
+  }
+
+  /// Lets the planned leaders take and acknowledge their queued attempts.
+  void acknowledgeAll(Consumer<Signature> receiver) {
+    for (TpuTarget leader : PlannedTargets.of(service.plan().targets())) {
+      sessions.orElseThrow().send(leader, Integer.MAX_VALUE, receiver);
+    }
+  }
+
   Pubkey leaderOf(long leaderSlot) {
     return PAYER;
   }
 
-  private TransactionSender startSender(
-      SenderOptions options, LeaderSource leaders, SendListener listener) {
+  private TransactionSender startSender(SenderOptions options) {
     var timer =
         new Timer() {
           @Override
@@ -201,22 +213,21 @@ abstract class SendTransactionFixture {
             timerTasks.add(new ScheduledTask(nowNs + delay.toNanos(), task));
           }
         };
-    TransactionSender sender =
+    QuicSender sender =
         QuicSender.start(
             _ -> new CompletableFuture<>(),
-            options.withUnreachableTimeout(Duration.ZERO),
-            leaders,
-            listener,
+            options.withUnreachableTimeout(unreachableTimeout()),
             timer,
             new SplittableRandom(1),
             CacheObserver.NONE);
+    sessions = Optional.of(new SimulatedSessions(sender));
     return (TransactionSender)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {TransactionSender.class},
             (_, method, arguments) -> {
-              if (arguments != null && arguments[0] instanceof SendRequest request) {
-                sentBytes.put(request.signature(), request.transaction());
+              if (arguments != null && arguments[0] instanceof SendAttempt attempt) {
+                sentBytes.put(queuedSignature, attempt.bytes());
               }
               return method.invoke(sender, arguments);
             });
@@ -224,6 +235,7 @@ abstract class SendTransactionFixture {
 
   private void onStep(Signature signature, Step step) {
     if (step == Step.QUEUED) {
+      queuedSignature = signature;
       sentInSlots.computeIfAbsent(signature, _ -> new ArrayList<>()).add(slot);
     } else if (step != Step.LOST) {
       steps.add(step);
@@ -365,13 +377,17 @@ abstract class SendTransactionFixture {
 
   /// Returns a request for a new transaction. The nth transaction uses `hash(n)` as its blockhash.
   SendRequest newRequest() {
+    return newRequest(PAYER);
+  }
+
+  SendRequest newRequest(Pubkey payer) {
     transactionCount++;
     var signature =
         Signature.of(
             ByteBuffer.allocate(64).put((byte) transactionCount).putInt(transactionCount).array());
     var message =
-        new MessageBuilder(PAYER)
-            .add(SystemProgram.transfer(PAYER, PAYER, 1))
+        new MessageBuilder(payer)
+            .add(SystemProgram.transfer(payer, PAYER, 1))
             .buildLegacy(hash(transactionCount));
     return SendRequest.of(
         signature, new Transaction(List.of(signature), message).toByteArray(), slot + 150);

@@ -14,8 +14,6 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tests how [SendTransactionService] retries, confirms and expires transactions.
 final class SendTransactionServiceTest extends SendTransactionFixture {

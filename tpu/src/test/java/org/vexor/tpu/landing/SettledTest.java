@@ -2,7 +2,6 @@ package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
+import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 
@@ -62,7 +62,7 @@ final class SettledTest extends SendTransactionFixture {
       signatures.add(submit(newRequest()));
     }
     Signature first = signatures.getFirst();
-    assertTrue(service.history().find(first).isEmpty());
+    assertEquals(Stage.QUEUED, story(first).stage());
     recentStatuses.put(first, status(slot, "finalized"));
     advanceSlots(2);
     assertEquals(first, settled.getLast().signature());

@@ -20,8 +20,6 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tests the requests that the service makes, and its cache of statuses.
 final class StatusPollingTest extends SendTransactionFixture {

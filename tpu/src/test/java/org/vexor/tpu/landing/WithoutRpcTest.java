@@ -15,7 +15,6 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
 import org.vexor.tpu.leader.FanOut;
-import org.vexor.tpu.send.SendRequest;
 
 /// Tests a service that has only the received blocks as evidence.
 final class WithoutRpcTest extends SendTransactionFixture {

@@ -16,12 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
-import org.vexor.solana.transaction.MessageBuilder;
-import org.vexor.solana.transaction.SystemProgram;
-import org.vexor.solana.transaction.Transaction;
 
 final class AttemptQueueTest {
   private static final TpuTarget TARGET =
@@ -32,109 +27,100 @@ final class AttemptQueueTest {
 
   private final AttemptQueue queue = new AttemptQueue(CAPACITY);
   private long nowNs;
-  private Optional<InetSocketAddress> connection = Optional.empty();
+  private Optional<InetAddress> client = Optional.empty();
 
   private static Pubkey key(int number) {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putInt(number).array());
   }
 
-  private PendingAttempt attempt(Pubkey feePayer, Priority priority, boolean isRetry) {
-    var signature = Signature.of(new byte[Signature.LENGTH]);
-    var message =
-        new MessageBuilder(feePayer)
-            .add(SystemProgram.transfer(feePayer, feePayer, 1))
-            .buildLegacy(Hash.ZERO);
-    byte[] bytes = new Transaction(List.of(signature), message).toByteArray();
-    var request =
-        new SendRequest(signature, bytes, 1, priority, List.of()).withConnection(connection);
-    nowNs++;
-    return new PendingAttempt(
-        new PendingTransaction(request, nowNs, false), TARGET, bytes, isRetry, nowNs, 0);
+  private SendAttempt attempt(Pubkey feePayer, boolean isRetry) {
+    var attempt =
+        new SendAttempt(TARGET, new byte[1], new Origin(feePayer, client), isRetry) {
+          @Override
+          protected void onAcknowledged(long latencyNs) {}
+
+          @Override
+          protected void onLost(LossReason reason, String detail) {}
+        };
+    attempt.queuedNs = ++nowNs;
+    return attempt;
   }
 
-  private PendingAttempt first(Pubkey feePayer) {
-    return attempt(feePayer, Priority.NORMAL, false);
+  private SendAttempt first(Pubkey feePayer) {
+    return attempt(feePayer, false);
   }
 
-  private PendingAttempt retry(Pubkey feePayer) {
-    return attempt(feePayer, Priority.NORMAL, true);
+  private SendAttempt retry(Pubkey feePayer) {
+    return attempt(feePayer, true);
   }
 
-  private PendingAttempt add(PendingAttempt attempt) {
+  private SendAttempt add(SendAttempt attempt) {
     assertNull(queue.add(attempt));
     return attempt;
   }
 
-  private List<PendingAttempt> add(int count, Pubkey feePayer, boolean isRetry) {
-    return Stream.generate(() -> add(attempt(feePayer, Priority.NORMAL, isRetry)))
-        .limit(count)
-        .toList();
+  private List<SendAttempt> add(int count, Pubkey feePayer, boolean isRetry) {
+    return Stream.generate(() -> add(attempt(feePayer, isRetry))).limit(count).toList();
   }
 
-  private List<PendingAttempt> drain() {
+  private List<SendAttempt> drain() {
     return Stream.generate(queue::poll).takeWhile(Objects::nonNull).toList();
   }
 
   @Test
-  void pollsByPriorityAndFirstAttemptsBeforeRetries() {
-    PendingAttempt low = add(attempt(BOT, Priority.LOW, false));
-    PendingAttempt retry = add(retry(BOT));
-    PendingAttempt first = add(first(BOT));
-    PendingAttempt high = add(attempt(BOT, Priority.HIGH, true));
-    assertEquals(List.of(high, first, retry, low), drain());
+  void pollsFirstAttemptsBeforeRetries() {
+    SendAttempt retry = add(retry(BOT));
+    SendAttempt first = add(first(BOT));
+    assertEquals(List.of(first, retry), drain());
     assertTrue(queue.isEmpty());
   }
 
   @Test
   void aPaymentPassesAFloodAndEachFeePayerKeepsItsOrder() {
-    List<PendingAttempt> flood = add(5, BOT, false);
-    List<PendingAttempt> payments = add(2, WALLET, false);
+    List<SendAttempt> flood = add(5, BOT, false);
+    List<SendAttempt> payments = add(2, WALLET, false);
     assertEquals(
         List.of(
-            payments.get(0),
             flood.get(0),
+            payments.get(0),
             flood.get(1),
-            flood.get(2),
             payments.get(1),
+            flood.get(2),
             flood.get(3),
             flood.get(4)),
         drain());
   }
 
-  private void connectFrom(int host, int port) {
-    connection = Optional.of(new InetSocketAddress("192.0.2." + host, port));
+  private void connectFrom(int host) {
+    client = Optional.of(InetAddress.ofLiteral("192.0.2." + host));
   }
 
-  /// A step of 0 shares the key with the flood's other transactions, and the payments' host or port
-  /// of 1 shares it with the flood.
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "many wallets on one connection, 1, 0, 1, 2",
-    "many wallets and connections on another host, 1, 1, 2, 1",
-    "one wallet with many connections, 0, 1, 1, 999",
-    "one wallet behind the same load balancer, 0, 0, 1, 1"
+    "many wallets on another host, 1, 2",
+    "one wallet on another host, 0, 2",
+    "one wallet behind the same load balancer, 0, 1"
   })
-  void paymentsPassAFloodThatDiffersInAnyKey(
-      String flood, int walletStep, int portStep, int host, int port) {
+  void paymentsPassAFloodThatDiffersInEitherKey(String flood, int walletStep, int host) {
+    connectFrom(1);
     for (int i = 0; i < CAPACITY; i++) {
-      connectFrom(1, 1 + i * portStep);
       add(first(key(100 + i * walletStep)));
     }
-    connectFrom(host, port);
-    List<PendingAttempt> payments = List.of(first(WALLET), first(WALLET));
-    for (PendingAttempt payment : payments) {
+    connectFrom(host);
+    List<SendAttempt> payments = List.of(first(WALLET), first(WALLET));
+    for (SendAttempt payment : payments) {
       assertFalse(payments.contains(queue.add(payment)), flood);
     }
-    assertTrue(drain().subList(0, 8).containsAll(payments), flood);
+    assertTrue(drain().subList(0, 4).containsAll(payments), flood);
   }
 
   @Test
   void aSteadySenderDoesNotStarveABatch() {
-    connectFrom(1, 1);
-    List<PendingAttempt> batch = add(8, WALLET, false);
-    connectFrom(2, 1);
-    var sent = new ArrayList<PendingAttempt>();
-    for (int i = 0; i < 4 * batch.size(); i++) {
+    connectFrom(1);
+    List<SendAttempt> batch = add(8, WALLET, false);
+    connectFrom(2);
+    var sent = new ArrayList<SendAttempt>();
+    for (int i = 0; i < 2 * batch.size(); i++) {
       add(first(BOT));
       sent.add(Objects.requireNonNull(queue.poll()));
     }
@@ -142,12 +128,12 @@ final class AttemptQueueTest {
   }
 
   @Test
-  void aFloodThatSpreadsOverWalletsAndConnectionsGivesWayToAnotherAddress() {
-    connectFrom(2, 1);
-    List<PendingAttempt> payments = add(7, WALLET, false);
+  void aFloodThatSpreadsOverWalletsGivesWayToAnotherAddress() {
+    connectFrom(2);
+    List<SendAttempt> payments = add(7, WALLET, false);
     for (int i = payments.size(); i < 2 * CAPACITY; i++) {
-      connectFrom(1, i);
-      PendingAttempt _ = queue.add(first(key(100 + i)));
+      connectFrom(1);
+      SendAttempt _ = queue.add(first(key(100 + i)));
     }
     assertTrue(drain().containsAll(payments));
   }
@@ -159,7 +145,7 @@ final class AttemptQueueTest {
       add(first(key(100 + i)));
     }
     assertEquals(Optional.of(new Backlog(7, Optional.empty())), queue.backlog(nowNs));
-    connectFrom(7, 1);
+    connectFrom(7);
     for (int i = 0; i < 8; i++) {
       add(first(key(200 + i)));
     }
@@ -169,40 +155,33 @@ final class AttemptQueueTest {
 
   @Test
   void aFloodOfFirstAttemptsLeavesRetriesAPlaceAndATurn() {
-    List<PendingAttempt> flood = add(CAPACITY, BOT, false);
-    PendingAttempt retry = retry(WALLET);
+    List<SendAttempt> flood = add(CAPACITY, BOT, false);
+    SendAttempt retry = retry(WALLET);
     assertEquals(flood.getLast(), queue.add(retry));
-    PendingAttempt excess = first(BOT);
+    SendAttempt excess = first(BOT);
     assertEquals(excess, queue.add(excess));
     assertEquals(7, drain().indexOf(retry));
   }
 
   @Test
   void aFirstAttemptDisplacesARetryOfTheFeePayerThatHasMost() {
-    List<PendingAttempt> retries = add(CAPACITY - 1, BOT, true);
+    List<SendAttempt> retries = add(CAPACITY - 1, BOT, true);
     add(retry(WALLET));
     assertEquals(retries.getLast(), queue.add(first(BOT)));
   }
 
   @Test
-  void aFullQueueDropsTheLowestPriority() {
-    PendingAttempt low = add(attempt(WALLET, Priority.LOW, false));
-    add(CAPACITY - 1, BOT, true);
-    assertEquals(low, queue.add(retry(BOT)));
-  }
-
-  @Test
-  void pollOlderIgnoresPriority() {
-    PendingAttempt old = add(attempt(BOT, Priority.LOW, true));
-    PendingAttempt recent = add(attempt(BOT, Priority.HIGH, false));
-    assertEquals(List.of(old), queue.pollOlder(recent.queuedNs()));
+  void pollOlderIncludesRetries() {
+    SendAttempt old = add(retry(BOT));
+    SendAttempt recent = add(first(BOT));
+    assertEquals(List.of(old), queue.pollOlder(recent.queuedNs));
     assertEquals(List.of(recent), drain());
   }
 
   @Test
   void onlyOldFirstAttemptsAreABacklog() {
     add(5, WALLET, true);
-    long cutoffNs = add(first(WALLET)).queuedNs();
+    long cutoffNs = add(first(WALLET)).queuedNs;
     add(3, BOT, false);
     assertEquals(Optional.empty(), queue.backlog(cutoffNs));
     assertEquals(

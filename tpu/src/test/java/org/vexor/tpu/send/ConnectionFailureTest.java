@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.vexor.quic.path.Timer;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
+import org.vexor.tpu.TpuLab;
 
 final class ConnectionFailureTest {
   private final SteppedTimer timer = new SteppedTimer();
@@ -46,20 +46,9 @@ final class ConnectionFailureTest {
 
   @Test
   void forgetsTheFailureOfAConnectionThatIsNoLongerUsed() {
-    List<String> causes = new ArrayList<>();
-    var listener =
-        new SendListener() {
-          @Override
-          public void lost(
-              Signature signature, TpuTarget target, LossReason reason, String detail) {
-            causes.add(detail);
-          }
-        };
+    var lab = new TpuLab();
     var leader =
         new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
-    var request =
-        SendRequest.of(Signature.of(new byte[Signature.LENGTH]), new byte[200], 1)
-            .withTargets(List.of(leader));
     try (QuicSender sender =
         QuicSender.start(
             _ ->
@@ -67,17 +56,16 @@ final class ConnectionFailureTest {
                     ? CompletableFuture.failedFuture(new IOException("refused"))
                     : new CompletableFuture<>(),
             SenderOptions.DEFAULT.withUnreachableTimeout(Duration.ofSeconds(2)),
-            LeaderSource.NONE,
-            listener,
             timer,
             new Random(1),
             (_, _, _) -> {})) {
-      assertEquals(Submission.ACCEPTED, sender.submitOnce(request));
+      lab.send(sender, lab.transfer(leader));
       timer.advance(Duration.ofMinutes(4));
       isRefusing = false;
-      assertEquals(Submission.ACCEPTED, sender.submitOnce(request));
+      lab.send(sender, lab.transfer(leader));
       timer.advance(Duration.ofSeconds(4));
     }
-    assertEquals(List.of("refused", "the handshake has not completed"), causes);
+    assertEquals(
+        List.of("refused", "the handshake has not completed"), List.copyOf(lab.events.lossDetails));
   }
 }

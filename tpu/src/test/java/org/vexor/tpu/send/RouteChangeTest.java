@@ -62,28 +62,24 @@ final class RouteChangeTest {
         QuicSender sender =
             QuicSender.start(
                 new SwitchingConnector(paths),
-                SenderOptions.DEFAULT
-                    .withRetryInterval(Duration.ZERO)
-                    .withCache(
-                        new CacheOptions(CacheOptions.DEFAULT.capacity(), KEEP_ALIVE_INTERVAL)),
-                LeaderSource.NONE,
-                lab.events,
+                SenderOptions.DEFAULT.withCache(
+                    new CacheOptions(CacheOptions.DEFAULT.capacity(), KEEP_ALIVE_INTERVAL)),
                 paths.timer(),
                 new SplittableRandom(1),
                 CacheObserver.NONE)) {
       int submitted = 0;
       while (sender.connections().count(CacheEvent.REPLACED) < 3) {
         submitted++;
-        assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
+        lab.send(sender, lab.transfer(lab.target(server)));
         int submittedSoFar = submitted;
         TpuLab.await(
             "fewer than 100 transactions to be undelivered",
-            () -> lab.events.endings(StopReason.DELIVERED) > submittedSoFar - 100);
+            () -> lab.events.acknowledged.get() > submittedSoFar - 100);
       }
       int submittedTotal = submitted;
       TpuLab.await(
           "the delivery of all transactions",
-          () -> lab.events.endings(StopReason.DELIVERED) == submittedTotal);
+          () -> lab.events.acknowledged.get() == submittedTotal);
       assertEquals(submittedTotal, lab.received.count.get());
       assertTrue(
           lab.events.lost.isEmpty(),

@@ -17,21 +17,22 @@ final class ThrottledLeaderTest {
     try (var lab = new TpuLab();
         var wallet = new TpuLab()) {
       TpuTarget leader = lab.target(lab.server(TpuLab.anyPort(), ServerLimits.DEFAULT, false));
-      QuicSender sender = lab.sender(SenderOptions.DEFAULT, LeaderSource.NONE);
-      List<SendRequest> flood = Stream.generate(() -> lab.transfer(leader)).limit(4_000).toList();
-      flood.forEach(request -> assertEquals(Submission.ACCEPTED, sender.submitOnce(request)));
+      QuicSender sender = lab.sender(SenderOptions.DEFAULT);
+      List<TpuLab.Transfer> flood =
+          Stream.generate(() -> lab.transfer(leader)).limit(4_000).toList();
+      flood.forEach(request -> lab.send(sender, request));
       int predecessors;
       do {
-        SendRequest payment = wallet.transfer(leader);
+        TpuLab.Transfer payment = wallet.transfer(leader);
         int before = lab.received.count.get();
         assertTrue(before < 3_000, "every payment waited behind the backlog at the leader");
-        assertEquals(Submission.ACCEPTED, sender.submitOnce(payment));
+        lab.send(sender, payment);
         TpuLab.await(
             "the payment", () -> lab.received.transactions.containsKey(payment.signature()));
         predecessors = lab.received.count.get() - before;
       } while (predecessors > 64);
 
-      Pubkey bot = flood.getFirst().origin().feePayer();
+      Pubkey bot = flood.getFirst().request().origin().feePayer();
       assertEquals(
           "the fee payer " + bot,
           sender.backlog(leader, System.nanoTime()).flatMap(Backlog::mainClient).orElseThrow());

@@ -10,18 +10,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.StopReason;
-import org.vexor.tpu.send.Submission;
 
 final class TpuServerTest {
-  private static final SenderOptions NO_RETRIES =
-      SenderOptions.DEFAULT.withRetryInterval(Duration.ZERO);
-
   private final TpuLab lab = new TpuLab();
 
   @AfterEach
@@ -38,15 +31,15 @@ final class TpuServerTest {
   @Test
   void throttlesAnUnstakedClient() {
     TpuServer server = server(ServerLimits.DEFAULT, false);
-    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+    QuicSender sender = lab.sender(SenderOptions.DEFAULT);
     sender.warm(List.of(lab.target(server)));
     TpuLab.await("the server to admit the connection", () -> server.connections() == 1);
     // Sign in advance, because slow signing would keep the client below the rate limit.
-    List<SendRequest> transfers =
+    List<TpuLab.Transfer> transfers =
         Stream.generate(() -> lab.transfer(lab.target(server))).limit(60).toList();
     long startNs = System.nanoTime();
-    for (SendRequest transfer : transfers) {
-      assertEquals(Submission.ACCEPTED, sender.submit(transfer));
+    for (TpuLab.Transfer transfer : transfers) {
+      lab.send(sender, transfer);
     }
     TpuLab.await("60 received transactions", () -> lab.received.count.get() == 60);
     long elapsedNs = System.nanoTime() - startNs;
@@ -61,17 +54,20 @@ final class TpuServerTest {
   @Test
   void limitsConnectionsPerAddress() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnectionsPerPeer(1, 1), false);
-    QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+    QuicSender firstSender = lab.sender(SenderOptions.DEFAULT);
     firstSender.warm(List.of(lab.target(server)));
     TpuLab.await("the server to admit the connection", () -> server.connections() == 1);
     QuicSender secondSender =
         lab.senderExpectingRefusal(
-            Keypair.generate(), NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)));
-    assertEquals(Submission.ACCEPTED, secondSender.submit(lab.transfer(lab.target(server))));
+            Keypair.generate(),
+            SenderOptions.DEFAULT.withUnreachableTimeout(Duration.ofMillis(600)));
+    lab.send(secondSender, lab.transfer(lab.target(server)));
     TpuLab.await(
         "the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
-    TpuLab.await("the transaction to end as undelivered", () -> lab.events.ended.size() == 1);
-    assertEquals(1, lab.events.endings(StopReason.UNDELIVERED));
+    TpuLab.await(
+        "the transaction to end as undelivered",
+        () -> lab.events.failed.get() + lab.events.acknowledged.get() == 1);
+    assertEquals(1, lab.events.failed.get());
     assertTrue(
         lab.events.lossDetails.stream().anyMatch(detail -> detail.contains("too_many")),
         lab.events.lossDetails::toString);
@@ -94,9 +90,11 @@ final class TpuServerTest {
             false);
     QuicSender sender =
         lab.senderExpectingRefusal(
-            lab.clientKey, NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)));
-    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
-    TpuLab.await("the transaction to end as undelivered", () -> lab.events.ended.size() == 1);
+            lab.clientKey, SenderOptions.DEFAULT.withUnreachableTimeout(Duration.ofMillis(600)));
+    lab.send(sender, lab.transfer(lab.target(server)));
+    TpuLab.await(
+        "the transaction to end as undelivered",
+        () -> lab.events.failed.get() + lab.events.acknowledged.get() == 1);
     assertEquals(1, server.counters().count(ServerEvent.DISALLOWED));
     assertEquals(0, lab.received.count.get());
   }
@@ -111,17 +109,11 @@ final class TpuServerTest {
             new ServerLimits(
                 base.connections(), base.handshakes(), base.rates(), base.streams(), 1_232),
             true);
-    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
-    SendRequest transfer = lab.transfer(lab.target(server));
-    var oversizedRequest =
-        new SendRequest(
-            transfer.signature(),
-            new byte[1_233],
-            SendRequest.NO_LIMIT,
-            transfer.priority(),
-            transfer.targets());
-    assertEquals(Submission.ACCEPTED, sender.submit(oversizedRequest));
-    TpuLab.await("the transaction to end", () -> lab.events.ended.size() == 1);
+    QuicSender sender = lab.sender(SenderOptions.DEFAULT);
+    lab.send(sender, lab.transfer(lab.target(server)).withSize(1_233));
+    TpuLab.await(
+        "the transaction to end",
+        () -> lab.events.failed.get() + lab.events.acknowledged.get() == 1);
     assertEquals(1, server.counters().count(ServerEvent.TOO_LARGE));
     // Depending on timing, the sender first sees the connection close, the stopped stream or the
     // acknowledgement.
@@ -129,7 +121,7 @@ final class TpuServerTest {
         1,
         lab.events.losses(LossReason.INVALID)
             + lab.events.losses(LossReason.STOPPED)
-            + lab.events.endings(StopReason.DELIVERED));
+            + lab.events.acknowledged.get());
     TpuLab.await(
         "the server to close the connection",
         () -> server.counters().count(ServerEvent.ENDED) == 1);
@@ -138,21 +130,9 @@ final class TpuServerTest {
   @Test
   void acceptsTheLargestTransactionByDefault() {
     TpuServer server = server(ServerLimits.DEFAULT, true);
-    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
-    SendRequest transfer = lab.transfer(lab.target(server));
-    byte[] largeTransaction = new byte[4_096];
-    largeTransaction[4_095] = 1;
-    assertEquals(
-        Submission.ACCEPTED,
-        sender.submit(
-            new SendRequest(
-                transfer.signature(),
-                largeTransaction,
-                SendRequest.NO_LIMIT,
-                transfer.priority(),
-                transfer.targets())));
-    TpuLab.await(
-        "the delivery of the transaction", () -> lab.events.endings(StopReason.DELIVERED) == 1);
+    QuicSender sender = lab.sender(SenderOptions.DEFAULT);
+    lab.send(sender, lab.transfer(lab.target(server)).withSize(4_096));
+    TpuLab.await("the delivery of the transaction", () -> lab.events.acknowledged.get() == 1);
     assertEquals(4_096, server.counters().bytes());
   }
 }

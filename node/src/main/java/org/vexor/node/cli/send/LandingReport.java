@@ -59,11 +59,12 @@ public final class LandingReport {
 
   /// Records a transaction that is not sent, because it had already landed.
   void landedBefore(Signature signature, SignatureStatus status) {
-    boolean isNew = history.accepted(signature);
-    var sighting = new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error());
-    boolean isFirstSighting = history.seen(signature, sighting);
-    history.recordCommitment(signature, status.commitment());
-    if (isNew && isFirstSighting) {
+    if (history.find(signature).isEmpty()) {
+      long nowNs = System.nanoTime();
+      var block = Optional.of(new Sighting(status.slot(), Sighting.Via.RPC, nowNs, status.error()));
+      history.add(
+          new TransactionStory(
+              signature, Stage.SEEN, nowNs, List.of(), block, "", status.commitment(), List.of()));
       landedBefore.add(signature);
     }
   }
@@ -228,7 +229,6 @@ public final class LandingReport {
         });
     LandingLatency.formatHistogram(signatures.stream().distinct().map(history::find).toList())
         .ifPresent(out::println);
-    signatures.forEach(history::creditLeaders);
     for (LeaderStatistics leader : history.leaders()) {
       out.printf(
           Locale.ROOT,

@@ -9,14 +9,11 @@ import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SenderCounters;
-import org.vexor.tpu.send.StopReason;
-import org.vexor.tpu.send.Submission;
 
 /// The result of a `vexor tpu send` load test, as text or JSON.
 ///
-/// Each transaction has a [Submission], which states whether the sender accepted it. Each accepted
-/// transaction also has a [StopReason], which is its final outcome. An attempt is the sending of
-/// one transaction to one server; it is either acknowledged or lost.
+/// An attempt is the sending of one transaction to one server; it is either acknowledged or lost. A
+/// transaction is delivered if any server has acknowledged it.
 ///
 /// @param counters the sender's final counters
 /// @param meter the measured queueing and acknowledgement times
@@ -24,12 +21,22 @@ import org.vexor.tpu.send.Submission;
 /// @param targets the number of servers that each transaction was sent to
 /// @param seconds the time from the first to the last submission
 public record LoadReport(
-    SenderCounters counters, SendMeter meter, int transactionBytes, int targets, double seconds) {
+    SenderCounters counters,
+    SendMeter meter,
+    int transactions,
+    int transactionBytes,
+    int targets,
+    double seconds) {
   private static final double NS_PER_MS = 1e6;
   private static final double NS_PER_US = 1e3;
 
-  private long submittedTransactions() {
-    return Arrays.stream(Submission.values()).mapToLong(counters::submissions).sum();
+  private enum Ending {
+    DELIVERED,
+    UNDELIVERED
+  }
+
+  private long count(Ending ending) {
+    return ending == Ending.DELIVERED ? meter.delivered() : transactions - meter.delivered();
   }
 
   private long lostAttempts() {
@@ -45,12 +52,11 @@ public record LoadReport(
     out.printf(
         Locale.ROOT,
         "transactions  %d of %d bytes in %.2f s, %.0f per second%n",
-        submittedTransactions(),
+        transactions,
         transactionBytes,
         seconds,
-        submittedTransactions() / seconds);
-    printCounts(out, Submission.values(), counters::submissions);
-    printCounts(out, StopReason.values(), counters::endings);
+        transactions / seconds);
+    printCounts(out, Ending.values(), this::count);
     out.printf(
         "attempts      %d to %d target%s = %d acknowledged + %d lost%n",
         counters.queued(),
@@ -90,17 +96,13 @@ public record LoadReport(
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("event", "final");
-    json.put("transactions", submittedTransactions());
+    json.put("transactions", transactions);
     json.put("bytes_each", transactionBytes);
     json.put("targets", targets);
     json.put("seconds", seconds);
-    ObjectNode submissions = json.putObject("submissions");
-    for (Submission each : Submission.values()) {
-      submissions.put(label(each), counters.submissions(each));
-    }
     ObjectNode endings = json.putObject("endings");
-    for (StopReason each : StopReason.values()) {
-      endings.put(label(each), counters.endings(each));
+    for (Ending each : Ending.values()) {
+      endings.put(label(each), count(each));
     }
     json.put("attempts", counters.queued());
     json.put("acknowledged", counters.acknowledged());

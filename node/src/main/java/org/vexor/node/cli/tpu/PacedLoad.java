@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.solana.transaction.Transaction;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
@@ -16,9 +14,8 @@ public final class PacedLoad {
   /// sending, at about 20 µs each.
   private static final int MAX_PRESIGNED = 200_000;
 
-  /// The maximum number of pending transactions (submitted, but without an outcome yet) when the
-  /// rate is 0, which means unlimited.
-  private static final int MAX_PENDING = 8_192;
+  /// The maximum number of attempts in progress when the rate is 0, which means unlimited.
+  static final int MAX_PENDING = 8_192;
 
   private static final long POLL_INTERVAL_NS = 100_000;
   private static final double NS_PER_SECOND = 1e9;
@@ -27,7 +24,7 @@ public final class PacedLoad {
   private final List<TpuTarget> targets;
   private final int transferCount;
   private final int transfersPerSecond;
-  private final Queue<SendRequest> presignedRequests = new ArrayDeque<>();
+  private final Queue<byte[]> presigned = new ArrayDeque<>();
   private final int transactionBytes;
 
   /// Creates the load, and signs the first transfers in advance.
@@ -46,18 +43,10 @@ public final class PacedLoad {
     this.targets = List.copyOf(targets);
     this.transferCount = transferCount;
     this.transfersPerSecond = transfersPerSecond;
-    while (presignedRequests.size() < Math.min(transferCount, MAX_PRESIGNED)) {
-      presignedRequests.add(signNextRequest());
+    while (presigned.size() < Math.min(transferCount, MAX_PRESIGNED)) {
+      presigned.add(transferGenerator.next().toByteArray());
     }
-    this.transactionBytes = presignedRequests.element().transaction().length;
-  }
-
-  private SendRequest signNextRequest() {
-    Transaction transfer = transferGenerator.next();
-    // NO_LIMIT means that the request has no last valid slot.
-    return SendRequest.of(
-            transfer.signatures().getFirst(), transfer.toByteArray(), SendRequest.NO_LIMIT)
-        .withTargets(targets);
+    this.transactionBytes = presigned.element().length;
   }
 
   /// Returns the size of each transaction in bytes.
@@ -68,17 +57,17 @@ public final class PacedLoad {
   /// Submits all transfers, and then waits up to `timeoutSeconds` for their outcomes.
   ///
   /// @return the seconds from the first to the last submission; always positive
-  public double send(TransactionSender sender, long timeoutSeconds) {
+  public double send(TransactionSender sender, SendMeter meter, long timeoutSeconds) {
     long startNs = System.nanoTime();
     for (int sentCount = 0; sentCount < transferCount; sentCount++) {
-      SendRequest next =
-          presignedRequests.isEmpty() ? signNextRequest() : presignedRequests.remove();
+      byte[] next =
+          presigned.isEmpty() ? transferGenerator.next().toByteArray() : presigned.remove();
       awaitNextSend(sender, startNs, sentCount);
-      var _ = sender.submit(next);
+      meter.send(sender, next, targets);
     }
     double seconds = (System.nanoTime() - startNs) / NS_PER_SECOND;
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-    while (sender.pending() > 0 && System.nanoTime() < deadlineNs) {
+    while (sender.counters().inProgress() > 0 && System.nanoTime() < deadlineNs) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     return Math.max(seconds, 1 / NS_PER_SECOND);
@@ -88,7 +77,7 @@ public final class PacedLoad {
   /// are pending.
   private void awaitNextSend(TransactionSender sender, long startNs, int sentCount) {
     if (transfersPerSecond == 0) {
-      while (sender.pending() >= MAX_PENDING) {
+      while (sender.counters().inProgress() >= MAX_PENDING) {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
       return;

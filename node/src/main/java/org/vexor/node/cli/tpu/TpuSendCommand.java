@@ -28,7 +28,6 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SenderCounters;
 import org.vexor.tpu.send.SenderOptions;
@@ -145,7 +144,12 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
         send(outbound, load, targets, keypair, localAddress, backendSelection, meter);
     var report =
         new LoadReport(
-            result.counters(), meter, load.transactionBytes(), targets.size(), result.seconds());
+            result.counters(),
+            meter,
+            transactionCount,
+            load.transactionBytes(),
+            targets.size(),
+            result.seconds());
     if (json) {
       spec.commandLine().getOut().println(report.json());
     } else {
@@ -204,14 +208,12 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
             QuicSender.start(
                 paths,
                 senderOptions(),
-                LeaderSource.NONE,
-                meter,
                 paths.timer(),
                 new SplittableRandom(),
                 this::onConnectionEvent)) {
       // Start connecting to the targets before the first transaction is submitted.
       sender.warm(targets);
-      return new SendResult(sender.counters(), load.send(sender, waitSeconds));
+      return new SendResult(sender.counters(), load.send(sender, meter, waitSeconds));
     } catch (PortException | IllegalStateException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
@@ -226,15 +228,12 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
     }
   }
 
-  /// Returns the sender's options. Resending is disabled, so that losses appear in the report. All
-  /// transactions may be pending at once, and each target's queue holds at least `--rate`
-  /// transactions. A target that was given without `KEY@` has the identity [Pubkey#ZERO], and may
-  /// present any certificate.
+  /// Returns the sender's options. Each target's queue holds at least `--rate` transactions. A
+  /// target that was given without `KEY@` has the identity [Pubkey#ZERO], and may present any
+  /// certificate.
   private SenderOptions senderOptions() {
     return SenderOptions.DEFAULT
-        .withRetryInterval(Duration.ZERO)
-        .withPending(transactionCount)
-        .withWaiting(Math.max(SenderOptions.DEFAULT.waiting(), transactionsPerSecond))
+        .withWaiting(Math.max(PacedLoad.MAX_PENDING, transactionsPerSecond))
         .withUnreachableTimeout(Duration.ofSeconds(Math.max(1, waitSeconds)))
         .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
   }

@@ -33,10 +33,10 @@ import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
+import org.vexor.tpu.landing.Submission;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tests [TransactionSubmitter], the transaction sender, against an RPC node that repeatedly
 /// follows a dead fork, which is a chain of blocks that the cluster abandons.

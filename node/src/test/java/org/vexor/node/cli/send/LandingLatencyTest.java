@@ -6,12 +6,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.history.Attempt;
 import org.vexor.tpu.history.Sighting;
-import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.TpuTarget;
 
@@ -22,14 +23,15 @@ final class LandingLatencyTest {
   /// Returns the history of a transaction that was sent in slot 100 and landed (was included in a
   /// block) in `slot`.
   private static Optional<TransactionStory> landedIn(long slot) {
-    // Capacity 16, a clock that stays at 0, current slot 100, and no known slot leaders.
-    var history =
-        new TransactionHistory(16, () -> 0, () -> 100, _ -> Optional.empty(), HistoryListener.NONE);
-    Signature signature = Signature.of(new byte[Signature.LENGTH]);
-    history.accepted(signature);
-    history.queued(signature, LEADER);
-    history.seen(signature, new Sighting(slot, Sighting.Via.RPC, 0, Optional.empty()));
-    return history.find(signature);
+    var none = OptionalLong.empty();
+    return Optional.of(
+        new TransactionStory(
+            Signature.of(new byte[Signature.LENGTH]),
+            Stage.SEEN,
+            0,
+            List.of(new Attempt(LEADER, 100, 0, none, none, Optional.empty())),
+            Optional.of(new Sighting(slot, Sighting.Via.RPC, 0, Optional.empty())),
+            ""));
   }
 
   @Test

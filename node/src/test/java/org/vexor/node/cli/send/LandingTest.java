@@ -36,10 +36,10 @@ import org.vexor.testkit.Await;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.landing.SendOptions;
+import org.vexor.tpu.landing.SendRequest;
+import org.vexor.tpu.landing.Submission;
 import org.vexor.tpu.landing.TransactionSubmitter;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
 
 /// Tests [TransactionSubmitter], the transaction sender, when it gets its cluster data only from
 /// RPC and sends to a localnet over QUIC. A transaction has "landed" when it is included in a

@@ -11,9 +11,9 @@ import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.SubmitResult;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.tpu.landing.SendRequest;
 import org.vexor.tpu.landing.SendTransactionService;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.Submission;
+import org.vexor.tpu.landing.Submission;
 
 /// Gives the proxy's methods access to a started node's sender and gossip table. Thread-safe.
 record RunningNode(
@@ -34,7 +34,7 @@ record RunningNode(
             service
                 .newRequest(signature, transaction)
                 .withRetries(retries.orElse(SendRequest.ANY))
-                .withConnection(connection));
+                .withClient(connection.map(InetSocketAddress::getAddress)));
     return switch (submission) {
       case ACCEPTED, DUPLICATE -> new SubmitResult.Accepted();
       case NO_TARGET ->

@@ -1,19 +1,15 @@
-package org.vexor.tpu.client;
+package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -21,22 +17,13 @@ import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
 import org.vexor.tpu.history.Attempt;
-import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderContact;
-import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.leader.LeaderScheduleCache;
-import org.vexor.tpu.leader.LeaderTracker;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.QuicSender;
-import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.SenderOptions;
-import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -57,40 +44,28 @@ final class LeaderChangesTest {
   private final Map<Pubkey, TpuLab.Received> received = new ConcurrentHashMap<>();
   private final Map<Pubkey, LeaderContact> contacts = new ConcurrentHashMap<>();
   private final AtomicLong nowNs = new AtomicLong();
-  private final SlotClock clock = new SlotClock(SLOT_NS);
   private final LeaderScheduleCache scheduleCache = new LeaderScheduleCache(EPOCHS);
-  private final LeaderTracker tracker =
-      new LeaderTracker(
-          clock,
+  private final SendDriver driver =
+      lab.driver(
+          SendOptions.DEFAULT.withFanOut(CURRENT_LEADER_ONLY),
+          nowNs::get,
           scheduleCache::leader,
           key -> Optional.ofNullable(contacts.get(key)),
-          CURRENT_LEADER_ONLY,
-          LeaderFilter.ALL);
-  private final TransactionHistory history =
-      new TransactionHistory(
-          64,
-          nowNs::get,
-          () -> clock.estimate(nowNs.get()).orElseThrow().slot(),
-          scheduleCache::leader,
-          HistoryListener.NONE);
-  private final LeaderPaths paths =
-      LeaderPaths.direct(lab.loops(), TpuLab.anyPort(), 1, lab.clientKey);
-  private final QuicSender sender =
-      QuicSender.start(
-          paths,
-          SenderOptions.DEFAULT.withRetryInterval(Duration.ofMillis(200)),
-          new PlannedTargets(tracker, nowNs::get),
-          history,
-          paths.timer(),
-          new SplittableRandom(1),
-          CacheObserver.NONE);
-  private final TpuClient client = new TpuClient(sender, history);
+          Optional.empty());
+  private final SlotClock clock = driver.clock();
+  private final SendTransactionService service = driver.service();
+  private final TransactionHistory history = service.history();
 
   @AfterEach
   void closeAll() {
-    sender.close();
-    paths.close();
     lab.close();
+  }
+
+  /// Lets the retry interval pass, and reports a new slot.
+  private void retryIn(long slot) {
+    nowNs.addAndGet(4 * SLOT_NS);
+    setSlot(slot);
+    service.doWork();
   }
 
   private TpuServer startServer(Keypair leader) {
@@ -124,16 +99,12 @@ final class LeaderChangesTest {
   }
 
   private void setSlot(long slot) {
-    nowNs.set(slot * SLOT_NS);
-    boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());
+    boolean _ = clock.observe(SlotSource.RPC, slot, nowNs.addAndGet(SLOT_NS));
   }
 
   private Signature submit() {
-    SendRequest request = lab.transfer();
-    assertEquals(
-        Submission.ACCEPTED,
-        client.submit(
-            SendRequest.of(request.signature(), request.transaction(), SendRequest.NO_LIMIT)));
+    SendRequest request = lab.transfer().request();
+    assertEquals(Submission.ACCEPTED, service.submit(request));
     return request.signature();
   }
 
@@ -146,10 +117,7 @@ final class LeaderChangesTest {
   }
 
   private void reportLanded(Signature signature, long slot) {
-    assertTrue(
-        history.seen(
-            signature, new Sighting(slot, Sighting.Via.TURBINE, nowNs.get(), Optional.empty())));
-    client.settled(signature);
+    service.onBlock(slot, List.of(signature));
   }
 
   @Test
@@ -166,7 +134,7 @@ final class LeaderChangesTest {
         0,
         secondServer.connections(),
         "the second leader must get no connection before its window");
-    setSlot(12);
+    retryIn(12);
     awaitArrival(pendingSignature, secondLeader);
     reportLanded(pendingSignature, 12);
     List<Attempt> attempts = history.find(pendingSignature).orElseThrow().attempts();
@@ -184,6 +152,7 @@ final class LeaderChangesTest {
     oldServer.close();
     Signature pendingSignature = submit();
     TpuServer newServer = startServer(firstLeader);
+    retryIn(9);
     awaitArrival(pendingSignature, firstLeader);
     assertEquals(1, newServer.connections());
     reportLanded(pendingSignature, 9);
@@ -216,10 +185,10 @@ final class LeaderChangesTest {
     // Three consecutive slot reports correct the clock to slot 10. The first leader has slots 8 to
     // 11.
     for (long slot = 8; slot <= 10; slot++) {
-      nowNs.addAndGet(SLOT_NS);
-      boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());
+      setSlot(slot);
     }
     assertEquals(10, clock.estimate(nowNs.get()).orElseThrow().slot());
+    retryIn(11);
     awaitArrival(pendingSignature, firstLeader);
     reportLanded(pendingSignature, 10);
   }

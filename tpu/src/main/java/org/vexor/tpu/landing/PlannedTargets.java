@@ -1,22 +1,38 @@
-package org.vexor.tpu.client;
+package org.vexor.tpu.landing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderTracker;
 import org.vexor.tpu.leader.PlannedLeader;
-import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
 /// Supplies the TPU addresses of the leaders that `tracker` currently selects. Thread-safe.
-///
-/// @param clockNs the monotonic time source of the tracker's slot clock
-public record PlannedTargets(LeaderTracker tracker, LongSupplier clockNs) implements LeaderSource {
+public final class PlannedTargets implements LeaderSource {
+  private final LeaderTracker tracker;
+  private final LongSupplier clockNs;
+  private volatile LeaderPlan plan =
+      new LeaderPlan(Optional.empty(), List.of(), List.of(), List.of());
+
+  /// @param clockNs the monotonic time source of the tracker's slot clock
+  PlannedTargets(LeaderTracker tracker, LongSupplier clockNs) {
+    this.tracker = tracker;
+    this.clockNs = clockNs;
+  }
+
+  /// The plan of the last [#update].
+  LeaderPlan plan() {
+    return plan;
+  }
+
   @Override
   public List<TpuTarget> leaders() {
-    return of(tracker.plan(clockNs.getAsLong()).targets());
+    long nowNs = clockNs.getAsLong();
+    LeaderPlan recent = plan;
+    return of((tracker.isCurrent(recent, nowNs) ? recent : tracker.plan(nowNs)).targets());
   }
 
   @Override
@@ -41,14 +57,11 @@ public record PlannedTargets(LeaderTracker tracker, LongSupplier clockNs) implem
     return targets;
   }
 
-  /// Passes the current slot to `sender`, connects it to the upcoming leaders, and returns the
-  /// current plan. Call it a few times per second, from one thread.
-  public LeaderPlan update(TransactionSender sender) {
-    LeaderPlan plan = tracker.plan(clockNs.getAsLong());
-    // Use the lower bound of the estimate, so that no transaction expires while it can still land.
-    plan.estimate().ifPresent(estimate -> sender.slot(estimate.earliest()));
+  /// Updates the plan, and connects `sender` to its leaders. Call it a few times per second, from
+  /// one thread.
+  void update(TransactionSender sender) {
+    plan = tracker.plan(clockNs.getAsLong());
     sender.warm(of(plan.targets()));
     sender.warm(of(plan.warm()));
-    return plan;
   }
 }
