@@ -113,6 +113,7 @@ BENCHMARKS = {
     "tpu-delivery": Benchmark(4, TPU, [Run("bench/tpu --only burst,paced " + ROUNDS)]),
     "tpu": Benchmark(5, TPU, [Run("bench/tpu --only server,connections,handshakes,client " + ROUNDS)]),
     "fairness": Benchmark(7, "", [Run("bench/fairness " + ROUNDS)]),
+    "send": Benchmark(2, "root", [Run("bench/send --warm-up {40|1} " + ROUNDS)]),
     "rpc-proxy": Benchmark(2, "", [Run("bench/rpc-proxy --warm-up {40|1} --seconds {3|1} " + ROUNDS)]),
     "rpc-cost": Benchmark(3, "nginx", [Run("bench/rpc-proxy --nginx --warm-up {60|3} --seconds {3|1} " + ROUNDS)]),
 }
