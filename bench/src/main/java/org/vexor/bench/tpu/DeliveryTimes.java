@@ -8,6 +8,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.Instruction;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.ClusterSources;
 import org.vexor.tpu.landing.SendDriver;
@@ -22,6 +30,9 @@ import org.vexor.tpu.send.TpuTarget;
 final class DeliveryTimes {
 
   private static final long SETTLE_SECONDS = 2;
+
+  /// The size of a transaction without the data of its one instruction.
+  private static final int OVERHEAD_BYTES = 170;
 
   private DeliveryTimes() {}
 
@@ -59,7 +70,14 @@ final class DeliveryTimes {
   }
 
   private static SendRequest request(TransactionMix mix) {
-    return SendRequest.of(mix.uniqueSignature(), mix.next(), SendRequest.NO_LIMIT);
+    Signature signature = mix.uniqueSignature();
+    var data = Octets.of(new byte[mix.next().length - OVERHEAD_BYTES]);
+    var message =
+        new MessageBuilder(Pubkey.of(signature.bytes(), 0))
+            .add(new Instruction(WellKnownPrograms.COMPUTE_BUDGET, List.of(), data))
+            .buildLegacy(Hash.ZERO);
+    byte[] bytes = new Transaction(List.of(signature), message).toByteArray();
+    return SendRequest.of(signature, bytes, SendRequest.NO_LIMIT);
   }
 
   private static long epochNs() {
