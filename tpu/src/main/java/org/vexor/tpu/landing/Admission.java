@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionStory;
@@ -21,8 +22,8 @@ final class Admission {
   /// The reserve is for clients that have this many times fewer than another.
   private static final int RESERVE_FACTOR = 16;
 
-  /// How long a transaction that is sent once may wait. No blockhash lasts as long at a normal
-  /// pace.
+  /// How long a transaction that is sent once may wait if no blocks are counted. No blockhash lasts
+  /// as long at a normal pace.
   private static final long MAX_WAIT_NS = Duration.ofMinutes(10).toNanos();
 
   /// The transactions that are being retried, or whose result is awaited.
@@ -128,11 +129,25 @@ final class Admission {
         && !PooledTransaction.hasValidSignatures(request.transaction());
   }
 
+  /// The number of pending transactions. Thread-safe.
+  int size() {
+    return tracked.size() + untracked.size();
+  }
+
+  Stream<PooledTransaction> entries() {
+    return Stream.concat(tracked.values().stream(), untracked.values().stream());
+  }
+
   private boolean isFullFor(SendRequest request) {
-    int excess = tracked.size() + untracked.size() - maxPending;
-    return excess >= 0
-        && (excess >= maxPending / RESERVE_DIVISOR
-            || untracked.oldestOfLarger(request.origin(), RESERVE_FACTOR).isEmpty());
+    int excess = size() - maxPending;
+    int reserve = maxPending / RESERVE_DIVISOR;
+    if (excess < 0 || excess >= reserve) {
+      return excess >= 0;
+    }
+    // The second half is for other addresses, since one may have any number of fee payers.
+    return excess < reserve / 2
+        ? untracked.oldestOfLarger(request.origin(), RESERVE_FACTOR).isEmpty()
+        : !untracked.hasLargerAddress(request.origin(), RESERVE_FACTOR);
   }
 
   /// Returns whether the pool has room, after evicting transactions of a client that has more.
@@ -164,13 +179,16 @@ final class Admission {
     }
   }
 
-  /// Ends the untracked transactions that have been sent, or have waited too long.
-  void review(long nowNs) {
+  /// Ends the untracked transactions that have been sent, or can no longer land.
+  ///
+  /// @param blockHeight the highest confirmed block height that the RPC node has reported
+  void review(ChainView chain, long blockHeight, long nowNs) {
     for (PooledTransaction entry : List.copyOf(untracked.values())) {
       Delivery delivery = entry.delivery;
-      if (!delivery.isRequested && !delivery.hasInProgress(_ -> true) && delivery.wasAttempted) {
+      if (!delivery.isRequested && !delivery.hasInProgress(_ -> true) && delivery.wasAttempted()) {
         finish(entry, delivery.wasAcknowledged ? "DELIVERED" : "UNDELIVERED");
-      } else if (nowNs - entry.submittedNs >= MAX_WAIT_NS) {
+      } else if (nowNs - entry.submittedNs >= MAX_WAIT_NS
+          || (entry.inclusion.isEmpty() && !entry.shouldSend(chain, blockHeight, false, nowNs))) {
         finish(entry, "TIMED_OUT");
       }
     }

@@ -29,9 +29,11 @@ final class Delivery {
   /// While it is set, nothing is sent, including the attempts that are queued.
   volatile boolean isPaused;
 
-  /// Whether an attempt was written, or has failed to reach its leader. One that this process has
-  /// dropped does not count.
-  volatile boolean wasAttempted;
+  /// Whether an attempt of the latest first round has failed to reach its leader.
+  volatile boolean wasUnreachable;
+
+  /// Whether this process has dropped an attempt of that round.
+  volatile boolean wasDropped;
 
   volatile boolean wasSent;
   volatile boolean wasAcknowledged;
@@ -65,15 +67,20 @@ final class Delivery {
     return false;
   }
 
+  /// Whether an attempt was written, or only the leaders are to blame that none was.
+  boolean wasAttempted() {
+    return wasSent || (wasUnreachable && !wasDropped);
+  }
+
   /// Whether it has had no attempt, and none is queued.
   boolean lacksFirstAttempt() {
-    // In this order, since an attempt sets the flag before it finishes.
-    return !hasInProgress(_ -> true) && !wasAttempted;
+    // In this order, since an attempt sets the flags before it finishes.
+    return !hasInProgress(_ -> true) && !wasAttempted();
   }
 
   /// Whether it has had its first round of attempts, and each of them has finished.
   boolean hasFinishedFirstRound() {
-    return !hasInProgress(attempt -> !attempt.isRetry()) && wasAttempted;
+    return !hasInProgress(attempt -> !attempt.isRetry()) && wasAttempted();
   }
 
   /// The furthest stage that an attempt has reached.

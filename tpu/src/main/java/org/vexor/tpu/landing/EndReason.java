@@ -1,7 +1,7 @@
 package org.vexor.tpu.landing;
 
 /// Why a `SendTransactionService` stopped tracking a transaction, or never began. Every submission
-/// is counted once, except the duplicate of a tracked or recently finalized transaction.
+/// is counted once, except the duplicate of a pending or recently finalized transaction.
 public enum EndReason {
   /// It was finalized without an execution error.
   SUCCEEDED,

@@ -62,7 +62,6 @@ final class LeaderAttempt extends SendAttempt {
 
   @Override
   protected void onSent(long queueTimeNs) {
-    delivery.wasAttempted = true;
     delivery.wasSent = true;
     update(OptionalLong.of(context.clockNs.getAsLong()), OptionalLong.empty(), Optional.empty());
     context.history.sent(signature, target());
@@ -85,7 +84,9 @@ final class LeaderAttempt extends SendAttempt {
   @Override
   protected void onLost(LossReason reason, String detail) {
     if (reason == LossReason.NO_CONNECTION) {
-      delivery.wasAttempted = true;
+      delivery.wasUnreachable = true;
+    } else if (!isRetry()) {
+      delivery.wasDropped = true;
     }
     boolean isExcluded = reason == LossReason.NO_LONGER_WANTED && !context.isAllowed.test(target());
     String description = describe(reason, isExcluded ? "the leader is excluded" : detail);

@@ -3,7 +3,6 @@ package org.vexor.tpu.landing;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionStory;
@@ -31,7 +30,8 @@ final class PendingStories implements TransactionHistory.Pending {
   @Override
   public List<TransactionStory> latest(int limit) {
     synchronized (pool) {
-      return entries()
+      return admission
+          .entries()
           .sorted(Comparator.comparingLong(entry -> -entry.delivery.acceptedNs))
           .limit(limit)
           .map(PooledTransaction::story)
@@ -41,26 +41,13 @@ final class PendingStories implements TransactionHistory.Pending {
 
   @Override
   public int size() {
-    synchronized (pool) {
-      return admission.tracked.size() + admission.untracked.size();
-    }
+    return admission.size();
   }
 
   @Override
   public long openCount() {
     synchronized (pool) {
-      return entries().filter(PooledTransaction::isOpen).count();
+      return admission.entries().filter(PooledTransaction::isOpen).count();
     }
-  }
-
-  int untrackedCount() {
-    synchronized (pool) {
-      return admission.untracked.size();
-    }
-  }
-
-  private Stream<PooledTransaction> entries() {
-    return Stream.concat(
-        admission.tracked.values().stream(), admission.untracked.values().stream());
   }
 }

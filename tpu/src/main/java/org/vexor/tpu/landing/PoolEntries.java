@@ -15,6 +15,7 @@ final class PoolEntries {
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
   private final FairQueue<PooledTransaction> byClient = new FairQueue<>(entry -> entry.origin);
   private long bytes;
+  private volatile int size;
 
   @Nullable PooledTransaction get(Signature signature) {
     return entries.get(signature);
@@ -34,8 +35,14 @@ final class PoolEntries {
     return Math.max(entries.size(), bytes / TransactionView.MAXIMUM_BYTES) >= capacity;
   }
 
+  /// Thread-safe.
   int size() {
-    return entries.size();
+    return size;
+  }
+
+  /// See [FairQueue#hasLargerAddress].
+  boolean hasLargerAddress(Origin origin, int factor) {
+    return byClient.hasLargerAddress(origin, factor);
   }
 
   /// See [FairQueue#oldestOfLarger].
@@ -49,6 +56,7 @@ final class PoolEntries {
     entries.put(entry.signature, entry);
     byClient.add(entry);
     bytes += entry.bytes.length;
+    size = entries.size();
   }
 
   void onPolled(PooledTransaction entry) {
@@ -60,6 +68,7 @@ final class PoolEntries {
     if (removed != null) {
       byClient.remove(removed);
       bytes -= removed.bytes.length;
+      size = entries.size();
     }
   }
 }

@@ -9,7 +9,8 @@ import org.vexor.tpu.send.TransactionSender;
 
 /// Sends transactions in rounds, each with one attempt per current leader. A transaction gets a
 /// round for each submission, and then one in each retry interval while it has retries left. Its
-/// first round is repeated if this process has dropped all of it. Guarded by the pool's lock.
+/// first round is repeated if this process has dropped a part of it, and nothing was written.
+/// Guarded by the pool's lock.
 final class RetryScheduler {
   /// As in Agave's send-transaction-service.
   private static final long RETRY_INTERVAL_NS = 2_000_000_000L;
@@ -96,6 +97,10 @@ final class RetryScheduler {
   private void startRound(PooledTransaction entry, List<TpuTarget> targets, long nowNs) {
     Delivery delivery = entry.delivery;
     boolean isFirst = delivery.lacksFirstAttempt();
+    if (isFirst) {
+      delivery.wasUnreachable = false;
+      delivery.wasDropped = false;
+    }
     if (isFirst || delivery.isRequested) {
       delivery.isRequested = false;
       startAttempts(entry, targets, !isFirst);
@@ -103,7 +108,7 @@ final class RetryScheduler {
       delivery.retriesLeft--;
       startAttempts(entry, targets, /* isRetry= */ true);
     }
-    if (delivery.retriesLeft > 0 || !delivery.wasAttempted) {
+    if (delivery.retriesLeft > 0 || !delivery.wasAttempted()) {
       delivery.retryDueNs = nowNs + RETRY_INTERVAL_NS;
       scheduled.add(entry);
     }

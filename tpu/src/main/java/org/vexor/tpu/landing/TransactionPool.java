@@ -244,7 +244,7 @@ final class TransactionPool {
         }
       }
     }
-    admission.review(nowNs);
+    admission.review(chain, confirmedHeight, nowNs);
     proofs.clear();
     entries.values().forEach(entry -> proofs.put(entry.lifetime, entry.proof));
   }
@@ -399,7 +399,7 @@ final class TransactionPool {
   /// Applies the height of the confirmed block at `slot`.
   synchronized void onBlockHeight(long slot, long blockHeight) {
     confirmedHeight = blockHeight;
-    entries.values().forEach(entry -> entry.onBlockHeight(slot, blockHeight));
+    admission.entries().forEach(entry -> entry.onBlockHeight(slot, blockHeight));
     proofs.values().forEach(proof -> proof.onBlockHeight(slot, blockHeight));
   }
 

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.vexor.quic.cache.CacheObserver;
-import org.vexor.solana.Signature;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.Origin;
@@ -38,7 +37,7 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
   }
 
   @Override
-  public boolean send(Signature signature, byte[] transaction, List<TpuTarget> targets) {
+  public boolean send(byte[] transaction, List<TpuTarget> targets) {
     targets.forEach(target -> sender.send(new VoteAttempt(target, transaction)));
     return !targets.isEmpty();
   }

@@ -131,6 +131,12 @@ public final class FairQueue<T> {
     return Optional.of(payers.bySize.last().elements.getFirst());
   }
 
+  /// Whether an address has more than `factor` times as many as that of `origin` would have with
+  /// one more.
+  public boolean hasLargerAddress(Origin origin, int factor) {
+    return addresses.exceeds(origin.address(), factor);
+  }
+
   /// Names the fee payer, or else the address, that has more than half of the elements. The queue
   /// must not be empty.
   Optional<String> mainClient() {

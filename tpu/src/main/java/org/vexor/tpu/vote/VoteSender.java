@@ -69,7 +69,7 @@ public final class VoteSender {
                 plan.targets().forEach(leader -> deliverOverUdp(udp, bytes, leader, deliveries)));
     transports
         .streams()
-        .ifPresent(quic -> deliverOverQuic(quic, signature, bytes, plan.targets(), deliveries));
+        .ifPresent(quic -> deliverOverQuic(quic, bytes, plan.targets(), deliveries));
     long slot = vote.tower().lockouts().getLast().slot();
     boolean gossiped =
         transports.gossip().filter(gossip -> gossip.publish(bytes, slot)).isPresent();
@@ -105,7 +105,6 @@ public final class VoteSender {
 
   private static void deliverOverQuic(
       VoteStreams streams,
-      Signature signature,
       byte[] bytes,
       List<PlannedLeader> leaders,
       List<VoteDelivery> deliveries) {
@@ -121,7 +120,7 @@ public final class VoteSender {
                     new TpuTarget(
                         leader.contact().identity(), leader.contact().voteQuic().orElseThrow()))
             .toList();
-    boolean isAccepted = streams.send(signature, bytes, targets);
+    boolean isAccepted = streams.send(bytes, targets);
     for (int i = 0; i < targets.size(); i++) {
       TpuTarget target = targets.get(i);
       deliveries.add(

@@ -1,7 +1,6 @@
 package org.vexor.tpu.vote;
 
 import java.util.List;
-import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
 /// Sends votes over QUIC. It is called on the thread of the [VoteSender], and must not block.
@@ -10,5 +9,5 @@ public interface VoteStreams {
   /// Sends one stream to each target.
   ///
   /// @return false if the vote was not accepted for sending
-  boolean send(Signature signature, byte[] transaction, List<TpuTarget> targets);
+  boolean send(byte[] transaction, List<TpuTarget> targets);
 }

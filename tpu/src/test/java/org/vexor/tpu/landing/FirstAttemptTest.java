@@ -2,13 +2,18 @@ package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -72,12 +77,29 @@ final class FirstAttemptTest extends SendTransactionFixture {
   }
 
   @Test
-  void theReserveForSmallClientsIsBounded() {
+  void halfOfTheReserveIsForOtherAddresses() {
+    assertTrue(service.canSubmitAtOnce());
     submitAll(MAX_PENDING, PAYER, 0);
-    for (int i = 0; i < MAX_PENDING / 8; i++) {
-      submitAll(1, Pubkey.of(hash(1 + i).bytes()), 0);
+    assertFalse(service.canSubmitAtOnce());
+    for (int host = 0; host <= 2; host++) {
+      Optional<InetAddress> address =
+          host == 0 ? Optional.empty() : Optional.of(InetAddress.ofLiteral("192.0.2." + host));
+      long acceptedCount =
+          IntStream.rangeClosed(1, 200 + (host == 0 ? 200 : 0))
+              .mapToObj(i -> newRequest(Pubkey.of(hash(i).bytes())).withRetries(0))
+              .filter(each -> service.submit(each.withClient(address)) == Submission.ACCEPTED)
+              .count();
+      assertEquals(List.of(256L, 200L, 56L).get(host), acceptedCount);
     }
-    assertEquals(Submission.FULL, service.submit(newRequest(Pubkey.of(hash(-1).bytes()))));
+  }
+
+  @Test
+  void oneThatIsSentOnceStopsWaitingAfterItsLastBlock() {
+    submitAll(POOL_SIZE, PAYER, 0);
+    advanceSlots(150);
+    assertEquals(POOL_SIZE / 2, service.untrackedCount());
+    advanceSlots(50);
+    assertEquals(0, service.untrackedCount());
   }
 
   @Test

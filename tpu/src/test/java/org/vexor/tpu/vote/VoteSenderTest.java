@@ -121,7 +121,7 @@ final class VoteSenderTest {
             new VoteTransports(
                 udpAndGossip().datagrams(),
                 Optional.of(
-                    (signature, transaction, voteTargets) -> {
+                    (transaction, voteTargets) -> {
                       quicTargets.addAll(voteTargets);
                       return sentOverQuic.add(transaction);
                     }),

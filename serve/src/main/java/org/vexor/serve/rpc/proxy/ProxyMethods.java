@@ -54,6 +54,9 @@ final class ProxyMethods implements RpcMethods {
     /// Whether some leaders must not receive transactions. The upstream node knows no such rule.
     boolean restrictsLeaders();
 
+    /// Whether an event loop may call [#submit].
+    boolean canSubmitAtOnce();
+
     /// Why transactions cannot be sent or confirmed now; empty if they can.
     Optional<String> problem();
 
@@ -152,7 +155,7 @@ final class ProxyMethods implements RpcMethods {
 
   @Override
   public Optional<Completion> sendAtOnce(RpcParams params) {
-    return sendTransaction.prepareAtOnce(params);
+    return node.canSubmitAtOnce() ? sendTransaction.prepareAtOnce(params) : Optional.empty();
   }
 
   /// Reports the upstream node's error if it is unhealthy, and otherwise the local node's health.

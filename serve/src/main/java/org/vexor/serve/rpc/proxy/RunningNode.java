@@ -46,6 +46,11 @@ record RunningNode(
   }
 
   @Override
+  public boolean canSubmitAtOnce() {
+    return sending.transactions().canSubmitAtOnce();
+  }
+
+  @Override
   public Optional<String> problem() {
     return node.health().drain().or(sending::problem).map(Problem::reason);
   }

@@ -45,6 +45,8 @@ final class ImmediateSendTest {
             .calls
             .dispatchAtOnce(request.replace('\'', '"'))
             .map(response -> response.path("result").asText()));
+    proxy.canSubmitAtOnce = false;
+    assertEquals(Optional.empty(), proxy.calls.dispatchAtOnce(request.replace('\'', '"')));
     assertEquals(isImmediate ? 1 : 0, proxy.submitted.size());
     assertEquals(List.of(), proxy.upstreamRequests);
   }

@@ -42,6 +42,7 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
   volatile SubmitResult submitResult = new SubmitResult.Accepted();
   volatile Optional<String> problem = Optional.empty();
   volatile boolean restrictsLeaders;
+  volatile boolean canSubmitAtOnce = true;
 
   private final Map<String, Function<JsonNode, ServerResponse>> script = new ConcurrentHashMap<>();
   private final HttpPort upstream =
@@ -130,6 +131,11 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
       Optional<InetSocketAddress> connection) {
     submitted.add(new Submitted(signature, Octets.of(transaction), retries));
     return submitResult;
+  }
+
+  @Override
+  public boolean canSubmitAtOnce() {
+    return canSubmitAtOnce;
   }
 
   @Override
