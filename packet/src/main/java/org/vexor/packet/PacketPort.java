@@ -114,8 +114,8 @@ public interface PacketPort extends AutoCloseable {
   }
 
   /// Makes [Datagram#receivedNs] the kernel's receive time, from SO_TIMESTAMPNS or the XDP program.
-  /// This costs a clock reading per packet. A datagram that waits for more than a minute keeps the
-  /// time of its batch, and one that waits while the wall clock steps can have a wrong time.
+  /// This costs a clock reading per packet. A datagram that waits for more than a minute appears
+  /// one minute old, and one that waits while the wall clock steps can have a wrong time.
   ///
   /// @return false if the backend has no timestamps, as with JDK sockets and tunnels
   default boolean enableTimestamps() {

@@ -9,6 +9,9 @@ import java.util.function.LongSupplier;
 public final class ArrivalClock {
   private static final long MAX_AGE_NS = TimeUnit.MINUTES.toNanos(1);
 
+  /// No datagram waits this long, so such a value is not a timestamp.
+  private static final long IMPOSSIBLE_AGE_NS = TimeUnit.DAYS.toNanos(30);
+
   private final LongSupplier clockNs;
   private final LongSupplier unixNs;
   private long offsetNs;
@@ -48,10 +51,11 @@ public final class ArrivalClock {
     offsetNs = Math.clamp(offsetNs, wallNs - clockNs.getAsLong(), wallNs - beforeNs);
   }
 
-  /// Returns `arrivalNs` if it is within a minute before `readNs`. Otherwise the timestamp is
-  /// missing or a clock has stepped, and this returns `readNs`.
+  /// Returns `arrivalNs`, but at most a minute before `readNs`, so that a datagram from before a
+  /// long pause does not look new. Returns `readNs` if the timestamp is missing or in the future.
   public static long ifPlausible(long arrivalNs, long readNs) {
     long ageNs = readNs - arrivalNs;
-    return ageNs >= 0 && ageNs < MAX_AGE_NS ? arrivalNs : readNs;
+    boolean isValid = arrivalNs != 0 && ageNs >= 0 && ageNs < IMPOSSIBLE_AGE_NS;
+    return isValid ? readNs - Math.min(ageNs, MAX_AGE_NS) : readNs;
   }
 }

@@ -36,12 +36,22 @@ final class ArrivalClockTest {
     long timestampBeforeStepNs = nowNs + offsetNs;
     offsetNs += stepNs;
     nowNs += 1_000;
-    assertEquals(nowNs, clock.arrivalNs(timestampBeforeStepNs, nowNs));
+    // A step forwards cannot be told from a suspension of the host.
+    assertEquals(
+        stepNs > 0 ? nowNs - 60 * SECOND_NS : nowNs, clock.arrivalNs(timestampBeforeStepNs, nowNs));
     assertEquals(nowNs - 300, clock.arrivalNs(nowNs - 300 + offsetNs, nowNs));
+  }
+
+  @Test
+  void aDatagramFromBeforeALongPauseIsAMinuteOld() {
+    long timestampNs = nowNs + offsetNs;
+    nowNs += 70 * SECOND_NS;
+    assertEquals(nowNs - 60 * SECOND_NS, clock.arrivalNs(timestampNs, nowNs));
   }
 
   @Test
   void aMissingTimestampGivesTheTimeOfTheBatch() {
     assertEquals(nowNs, clock.arrivalNs(0, nowNs));
+    assertEquals(nowNs, ArrivalClock.ifPlausible(0, nowNs));
   }
 }
