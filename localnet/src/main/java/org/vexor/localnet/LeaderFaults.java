@@ -31,6 +31,9 @@ public record LeaderFaults(int abortEvery, int updateParentEvery) {
   }
 
   private static boolean endsPeriod(long slot, int windows) {
-    return windows > 0 && (slot + 1) % ((long) windows * Epochs.LEADER_WINDOW_SLOTS) == 0;
+    // The first window has no timeout, so a missing block there would stop the cluster.
+    return windows > 0
+        && slot >= Epochs.LEADER_WINDOW_SLOTS
+        && (slot + 1) % ((long) windows * Epochs.LEADER_WINDOW_SLOTS) == 0;
   }
 }
