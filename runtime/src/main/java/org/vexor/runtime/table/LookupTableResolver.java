@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.Metrics;
 import org.vexor.base.Shutdown;
+import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -152,11 +153,19 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   }
 
   private boolean mayRetry(TableRequests queue) {
-    return queue.hasRetries()
-        && pacing.retryWaitNs() <= 0
-        && !(queue.equals(lastRetried)
-            && requests.hasRetries()
-            && provisionalRequests.hasRetries());
+    if (!queue.hasRetries() || pacing.retryWaitNs() > 0) {
+      return false;
+    }
+    TableRequests other = queue.equals(requests) ? provisionalRequests : requests;
+    boolean canSucceed = queue.awaitsSlot(reachableSlot());
+    return canSucceed != other.awaitsSlot(reachableSlot())
+        ? canSucceed
+        : !(queue.equals(lastRetried) && other.hasRetries());
+  }
+
+  /// The retries for later slots come last. They are for a block that its leader sent early.
+  private long reachableSlot() {
+    return clusterSlot + JobHealth.MAX_LAG_SLOTS;
   }
 
   /// Sets the callback that runs on the fetching thread after each response.
@@ -191,7 +200,8 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
   private synchronized Optional<TableRequests.Request> nextRequest() {
     isProvisionalTurn = !isDue(requests) || (!isProvisionalTurn && isDue(provisionalRequests));
     TableRequests queue = isProvisionalTurn ? provisionalRequests : requests;
-    Optional<TableRequests.Request> request = queue.next(keyLimit.get(), mayRetry(queue));
+    Optional<TableRequests.Request> request =
+        queue.next(keyLimit.get(), mayRetry(queue), reachableSlot());
     if (request.isPresent() && request.get().minContextSlot() > 0) {
       lastRetried = queue;
     }
@@ -218,8 +228,14 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     if (request.queue().equals(requests)) {
       finalizedNeeds.onResponse(request, response.slot(), key -> addresses(key, true).length);
     }
+    // The two queues share the turns for retries.
+    int waiting =
+        request.minContextSlot() > 0
+            ? Math.max(
+                requests.queuedCountLike(request), provisionalRequests.queuedCountLike(request))
+            : request.queue().queuedCountLike(request);
     Duration pause =
-        request.queue().queuedCountLike(request) >= keyLimit.get()
+        waiting >= keyLimit.get()
             ? pacing.beforeFullRequest()
             : pacing.after(request, /* hasFailed= */ false);
     int firstAttempts =

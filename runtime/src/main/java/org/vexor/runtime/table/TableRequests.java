@@ -104,16 +104,24 @@ final class TableRequests {
 
   /// Builds the next request from the first `maxKeys` tables of one of the queues; empty if none is
   /// due. The two queues take turns, so that neither starves the other.
-  Optional<Request> next(int maxKeys, boolean mayRetry) {
+  ///
+  /// @param reachableSlot retries for later slots are made only if there are no others
+  Optional<Request> next(int maxKeys, boolean mayRetry, long reachableSlot) {
     long nowNs = clockNs.getAsLong();
     expire(requestTimesNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_INTERVAL_NS);
     expire(responses, response -> nowNs - response.timeNs() >= RESPONSE_EXPIRY_NS);
     isRetryTurn = mayRetry && (firstAttempts.isEmpty() || (!isRetryTurn && !retries.isEmpty()));
     Map<Pubkey, Wait> queue = isRetryTurn ? retries : firstAttempts;
-    List<Pubkey> keys = queue.keySet().stream().limit(maxKeys).toList();
+    long maxSlot = awaitsSlot(reachableSlot) ? reachableSlot : Long.MAX_VALUE;
+    List<Pubkey> keys =
+        queue.entrySet().stream()
+            .filter(entry -> entry.getValue().minContextSlot() <= maxSlot)
+            .limit(maxKeys)
+            .map(Map.Entry::getKey)
+            .toList();
     keys.forEach(key -> requestTimesNs.putLast(key, nowNs));
-    return queue.values().stream()
-        .limit(maxKeys)
+    return keys.stream()
+        .map(key -> Objects.requireNonNull(queue.get(key)))
         .map(Wait::minContextSlot)
         .min(Long::compare)
         .map(minContextSlot -> new Request(this, keys, minContextSlot));
