@@ -108,7 +108,7 @@ final class RetryScheduler {
       delivery.retriesLeft--;
       startAttempts(entry, targets, /* isRetry= */ true);
     }
-    if (delivery.retriesLeft > 0 || !delivery.wasAttempted()) {
+    if (delivery.retriesLeft > 0 || !(delivery.wasSent || delivery.hasFinishedFirstRound())) {
       delivery.retryDueNs = nowNs + RETRY_INTERVAL_NS;
       scheduled.add(entry);
     }

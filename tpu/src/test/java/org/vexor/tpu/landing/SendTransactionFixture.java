@@ -132,6 +132,10 @@ abstract class SendTransactionFixture {
   final List<LeaderProblem> ownTroubles = new ArrayList<>();
   boolean isLeaderInGossip = true;
   long newestShredSlot = -1;
+
+  /// If present, it receives the attempts instead of the sender.
+  Optional<Consumer<SendAttempt>> interceptor = Optional.empty();
+
   private Optional<SimulatedSessions> sessions = Optional.empty();
   private Signature queuedSignature = Signature.of(new byte[Signature.LENGTH]);
   final SendDriver driver;
@@ -228,6 +232,10 @@ abstract class SendTransactionFixture {
             (_, method, arguments) -> {
               if (arguments != null && arguments[0] instanceof SendAttempt attempt) {
                 sentBytes.put(queuedSignature, attempt.bytes());
+                if (interceptor.isPresent()) {
+                  interceptor.get().accept(attempt);
+                  return null;
+                }
               }
               return method.invoke(sender, arguments);
             });

@@ -2,12 +2,16 @@ package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.TpuLab;
+import org.vexor.tpu.send.LossReason;
+import org.vexor.tpu.send.SendAttempt;
 import org.vexor.tpu.send.TpuTarget;
 
 /// Tests transactions without retries while no leader is reachable.
@@ -33,5 +37,16 @@ final class UnreachableLeaderTest extends SendTransactionFixture {
     advanceSlots(24);
     assertEquals(2, sendSlots(signatures.get(95)).size());
     assertEquals(4, sendSlots(signatures.get(96)).size());
+  }
+
+  @Test
+  void aLateDropAlsoRepeatsTheRound() {
+    List<SendAttempt> attempts = new ArrayList<>();
+    interceptor = Optional.of(attempts::add);
+    Signature signature = submit(newRequest().withRetries(0));
+    ((LeaderAttempt) attempts.getFirst()).onLost(LossReason.NO_CONNECTION, "");
+    assertEquals(0, sendsDuring(signature, () -> advanceSlots(24)));
+    ((LeaderAttempt) attempts.getLast()).onLost(LossReason.QUEUE_FULL, "");
+    assertEquals(2, sendsDuring(signature, () -> advanceSlots(8)));
   }
 }
