@@ -32,7 +32,9 @@ final class FinalizedNeeds {
 
   /// Records that a transaction in `slot` uses the first `length` bytes of a table.
   void add(Pubkey key, long slot, int length) {
-    if (needs.containsKey(key)
+    Need known = needs.get(key);
+    // An earlier use lowers the slot that the RPC node must have reached.
+    if ((known != null && known.firstSlot() <= slot)
         || requests.enqueue(key, requests.hasResponseAt(key, 0) ? slot : 0)) {
       needs.merge(key, new Need(slot, slot, length), Need::merge);
     }

@@ -232,8 +232,9 @@ public final class LookupTableResolver implements ComponentSource, AutoCloseable
     int waiting =
         request.minContextSlot() > 0
             ? Math.max(
-                requests.queuedCountLike(request), provisionalRequests.queuedCountLike(request))
-            : request.queue().queuedCountLike(request);
+                requests.retryCount(reachableSlot()),
+                provisionalRequests.retryCount(reachableSlot()))
+            : request.queue().firstAttemptCount();
     Duration pause =
         waiting >= keyLimit.get()
             ? pacing.beforeFullRequest()

@@ -177,9 +177,9 @@ final class TableRequests {
     return !retries.isEmpty();
   }
 
-  /// The number of queued retries if `request` is one, and otherwise of first attempts.
-  int queuedCountLike(Request request) {
-    return queueOf(request.minContextSlot()).size();
+  /// The number of queued retries for the slots up to `maxSlot`.
+  int retryCount(long maxSlot) {
+    return (int) retries.values().stream().filter(wait -> wait.minContextSlot() <= maxSlot).count();
   }
 
   int queuedCount() {

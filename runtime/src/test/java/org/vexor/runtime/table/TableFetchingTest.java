@@ -257,4 +257,28 @@ final class TableFetchingTest {
     advanceSlots(60 * SLOTS_PER_SECOND);
     assertEquals(Optional.empty(), tables.problem());
   }
+
+  @Test
+  void aPrematureUseDoesNotDelayAnEarlierOne() {
+    assertTrue(isPending(1_005, 5_000));
+    advanceSlots(10);
+    assertTrue(isPending(1_005, 1_006));
+    advanceSlots(SLOTS_PER_SECOND);
+    assertFalse(isPending(1_005, 1_006));
+  }
+
+  @Test
+  void theRetriesOfAPrematureBlockDoNotLiftTheRateLimit() {
+    for (int table = 5_000; table < 5_100; table++) {
+      assertTrue(isPending(table, 6_000));
+    }
+    lagSlots = 1;
+    advanceSlots(10 * SLOTS_PER_SECOND);
+    requestSizes.clear();
+    for (int i = 0; i < 10 * SLOTS_PER_SECOND; i++) {
+      assertTrue(isPending(slot + 1, slot + 1));
+      advanceSlots(1);
+    }
+    assertTrue(requestSizes.size() <= 32, requestSizes::toString);
+  }
 }
