@@ -1,7 +1,6 @@
 package org.vexor.tpu.landing;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -85,7 +84,7 @@ final class Admission {
     PooledTransaction previous = untracked.get(request.signature());
     Optional<TransactionStory> earlier = history.findFinished(request.signature());
     if (earlier.filter(story -> story.commitment().equals("finalized")).isPresent()
-        || (previous != null && isForgery(request, previous))) {
+        || (previous != null && previous.excludes(request.transaction()))) {
       return Submission.DUPLICATE;
     }
     List<TpuTarget> targets = scheduler.leaders();
@@ -121,12 +120,6 @@ final class Admission {
     overflows.add(request.retries() > 0 ? 1 : 0);
     lifecycle.onSentOnce(entry);
     return Submission.ACCEPTED;
-  }
-
-  /// Anyone can submit other bytes with the first signature of a pending transaction.
-  private static boolean isForgery(SendRequest request, PooledTransaction previous) {
-    return !Arrays.equals(request.transaction(), previous.bytes)
-        && !PooledTransaction.hasValidSignatures(request.transaction());
   }
 
   /// The number of pending transactions. Thread-safe.

@@ -225,19 +225,27 @@ final class PooledTransaction {
         droppedSlots);
   }
 
-  /// Whether other bytes with the same first signature should be sent instead. Anyone can submit
-  /// those, so they never displace a transaction whose signatures are valid.
-  boolean yieldsTo(byte[] other) {
-    if (Arrays.equals(bytes, other)) {
-      return false;
-    }
-    isVerified = isVerified || hasValidSignatures(bytes);
-    return !isVerified;
+  boolean hasBytes(byte[] other) {
+    return Arrays.equals(bytes, other);
   }
 
-  static boolean hasValidSignatures(byte[] bytes) {
-    var view = new TransactionView();
-    return view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE && view.verify();
+  /// Whether other bytes with the same first signature should be sent instead.
+  boolean yieldsTo(byte[] other) {
+    return !hasBytes(other) && !excludes(other);
+  }
+
+  /// Whether `other`, which has the same first signature, must be ignored. Anyone can submit such
+  /// bytes, so they never displace a transaction whose signatures are valid.
+  boolean excludes(byte[] other) {
+    if (hasBytes(other)) {
+      return false;
+    }
+    if (!isVerified) {
+      var view = new TransactionView();
+      isVerified =
+          view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE && view.verify();
+    }
+    return isVerified;
   }
 
   /// Whether the caller was told that the outcome is unknown. The retries continue.

@@ -1,6 +1,5 @@
 package org.vexor.tpu.landing;
 
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -118,7 +117,7 @@ final class RetryScheduler {
     long slot = context.currentSlot().getAsLong();
     for (TpuTarget target : targets) {
       if (!entry.delivery.hasInProgress(
-          each -> each.target().equals(target) && Arrays.equals(each.bytes(), entry.bytes))) {
+          each -> each.target().equals(target) && entry.hasBytes(each.bytes()))) {
         var attempt = new LeaderAttempt(context, entry, target, isRetry, slot);
         entry.delivery.add(attempt);
         context.history().queued(entry.signature, target);
