@@ -15,6 +15,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.StreamEvent;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// A transaction of [EarlyTransactions]. This object, its view and its instructions are valid only
 /// until the consumer returns.
@@ -99,12 +100,16 @@ public final class EarlyTransaction {
     return batch.slot();
   }
 
-  /// How old the transaction is at least. It counts the time since [#receivedNs], and the slots by
-  /// which the node's newest shred is ahead, because repair delivers old blocks after an outage.
+  /// An estimate of the transaction's age: the time since [#receivedNs], or more if repair may have
+  /// delivered an old block. It then counts the slots by which the node is ahead, or the time for
+  /// which the node has not known the cluster's slot.
   public Duration age() {
-    long slotsBetween = node.receiver().newestSlot() - slot() - 1;
-    return Duration.ofNanos(
-        Math.max(node.environment().nanoTime() - receivedNs(), slotsBetween * MIN_SLOT_NS));
+    TvuReceiver receiver = node.receiver();
+    long nowNs = node.environment().nanoTime();
+    // In this order, so that a jump of the slot between the two reads cannot hide an outage.
+    long unknownNs = nowNs - receiver.newestSlotSeenNs();
+    long behindNs = (receiver.newestSlot() - slot() - 1) * MIN_SLOT_NS;
+    return Duration.ofNanos(Math.max(nowNs - receivedNs(), Math.max(unknownNs, behindNs)));
   }
 
   /// The index of the first shred of the transaction's batch; see [EarlyTransactions.Retraction].

@@ -40,9 +40,10 @@ final class NodeSender implements JobService {
               @Override
               public void finished(BlockSummary block) {
                 Optional<Hash> hash = block.content().lastEntryHash();
-                // A leader can send its block long before its slot.
-                if (hash.isPresent() && block.slot() <= node.receiver().newestSlot()) {
-                  blockhash.onBlock(block.slot(), block.parentSlot().orElse(-1), hash.get());
+                if (hash.isPresent()) {
+                  long parentSlot = block.parentSlot().orElse(-1);
+                  blockhash.onBlock(
+                      block.slot(), parentSlot, hash.get(), node.receiver().newestSlot());
                 }
               }
             });
@@ -68,8 +69,8 @@ final class NodeSender implements JobService {
     return sender.get();
   }
 
-  Hash recentBlockhash() {
-    return blockhash.get();
+  Hash recentBlockhash(long newestSlot) {
+    return blockhash.get(newestSlot);
   }
 
   @Override

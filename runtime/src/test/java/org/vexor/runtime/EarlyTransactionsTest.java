@@ -169,10 +169,13 @@ final class EarlyTransactionsTest {
   }
 
   private void send(int count) {
+    send(count, System.nanoTime());
+  }
+
+  private void send(int count, long receivedNs) {
     List<byte[]> first = shreds.subList(0, count);
     for (byte[] shred : first) {
-      Await.until(
-          () -> source.offer(MemorySegment.ofArray(shred), 0, shred.length, System.nanoTime()));
+      Await.until(() -> source.offer(MemorySegment.ofArray(shred), 0, shred.length, receivedNs));
     }
     first.clear();
   }
@@ -248,7 +251,7 @@ final class EarlyTransactionsTest {
   }
 
   @Test
-  void theAgeCountsBothWaitingAndSlots() throws Exception {
+  void theAgeCountsWaitingSlotsAndOutages() throws Exception {
     var ages = new LinkedBlockingQueue<Duration>();
     afterEach = transaction -> ages.add(transaction.age());
     start(TRANSFERS_OF_WALLET, false);
@@ -266,6 +269,12 @@ final class EarlyTransactionsTest {
     batch(List.of(transfer(WALLET, 2)));
     send();
     assertTrue(ages.take().toSeconds() >= 4);
+    // After an outage, a shred that has just arrived does not show the cluster's slot.
+    skippedNs.set(TimeUnit.SECONDS.toNanos(70));
+    begin(90);
+    batch(List.of(transfer(WALLET, 3)));
+    send(shreds.size(), System.nanoTime() + skippedNs.get());
+    assertTrue(ages.take().toSeconds() >= 70);
   }
 
   @Test

@@ -1,7 +1,8 @@
 package org.vexor.runtime.sending;
 
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
@@ -21,38 +22,56 @@ public final class RecentBlockhash {
 
   private record Block(long slot, long parentSlot, Hash hash) {}
 
-  private final NavigableMap<Long, Block> blocks = new TreeMap<>();
-  private long chosenSlot = Integer.MIN_VALUE;
-  private volatile @Nullable Hash chosen;
+  private record Choice(long slot, Hash hash, int depth) {}
 
-  public void onBlock(long slot, long parentSlot, Hash hash) {
-    var ancestor = new Block(slot, parentSlot, hash);
-    BoundedMaps.putEvictingLowest(blocks, slot, ancestor, MAX_BLOCKS);
+  private final NavigableMap<Long, Block> blocks = new ConcurrentSkipListMap<>();
+  private volatile @Nullable Choice chosen;
+
+  /// Records a complete block.
+  ///
+  /// @param newestSlot the cluster's slot; a leader can send its block long before its slot
+  public void onBlock(long slot, long parentSlot, Hash hash, long newestSlot) {
+    var block = new Block(slot, parentSlot, hash);
+    BoundedMaps.putEvictingLowest(blocks, slot, block, MAX_BLOCKS);
+    Choice choice = ancestor(block);
+    if (slot <= newestSlot && choice.depth() == DEPTH) {
+      offer(choice.slot(), choice.hash());
+    }
+  }
+
+  /// Returns the block's oldest known ancestor within [#DEPTH], or the block itself.
+  private Choice ancestor(Block block) {
+    Block ancestor = block;
     int depth = 0;
-    for (Block parent = blocks.get(parentSlot);
+    for (Block parent = blocks.get(block.parentSlot());
         parent != null && depth < DEPTH;
         parent = blocks.get(parent.parentSlot())) {
       ancestor = parent;
       depth++;
     }
-    if (depth == DEPTH || slot - chosenSlot > MAX_AGE_SLOTS) {
-      offer(ancestor.slot(), ancestor.hash());
-    }
+    return new Choice(ancestor.slot(), ancestor.hash(), depth);
   }
 
   /// Chooses this block, unless a later one has been chosen.
   public void offer(long slot, Hash hash) {
-    if (slot > chosenSlot) {
-      chosenSlot = slot;
-      chosen = hash;
+    Choice current = chosen;
+    if (current == null || slot > current.slot()) {
+      chosen = new Choice(slot, hash, DEPTH);
     }
   }
 
-  public Hash get() {
-    Hash hash = chosen;
-    if (hash == null) {
+  /// Returns the blockhash to use while the cluster is at `newestSlot`.
+  public Hash get(long newestSlot) {
+    Choice choice = chosen;
+    if (choice == null || newestSlot - choice.slot() > MAX_AGE_SLOTS) {
+      Map.Entry<Long, Block> newest = blocks.floorEntry(newestSlot);
+      if (newest != null && (choice == null || newest.getKey() > choice.slot())) {
+        choice = ancestor(newest.getValue());
+      }
+    }
+    if (choice == null) {
       throw new IllegalStateException("no blockhash yet: the node has received no block");
     }
-    return hash;
+    return choice.hash();
   }
 }

@@ -1,6 +1,7 @@
 package org.vexor.turbine.tvu;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.SlotLimits;
 
@@ -40,6 +41,7 @@ final class SlotWindow {
 
   private final ShredFilter narrowFilter;
   private final ShredFilter wideFilter;
+  private final AtomicLong headSeenNs;
   private volatile boolean isStalled = true;
   private volatile long head = -1;
   private volatile ChainProgress chain = ChainProgress.UNKNOWN;
@@ -57,6 +59,7 @@ final class SlotWindow {
 
   SlotWindow(int shredVersion, long nowNs) {
     this.nowNs = nowNs;
+    headSeenNs = new AtomicLong(nowNs);
     narrowFilter = new ShredFilter(shredVersion, 0, SLOTS_AHEAD);
     wideFilter = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
   }
@@ -82,12 +85,15 @@ final class SlotWindow {
   }
 
   /// Updates the head from the slot of a verified shred that did not come from repair.
-  void onVerifiedShred(long slot) {
+  void onVerifiedShred(long slot, long receivedNs) {
     long current = head;
     if (current < 0 || (slot > current && slot - current <= MAX_STEP)) {
       moveHead(slot);
     } else if (isStalled && slot > chain.finalizedSlot()) {
       vote(slot);
+    }
+    if (Math.abs(slot - head) <= MAX_STEP && receivedNs - headSeenNs.getPlain() > 0) {
+      headSeenNs.setRelease(receivedNs);
     }
   }
 
@@ -150,6 +156,11 @@ final class SlotWindow {
   /// Returns the cluster's current slot, or -1 before the first verified shred. Thread-safe.
   long head() {
     return head;
+  }
+
+  /// Returns when a shred near the head last arrived, other than by repair. Thread-safe.
+  long headSeenNs() {
+    return headSeenNs.get();
   }
 
   /// Returns whether the head has stopped moving, so that it may not be the cluster's current slot.

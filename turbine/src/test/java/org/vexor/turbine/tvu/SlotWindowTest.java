@@ -18,10 +18,10 @@ final class SlotWindowTest {
       nowNs += 200_000_000;
       window.tick(nowNs);
       for (long other : outlierSlots) {
-        window.onVerifiedShred(other + i);
+        window.onVerifiedShred(other + i, nowNs);
       }
       for (int shred = 0; shred < 8; shred++) {
-        window.onVerifiedShred(first + i);
+        window.onVerifiedShred(first + i, nowNs);
       }
     }
   }
@@ -37,8 +37,24 @@ final class SlotWindowTest {
   void aBurstDoesNotMoveAStalledHead() {
     advanceSlots(1_000, 1);
     window.tick(60_000_000_000L);
-    LongStream.range(90_000, 90_100).forEach(window::onVerifiedShred);
+    LongStream.range(90_000, 90_100).forEach(slot -> window.onVerifiedShred(slot, nowNs));
     assertEquals(1_000, window.head());
+  }
+
+  @Test
+  void afterAnOutageTheHeadIsNotSeenUntilItHasJumped() {
+    advanceSlots(1_000, 5);
+    long beforeNs = nowNs;
+    assertEquals(beforeNs, window.headSeenNs());
+    nowNs += 70_000_000_000L;
+    // A repaired block has a certificate of an old slot, while current shreds arrive.
+    window.follow(new ChainProgress(900, 1_001, 1_050, List.of(), List.of()));
+    advanceSlots(1_350, 5);
+    assertEquals(1_050, window.head());
+    assertEquals(beforeNs, window.headSeenNs());
+    advanceSlots(1_355, 15);
+    assertEquals(1_369, window.head());
+    assertEquals(nowNs, window.headSeenNs());
   }
 
   @Test
