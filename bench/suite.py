@@ -123,8 +123,8 @@ REFERENCES = ["C", "masque-go", "wireguard-go", "ssh -D", "quinn", "Agave", "ngi
 
 # The manual's first table: {first cell: (benchmark, row, the best peer's column, whether a higher value is better)}.
 SUMMARY = {
-    "Receiving 64-byte frames over AF_XDP, packets/s": ("drain", "AF_XDP drain with UDP checksums, 22 B: million packets/s", "C", True),
-    "Receiving shreds over AF_XDP, packets/s": ("drain", "AF_XDP drain with UDP checksums, 1228 B: million packets/s", "C", True),
+    "Receiving 64-byte frames over AF_XDP, packets/s": ("drain", "AF_XDP drain, 22 B: million packets/s", "C", True),
+    "Receiving shreds over AF_XDP, packets/s": ("drain", "AF_XDP drain of shreds, both skip UDP checksums: million packets/s", "C", True),
     "Receiving over io_uring, packets/s": ("drain", "io_uring drain, 22 B: million packets/s", "C", True),
     "Sending over AF_XDP, packets/s": ("send-echo", "AF_XDP send, 1228 B: kpps", "C", True),
     "Retransmitting shreds, packets/s": ("retransmit", "AF_XDP: packets/s", "C", True),
@@ -154,8 +154,8 @@ HEADLINES = {
     "CPU for a simulated mainnet with 37 % packet loss": ("mainnet", "{CPU, cores@Vexor} cores"),
     "Highest rate at which one core completes every block": (
         "tvu", "{Highest rate at which every block completes, shreds/s@Vexor} shreds/s"),
-    "AF_XDP receive capacity per core, with UDP checksums but without the driver": (
-        "drain", "{AF_XDP drain with UDP checksums, 22 B: million packets/s@Vexor} million 64-byte frames/s;"
-                 " {AF_XDP drain with UDP checksums, 1228 B: million packets/s@Vexor} million shreds/s"),
+    "AF_XDP receive capacity per core, without UDP checksums and the driver": (
+        "drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million 64-byte frames/s;"
+                 " {AF_XDP drain of shreds, both skip UDP checksums: million packets/s@Vexor} million shreds/s"),
     "The same with io_uring": ("drain", "{io_uring drain, 22 B: million packets/s@Vexor} million 64-byte frames/s"),
 }

@@ -62,6 +62,13 @@ public interface Datagram {
   /// @return a handle to pass to [PacketEngine#release] exactly once, or [#NOT_RETAINED]
   long retain();
 
+  /// Like [#retain], but only if the frame is not needed to receive the longest possible burst.
+  ///
+  /// @hidden
+  default long retainIfSpare() {
+    return NOT_RETAINED;
+  }
+
   /// Returns a copy of the payload. Allocates.
   default byte[] toByteArray() {
     return segment().asSlice(offset(), length()).toArray(ValueLayout.JAVA_BYTE);

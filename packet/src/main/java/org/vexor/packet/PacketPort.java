@@ -122,6 +122,11 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
+  /// Lets the backend deliver datagrams whose UDP checksum is wrong. Call it only if the handler
+  /// authenticates every payload, as QUIC does. It saves AF_XDP a pass over each payload; other
+  /// backends still verify the checksum. Thread-safe.
+  default void skipChecksums() {}
+
   /// Enables a filter that drops datagrams which are shorter than a Solana shred (a fragment of a
   /// block), or have another shred version (the cluster's identifier), before they reach this
   /// process. The filter is best effort, so the handler must still validate each datagram.

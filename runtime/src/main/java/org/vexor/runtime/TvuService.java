@@ -15,6 +15,7 @@ import org.vexor.base.MemoryBudget;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
@@ -259,26 +260,31 @@ final class TvuService extends ReportingService implements JobService {
                 .limit(workers)
                 .toList());
     try {
-      return new TvuReceiver(
-          new TvuReceiver.Wiring(
-              PacketEngines.groupView(engines),
-              PortOptions.bind(node.bindAddress())
-                  .withSenders(config.tvuSenders)
-                  .withReceiveBufferBytes(receiveBufferBytes(engines.getFirst())),
-              node.shredVersion(),
-              node.leaders().orElse(SlotLeaders.always(Pubkey.ZERO)),
-              node.leaders().isPresent() ? node.environment().verifier() : ACCEPT_ALL,
-              AssemblerOptions.live(checks),
-              node.environment()::nanoTime,
-              blocks,
-              sinks.verified().and(sources.recoveredShredSink()),
-              sinks.verified(),
-              repair,
-              sinks.turbine(),
-              sources,
-              outputs.dataShreds),
-          config.threading,
-          parallelism);
+      var opened =
+          new TvuReceiver(
+              new TvuReceiver.Wiring(
+                  PacketEngines.groupView(engines),
+                  PortOptions.bind(node.bindAddress())
+                      .withSenders(config.tvuSenders)
+                      .withReceiveBufferBytes(receiveBufferBytes(engines.getFirst())),
+                  node.shredVersion(),
+                  node.leaders().orElse(SlotLeaders.always(Pubkey.ZERO)),
+                  node.leaders().isPresent() ? node.environment().verifier() : ACCEPT_ALL,
+                  AssemblerOptions.live(checks),
+                  node.environment()::nanoTime,
+                  blocks,
+                  sinks.verified().and(sources.recoveredShredSink()),
+                  sinks.verified(),
+                  repair,
+                  sinks.turbine(),
+                  sources,
+                  outputs.dataShreds),
+              config.threading,
+              parallelism);
+      if (node.leaders().isPresent()) {
+        opened.ports().forEach(PacketPort::skipChecksums); // the leader's signature covers a shred
+      }
+      return opened;
     } catch (PortException e) {
       engines.forEach(PacketEngine::close);
       throw e;

@@ -94,7 +94,10 @@ public final class PacketPeer {
   }
 
   private void receive(DatagramHandler handler) {
-    PacketPort _ = open(handler);
+    PacketPort port = open(handler);
+    if (options.skipsChecksums()) {
+      port.skipChecksums();
+    }
     warmUp();
     var meter = new PeerMeter(options.job().name(), out, () -> tally.json() + drops());
     tally.reset();

@@ -9,7 +9,7 @@ import org.vexor.packet.Endpoint;
 
 /// The command line of a [PacketPeer].
 public record PeerOptions(Job job, Map<String, String> values, Set<String> flags) {
-  private static final List<String> FLAGS = List.of("spin", "sleep");
+  private static final List<String> FLAGS = List.of("spin", "sleep", "skip-checksums");
   private static final List<String> VALUES =
       List.of(
           "backend",
@@ -30,7 +30,7 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
   static final String USAGE =
       """
       usage: PacketPeer rx|echo [--backend xdp|uring|udp|channel] [--if IF] [--mode auto|native|generic]
-               [--address IP] [--port P] [--spin|--sleep] [--receive-buffer BYTES] [--busy-poll MICROSECONDS]
+               [--address IP] [--port P] [--spin|--sleep] [--receive-buffer BYTES] [--busy-poll MICROSECONDS] [--skip-checksums]
                [--ring PACKETS_AND_FRAMES]
                [--seconds S] [--warm-up COMMAND]
              PacketPeer tx --to IP:PORT [--payload BYTES] [--rate PACKETS_PER_SECOND] [--batch N] and the above
@@ -105,5 +105,9 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
 
   boolean sleeps() {
     return flags.contains("sleep");
+  }
+
+  boolean skipsChecksums() {
+    return flags.contains("skip-checksums");
   }
 }

@@ -18,6 +18,7 @@ public final class FrameDatagram implements Datagram {
   private long targetHigh;
   private long targetLow;
   private int interfaceIndex;
+  private int spareFrames;
 
   /// Creates a datagram that does not point at a frame yet.
   ///
@@ -61,6 +62,11 @@ public final class FrameDatagram implements Datagram {
     targetHigh = high;
     targetLow = low;
     interfaceIndex = newInterfaceIndex;
+  }
+
+  /// Sets how many of the pool's frames may be retained for [#retainIfSpare] to succeed.
+  public void spareFrames(int count) {
+    spareFrames = count;
   }
 
   @Override
@@ -116,5 +122,11 @@ public final class FrameDatagram implements Datagram {
   @Override
   public long retain() {
     return framePool.retain(frame) ? tag | frame : NOT_RETAINED;
+  }
+
+  @Override
+  public long retainIfSpare() {
+    int _ = framePool.reclaim();
+    return framePool.retained() < spareFrames ? retain() : NOT_RETAINED;
   }
 }

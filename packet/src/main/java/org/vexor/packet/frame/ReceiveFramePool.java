@@ -81,13 +81,18 @@ public final class ReceiveFramePool {
   /// Gives back a frame that was obtained from [#take]. It becomes free once it is no longer
   /// retained. Owner only.
   public void give(int frame) {
-    if (retainedCount == 0 || !isRetained[frame]) {
+    if (!isRetained(frame)) {
       freeFrames[freeCount++] = frame;
     } else if (refCounts.getAcquire(frame) == 1 || refCounts.decrementAndGet(frame) == 0) {
       // Only the owner's reference was left. The decrement covers the case that the last other
       // reference was released just after the count was read.
       freeRetained(frame);
     }
+  }
+
+  /// Returns whether a frame that the owner has taken has been retained. Owner only.
+  public boolean isRetained(int frame) {
+    return retainedCount > 0 && isRetained[frame];
   }
 
   /// Increments the reference count of a frame that the owner has taken. Owner only.

@@ -54,6 +54,7 @@ final class MemoryPort extends RingPort {
     this.portOptions = portOptions;
     this.handler = handler;
     this.datagram = new FrameDatagram(engine.frames(), engine.framePool());
+    datagram.spareFrames(options.receiveFrames() / 2);
     this.local = engine.network().bind(this, portOptions.bind());
   }
 

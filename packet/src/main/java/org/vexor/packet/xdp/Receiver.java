@@ -2,7 +2,6 @@ package org.vexor.packet.xdp;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.jspecify.annotations.Nullable;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.TrafficCounters;
@@ -19,18 +18,14 @@ import org.vexor.packet.xdp.header.InternetChecksum;
 
 /// Reads packets from the RX ring of an AF_XDP queue, and passes each datagram to the handler of
 /// its port. Not thread-safe. Does not allocate.
-final class Receiver implements QueueRings.Arrival {
-  /// The maximum number of packets per batch. The ring indexes are published once per batch.
-  private static final int BATCH_SIZE = 64;
-
-  /// No further batch is read from a queue once this many packets have been read from it in one
-  /// duty cycle (one iteration of the engine's event loop), so that the other queues are served
-  /// too.
+final class Receiver {
+  /// The maximum number of packets that are read from a queue in one duty cycle (one iteration of
+  /// the engine's event loop), so that the other queues are served too.
   static final int MAX_PER_CYCLE = 256;
 
+  private final PacketMemory memory;
   private final MemorySegment frames;
   private final PortTable ports;
-  private final CommonHeaders common = new CommonHeaders(BATCH_SIZE);
   private final FrameParser parser = new FrameParser(/* verifyUdpChecksum= */ false);
   private final FrameDatagram datagram;
   private final int maxPayloadBytes;
@@ -41,9 +36,6 @@ final class Receiver implements QueueRings.Arrival {
 
   /// The position of the next packet in the current batch.
   private int nextIndex;
-
-  /// The rings of the current batch.
-  private @Nullable QueueRings rings;
 
   /// The position in the current batch up to which the payloads have been prefetched.
   private int prefetchedIndex;
@@ -61,6 +53,7 @@ final class Receiver implements QueueRings.Arrival {
       PortTable ports,
       int maxPayloadBytes,
       TrafficCounters engineCounters) {
+    this.memory = memory;
     frames = memory.segment();
     this.ports = ports;
     this.maxPayloadBytes = maxPayloadBytes;
@@ -92,60 +85,91 @@ final class Receiver implements QueueRings.Arrival {
     // Return the previous cycle's frames to the fill ring only now, so that this work does not
     // delay the replies of that cycle. The fill ring has enough entries for many cycles.
     rings.refill();
-    this.rings = rings;
     int work = 0;
     while (work < MAX_PER_CYCLE && rings.available(1) > 0) {
-      receivedNs = System.nanoTime();
-      try {
-        work += rings.receive(BATCH_SIZE, this);
-      } finally {
-        for (XdpPort port : ports.all()) {
-          port.publishCounts();
-        }
-      }
+      work += receiveBatch(rings, MAX_PER_CYCLE - work);
     }
     return work;
   }
 
-  @Override
-  public void onBatch(long[] addresses, int[] lengths, int count) {
-    common.parse(frames, addresses, lengths, count);
+  private int receiveBatch(QueueRings rings, int limit) {
+    receivedNs = System.nanoTime();
+    datagram.spareFrames(rings.spareFrames());
+    int count = rings.beginBatch(limit);
     nextIndex = 0;
     prefetchedIndex = 0;
+    try {
+      while (nextIndex < count) {
+        if (!receiveRun(rings, count)) {
+          receiveUncommon(rings);
+        }
+      }
+    } finally {
+      rings.endBatch(nextIndex);
+      for (XdpPort port : ports.all()) {
+        port.publishCounts();
+      }
+    }
+    return count;
   }
 
-  @Override
-  public void onPacket(int frame, long address, int length) {
-    int index = nextIndex++;
-    if (common.isValid(index)) {
+  /// Delivers the next packets that have the common headers and the same open port as their
+  /// destination, and returns whether there was any.
+  private boolean receiveRun(QueueRings rings, int count) {
+    int first = nextIndex;
+    long address = rings.address(first);
+    long addresses = CommonHeaders.addresses(frames, address);
+    long udp = CommonHeaders.udpHeader(frames, address, rings.length(first), addresses);
+    long target = CommonHeaders.targetLow(addresses);
+    int portNumber = CommonHeaders.targetPort(udp);
+    XdpPort port = udp == CommonHeaders.UNCOMMON ? null : ports.find(0, target, portNumber);
+    if (port == null) {
+      return false;
+    }
+    datagram.target(0, target, interfaceIndex);
+    boolean verifiesChecksums = port.verifiesChecksums();
+    for (int i = first; i < count && port.isOpen(); i++) {
+      address = rings.address(i);
+      addresses = CommonHeaders.addresses(frames, address);
+      udp = CommonHeaders.udpHeader(frames, address, rings.length(i), addresses);
+      if (CommonHeaders.targetPort(udp) != portNumber
+          || CommonHeaders.targetLow(addresses) != target) {
+        break;
+      }
+      nextIndex = i + 1;
       datagram.payload(
-          frame, address + CommonHeaders.BYTES, common.payloadBytes(index), receivedNs);
-      datagram.source(0, common.sourceLow(index), common.sourcePort(index));
-      datagram.target(0, common.targetLow(index), interfaceIndex);
-      dispatch(address, common.targetPort(index), common.hasUdpChecksum(index));
-    } else {
-      onUncommonPacket(frame, address, length);
+          memory.frame(address),
+          address + CommonHeaders.BYTES,
+          CommonHeaders.payloadBytes(udp),
+          receivedNs);
+      datagram.source(0, CommonHeaders.sourceLow(addresses), CommonHeaders.sourcePort(udp));
+      dispatch(rings, port, address, verifiesChecksums && CommonHeaders.hasUdpChecksum(udp));
     }
+    return nextIndex > first;
   }
 
-  private void onUncommonPacket(int frame, long address, int length) {
-    if (parser.parse(frames, address, length)) {
-      datagram.payload(frame, parser.payloadOffset(), parser.payloadBytes(), receivedNs);
-      datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
-      datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
-      dispatch(address, parser.targetPort(), /* mayHaveChecksum= */ true);
-    } else {
+  private void receiveUncommon(QueueRings rings) {
+    long address = rings.address(nextIndex);
+    if (!parser.parse(frames, address, rings.length(nextIndex++))) {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
+      return;
     }
-  }
-
-  private void dispatch(long address, int portNumber, boolean mayHaveChecksum) {
-    XdpPort port = ports.find(datagram.targetHigh(), datagram.targetLow(), portNumber);
+    XdpPort port = ports.find(parser.targetHigh(), parser.targetLow(), parser.targetPort());
     if (port == null) {
       // The XDP program redirects only to open ports, so the port was closed while the packet was
       // on the ring.
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
-    } else if (datagram.length() > maxPayloadBytes) {
+      return;
+    }
+    datagram.payload(
+        memory.frame(address), parser.payloadOffset(), parser.payloadBytes(), receivedNs);
+    datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
+    datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
+    dispatch(rings, port, address, port.verifiesChecksums());
+  }
+
+  private void dispatch(QueueRings rings, XdpPort port, long address, boolean verifiesChecksum) {
+    if (datagram.length() > maxPayloadBytes) {
       OversizedDatagrams.drop(port);
     } else if (!port.admits(datagram.sourceHigh(), datagram.sourceLow())) {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
@@ -154,15 +178,15 @@ final class Receiver implements QueueRings.Arrival {
         long timestampNs = frames.get(ValueLayout.JAVA_LONG_UNALIGNED, address);
         datagram.arrivedAt(ArrivalClock.ifPlausible(timestampNs, receivedNs));
       }
-      deliver(port, mayHaveChecksum);
+      deliver(rings, port, verifiesChecksum);
     }
   }
 
-  private void deliver(XdpPort port, boolean mayHaveChecksum) {
+  private void deliver(QueueRings rings, XdpPort port, boolean verifiesChecksum) {
     FilteringHandler filter = port.filter();
     if (filter != null && !filter.accepts(port, datagram)) {
       port.countReceived(datagram.length());
-    } else if (mayHaveChecksum && !hasValidChecksum()) {
+    } else if (verifiesChecksum && !hasValidChecksum(rings)) {
       port.counters().dropped(DropReason.RECEIVE_MALFORMED, 1);
     } else {
       port.countReceived(datagram.length());
@@ -175,11 +199,9 @@ final class Receiver implements QueueRings.Arrival {
     }
   }
 
-  private boolean hasValidChecksum() {
+  private boolean hasValidChecksum(QueueRings rings) {
     // Not earlier, so that a batch which the filter drops does not pay for it.
-    if (nextIndex > prefetchedIndex
-        && datagram.length() > QueueRings.PREFETCHED_BYTES
-        && rings != null) {
+    if (nextIndex > prefetchedIndex && datagram.length() > QueueRings.PREFETCHED_BYTES) {
       prefetchedIndex = rings.prefetchPayloads(nextIndex - 1);
     }
     long addressSum =

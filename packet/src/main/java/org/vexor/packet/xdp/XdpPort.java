@@ -51,6 +51,7 @@ final class XdpPort implements PacketPort {
 
   private long unpublishedBytes;
   private volatile boolean open = true;
+  private volatile boolean verifiesChecksums = true;
 
   XdpPort(
       XdpEngine engine,
@@ -292,6 +293,15 @@ final class XdpPort implements PacketPort {
     engine.enableTimestamps(this);
     hasTimestamps = true;
     return socket.enableTimestamps();
+  }
+
+  @Override
+  public void skipChecksums() {
+    verifiesChecksums = false;
+  }
+
+  boolean verifiesChecksums() {
+    return verifiesChecksums;
   }
 
   boolean hasTimestamps() {

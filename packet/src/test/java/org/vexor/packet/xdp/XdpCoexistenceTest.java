@@ -15,7 +15,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.packet.Datagram;
@@ -153,6 +155,25 @@ final class XdpCoexistenceTest {
       assertEquals(6, lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED));
       assertEquals(1, plain.counters().received());
       assertEquals(3, filtered.counters().received(), "the filter counts what it rejects");
+    }
+  }
+
+  @Test
+  void onlyAPortThatSkipsChecksumsGetsADamagedDatagram() {
+    try (XdpLab lab = new XdpLab(DeviceMode.GENERIC);
+        RawSender rawSender = new RawSender(lab.hosts().right())) {
+      PacketPort verifying = lab.openXdpPort("0.0.0.0", 7400);
+      PacketPort skipping = lab.openXdpPort("0.0.0.0", 7401);
+      skipping.skipChecksums();
+      for (PacketPort port : List.of(verifying, skipping, verifying, skipping)) {
+        byte[] frame = buildFrame(lab, port, "text 1");
+        frame[frame.length - 1]++;
+        rawSender.send(frame);
+        rawSender.send(withVlanTag(frame));
+      }
+      lab.await(() -> skipping.counters().received() == 4, "the last datagram is received");
+      assertEquals(Collections.nCopies(4, "text 2"), lab.received());
+      assertEquals(4, verifying.counters().dropped(DropReason.RECEIVE_MALFORMED));
     }
   }
 

@@ -68,6 +68,7 @@ final class BudgetedVerifier {
       ShredView headers,
       MemorySegment datagram,
       long offset,
+      ShredFrames frames,
       long source,
       int origin,
       long receivedNs) {
@@ -82,7 +83,8 @@ final class BudgetedVerifier {
       if (leaves == previousLeaves
           || Long.bitCount(leaves) < SHREDS_FOR_PRIORITY
           || !budget.admitsPriority(nowNs)) {
-        deferred.add(headers, datagram, offset, key, leaves, source, origin, receivedNs, nowNs);
+        deferred.add(
+            headers, datagram, offset, frames, key, leaves, source, origin, receivedNs, nowNs);
         return;
       }
     }

@@ -3,6 +3,7 @@ package org.vexor.turbine.tvu;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
+import org.vexor.packet.Datagram;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -40,9 +41,17 @@ final class DeferredShreds {
   private final int[] origins = new int[CAPACITY];
   private final long[] receivedTimesNs = new long[CAPACITY];
   private final long[] deferredTimesNs = new long[CAPACITY];
+  private final long[] frameHandles = new long[CAPACITY];
+  private final MemorySegment[] segments = new MemorySegment[CAPACITY];
+  private final long[] offsets = new long[CAPACITY];
+  private final int[] lengths = new int[CAPACITY];
 
-  /// Allocated for the first shred, so that only a flooded node needs the memory.
-  private MemorySegment shreds = MemorySegment.NULL;
+  /// The shreds without a retained frame. Allocated for the first, so that only a flooded node
+  /// needs the memory.
+  private MemorySegment copies = MemorySegment.NULL;
+
+  /// The owner of the retained frames. A verifier receives directly from at most one engine.
+  private ShredFrames owner = ShredFrames.NONE;
 
   private final long[] newestByBucket = new long[1 << BUCKET_BITS];
   private final ShredView view = new ShredView();
@@ -74,13 +83,14 @@ final class DeferredShreds {
     return 0;
   }
 
-  /// Copies a shred into the ring, dropping the oldest one if the ring is full.
+  /// Retains or copies a shred, dropping the oldest one if the ring is full.
   ///
   /// @param leafMask the result of [#leafMask] for this shred, with the shred's own bit added
   void add(
       ShredView headers,
       MemorySegment datagram,
       long offset,
+      ShredFrames frames,
       long key,
       long leafMask,
       long source,
@@ -90,11 +100,16 @@ final class DeferredShreds {
     if (head - tail == CAPACITY) {
       dropOldest();
     }
-    if (head == 0) {
-      shreds = MemorySegment.ofArray(new byte[CAPACITY * ShredLayout.MAX_SHRED_BYTES]);
-    }
     int index = index(head);
-    MemorySegment.copy(datagram, offset, shreds, offset(index), headers.length());
+    frameHandles[index] = frames.retain();
+    if (frameHandles[index] == Datagram.NOT_RETAINED) {
+      copy(index, datagram, offset, headers.length());
+    } else {
+      owner = frames;
+      segments[index] = datagram;
+      offsets[index] = offset;
+    }
+    lengths[index] = headers.length();
     isWaiting[index] = true;
     keys[index] = key;
     leafMasks[index] = leafMask;
@@ -106,6 +121,15 @@ final class DeferredShreds {
     newestByBucket[bucket(key)] = head++;
   }
 
+  private void copy(int index, MemorySegment datagram, long offset, int length) {
+    if (copies.byteSize() == 0) {
+      copies = MemorySegment.ofArray(new byte[CAPACITY * ShredLayout.MAX_SHRED_BYTES]);
+    }
+    segments[index] = copies;
+    offsets[index] = (long) index * ShredLayout.MAX_SHRED_BYTES;
+    MemorySegment.copy(datagram, offset, copies, offsets[index], length);
+  }
+
   /// Passes to `handler` the waiting shreds that have the same FEC set and signature as `verified`.
   void release(ShredView verified, Handler handler) {
     long key = key(verified);
@@ -115,9 +139,14 @@ final class DeferredShreds {
       int index = index(cursor);
       if (isWaiting[index] && keys[index] == key) {
         isWaiting[index] = false;
-        ShredRefusal _ = view.parseHeaders(shreds, offset(index), ShredLayout.MAX_SHRED_BYTES);
+        ShredRefusal _ = view.parseHeaders(segments[index], offsets[index], lengths[index]);
         handler.onShred(
-            view, shreds, offset(index), sources[index], origins[index], receivedTimesNs[index]);
+            view,
+            segments[index],
+            offsets[index],
+            sources[index],
+            origins[index],
+            receivedTimesNs[index]);
       }
     }
   }
@@ -136,6 +165,9 @@ final class DeferredShreds {
 
   private void dropOldest() {
     int index = index(tail++);
+    if (frameHandles[index] != Datagram.NOT_RETAINED) {
+      owner.release(frameHandles[index]);
+    }
     if (isWaiting[index]) {
       dropped.accept(sources[index]);
     }
@@ -143,10 +175,6 @@ final class DeferredShreds {
 
   private static int index(long sequence) {
     return (int) sequence & (CAPACITY - 1);
-  }
-
-  private static long offset(int index) {
-    return (long) index * ShredLayout.MAX_SHRED_BYTES;
   }
 
   /// Returns a hash of a shred's FEC set and signature.

@@ -36,11 +36,12 @@ final class Pipeline {
   /// Returns a single stage that receives, verifies and assembles.
   List<Stage> shared() {
     ReceiveAgent.Next next =
-        (datagram, headers) ->
+        (datagram, headers, frames) ->
             verification.onShred(
                 headers,
                 datagram.segment(),
                 datagram.offset(),
+                frames,
                 SourceKey.of(datagram),
                 datagram.receivedNs());
     return List.of(
@@ -81,7 +82,9 @@ final class Pipeline {
     }
     stages.add(openDistributingAgent(wiring.engine(), options, queues));
     for (PacketEngine engine : parallelism.moreEngines()) {
-      stages.add(openDistributingAgent(engine, options.withBind(port().localEndpoint()), queues));
+      stages.add(
+          openDistributingAgent(
+              engine, options.withBind(ports.getFirst().localEndpoint()), queues));
     }
     stages.addAll(workers);
     stages.add(assemble);
@@ -93,7 +96,7 @@ final class Pipeline {
       PacketEngine engine, PortOptions options, List<ShredQueue> queues) {
     IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
-        (datagram, headers) -> {
+        (datagram, headers, _) -> {
           long set = headers.slot() + headers.fecSetIndex() / ShredLayout.SET_SHREDS;
           if (!queues.get(Math.floorMod(set, queues.size())).offer(datagram, headers.length())) {
             stageCounters.shed(ShedReason.VERIFY_QUEUE_FULL);
@@ -137,7 +140,7 @@ final class Pipeline {
     return hasTimestamps;
   }
 
-  PacketPort port() {
-    return ports.getFirst();
+  List<PacketPort> ports() {
+    return List.copyOf(ports);
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.turbine.tvu;
 
+import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.FilteringHandler;
 import org.vexor.packet.PacketEngine;
@@ -10,10 +11,10 @@ import org.vexor.turbine.shred.ShredView;
 
 /// The first stage of a [TvuReceiver]: polls a packet engine, and filters datagrams by their shred
 /// headers. Copies only the headers, and allocates nothing.
-final class ReceiveAgent implements Stage, FilteringHandler {
+final class ReceiveAgent implements Stage, FilteringHandler, ShredFrames {
   /// The next stage, which receives each datagram that passes the filter.
   interface Next {
-    void accept(Datagram datagram, ShredView headers);
+    void accept(Datagram datagram, ShredView headers, ShredFrames frames);
   }
 
   private final PacketEngine engine;
@@ -23,6 +24,7 @@ final class ReceiveAgent implements Stage, FilteringHandler {
   private final Next next;
   private final StageOutputs outputs;
   private final ShredView headers = new ShredView();
+  private @Nullable Datagram current;
 
   ReceiveAgent(
       PacketEngine engine,
@@ -59,7 +61,18 @@ final class ReceiveAgent implements Stage, FilteringHandler {
   @Override
   public void onAccepted(PacketPort port, Datagram datagram) {
     counters.countReceived();
-    next.accept(datagram, headers);
+    current = datagram;
+    next.accept(datagram, headers, this);
+  }
+
+  @Override
+  public long retain() {
+    return current == null ? Datagram.NOT_RETAINED : current.retainIfSpare();
+  }
+
+  @Override
+  public void release(long frame) {
+    engine.release(frame);
   }
 
   @Override

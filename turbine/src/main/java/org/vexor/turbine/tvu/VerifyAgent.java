@@ -34,7 +34,7 @@ final class VerifyAgent implements Stage {
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
-      stage.onShred(headers, segment, offset, sender, receivedNs);
+      stage.onShred(headers, segment, offset, ShredFrames.NONE, sender, receivedNs);
     } else {
       counters.countRefused(refusal);
     }

@@ -49,7 +49,8 @@ final class VerifyWorker implements Stage {
   private void onShred(
       MemorySegment segment, long offset, int length, long sender, long receivedNs) {
     ShredRefusal _ = headers.parseHeaders(segment, offset, length);
-    verifier.offer(headers, segment, offset, sender, BudgetedVerifier.TURBINE, receivedNs);
+    verifier.offer(
+        headers, segment, offset, ShredFrames.NONE, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
 
   @Override

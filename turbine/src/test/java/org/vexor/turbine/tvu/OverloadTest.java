@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.packet.DatagramHandler;
@@ -40,21 +41,26 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// 5,000 valid ones per second. The flood starts first.
 final class OverloadTest {
   private static final int BLOCKS = 10;
+  private static final int FRAMES = 8_192;
   private static final Endpoint TVU = Endpoint.parse("10.0.0.2:9004");
   private static final int SENDER_IPV4 = 0x0a000001;
 
   private final Random random = new Random(1);
   private final List<DatagramHandler> handlers = new ArrayList<>();
-  private final MemorySegment frame = MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
-  private final FrameDatagram datagram = new FrameDatagram(frame, new ReceiveFramePool(2, 1));
+  private final MemorySegment frames =
+      MemorySegment.ofArray(new byte[FRAMES * ShredLayout.MAX_SHRED_BYTES]);
+  private final ReceiveFramePool pool = new ReceiveFramePool(FRAMES, 1);
+  private final FrameDatagram datagram = new FrameDatagram(frames, pool);
+  private int mostRetained;
   private long nowNs;
   private int signatureChecks;
 
   /// The flood comes from `addressCount` consecutive addresses, which start `addressOffset` above
   /// the valid sender's. With an offset of 0, the valid sender shares its address with the flood.
   @ParameterizedTest
-  @CsvSource({"1,1,0", "1,5000,0", "1,10000000,0", "0,1,0", "1,5000,3"})
-  void everyBlockCompletes(int addressOffset, int addressCount, int workers) {
+  @CsvSource({"1,1,0,0", "1,5000,0,1000", "1,10000000,0,0", "0,1,0,0", "0,1,0,4000", "1,5000,3,0"})
+  void everyBlockCompletes(int addressOffset, int addressCount, int workers, int spareFrames) {
+    datagram.spareFrames(spareFrames);
     TvuReceiver receiver = receiver(workers);
     List<byte[]> valid = shreds();
     int sent = 0;
@@ -78,6 +84,9 @@ final class OverloadTest {
         signatureChecks < 1000 * Math.max(1, workers), signatureChecks + " signature checks");
     assertEquals(sent, receiver.counters().datagrams());
     assertEquals(0, receiver.counters().unaccounted());
+    assertEquals(spareFrames, mostRetained);
+    int _ = pool.reclaim();
+    assertEquals(FRAMES, pool.available());
     if (addressCount == 1) {
       assertEquals(
           Set.of("10.0.0." + (1 + addressOffset)),
@@ -85,11 +94,42 @@ final class OverloadTest {
     }
   }
 
+  /// Without UDP checksums, damage reaches the verifier. Here it precedes every 50th valid shred.
+  @Test
+  void occasionalDamageCostsAnHonestSenderNoShred() {
+    TvuReceiver receiver = receiver(0);
+    List<byte[]> valid = shreds();
+    for (int i = -500; i < valid.size(); i++) {
+      for (int k = 0; k < 16; k++) {
+        byte[] forged = valid.get(random.nextInt(valid.size())).clone();
+        ByteBuffer.wrap(forged).putLong(0, random.nextLong());
+        deliver(receiver, forged, SENDER_IPV4 + 1 + random.nextInt(5_000));
+      }
+      if (i >= 0 && i % 100 == 0) {
+        byte[] damaged = valid.get(i).clone();
+        damaged[i % 200 == 0 ? 7 : 500] ^= 1; // in the signature or in the payload
+        deliver(receiver, damaged, SENDER_IPV4);
+      }
+      if (i >= 0 && i % 2 == 0) {
+        deliver(receiver, valid.get(i), SENDER_IPV4);
+      }
+      nowNs += 200_000;
+      int _ = receiver.doWork();
+    }
+    receiver.onClose();
+    assertEquals(BLOCKS, receiver.finishedBlocks());
+    assertEquals(0, receiver.counters().unaccounted());
+  }
+
   private void deliver(TvuReceiver receiver, byte[] shred, int from) {
-    frame.copyFrom(MemorySegment.ofArray(shred));
-    datagram.payload(0, 0, shred.length, nowNs);
+    int frame = pool.take();
+    long offset = (long) frame * ShredLayout.MAX_SHRED_BYTES;
+    frames.asSlice(offset).copyFrom(MemorySegment.ofArray(shred));
+    datagram.payload(frame, offset, shred.length, nowNs);
     datagram.source(0, Endpoint.ipv4Low(from), 1);
     handlers.getFirst().onDatagram(receiver.port(), datagram);
+    pool.give(frame);
+    mostRetained = Math.max(mostRetained, pool.retained());
   }
 
   private TvuReceiver receiver(int workers) {
@@ -99,6 +139,11 @@ final class OverloadTest {
           public PacketPort open(PortOptions options, DatagramHandler handler) {
             handlers.add(handler);
             return super.open(options, handler);
+          }
+
+          @Override
+          public void release(long frame) {
+            pool.release((int) frame);
           }
         };
     var real = new Ed25519Verifier();

@@ -64,6 +64,10 @@ public final class PacketMemory {
     return receivePool;
   }
 
+  int receiveFrames() {
+    return receiveFrames;
+  }
+
   boolean isReceiveFrame(int frame) {
     return frame < receiveFrames;
   }

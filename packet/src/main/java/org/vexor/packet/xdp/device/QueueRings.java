@@ -11,36 +11,23 @@ import org.vexor.packet.frame.ReceiveFramePool;
 /// The four rings of an AF_XDP socket, and the frames that the kernel holds through them.
 ///
 /// ```
-///  ReceiveFramePool ──refill──▶ fill ring ──▶ kernel ──▶ RX ring ──receive──▶ ReceiveFramePool
+///  ReceiveFramePool ──refill──▶ fill ring ──▶ kernel ──▶ RX ring ──endBatch──▶ ReceiveFramePool
 ///  pool ──put, submit──▶ TX ring ──▶ kernel ──▶ completion ring ──complete──▶ pool
 /// ```
 ///
 /// Every frame given to the kernel is tracked, so that all can be reclaimed after the socket is
 /// closed. Not thread-safe, except for [#wasUsed]. Does not allocate.
 public final class QueueRings {
-  /// Receives packets from the RX ring.
-  @FunctionalInterface
-  public interface Arrival {
-    /// Called with the first `count` offsets and lengths of a batch, before its first packet.
-    default void onBatch(long[] addresses, int[] lengths, int count) {}
-
-    /// Handles a packet.
-    ///
-    /// @param frame the packet's frame, which is recycled after the call unless it is retained
-    /// @param address the packet's offset in the packet memory (UMEM)
-    void onPacket(int frame, long address, int length);
-  }
-
   /// A refill is skipped until the kernel holds at least this many frames fewer than the target,
   /// because each refill moves a cache line between the kernel and this thread. Small rings use a
   /// lower threshold.
   private static final int MIN_REFILL_BATCH = 64;
 
-  private static final int MAX_BATCH = 64;
+  private static final int MAX_BATCH = 256;
 
   private static final int CACHE_LINE_BYTES = 64;
 
-  /// How much of each packet is in the cache when it is passed to an [Arrival].
+  /// How much of each packet is in the cache after [#beginBatch].
   public static final int PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 
   private static final int PREFETCHED_PAYLOADS = 8;
@@ -61,6 +48,7 @@ public final class QueueRings {
   private final CompletionRing completionRing;
   private final boolean[] heldByKernel;
   private final int targetFilledFrames;
+  private final int minRefillFrames;
 
   /// The number of receive frames that the kernel holds.
   private int filledCount;
@@ -89,6 +77,8 @@ public final class QueueRings {
     this.transmitRing = transmitRing;
     this.completionRing = completionRing;
     this.targetFilledFrames = targetFilledFrames;
+    minRefillFrames =
+        Math.clamp(Math.min(targetFilledFrames, receiveRing.size()) / 8, 1, MIN_REFILL_BATCH);
     framePool = memory.receive();
     heldByKernel = new boolean[memory.umem().frames()];
   }
@@ -97,6 +87,12 @@ public final class QueueRings {
   /// or on the RX ring.
   public int filled() {
     return filledCount;
+  }
+
+  /// Returns how many receive frames can be retained without leaving the kernel fewer than its
+  /// target.
+  public int spareFrames() {
+    return memory.receiveFrames() - targetFilledFrames;
   }
 
   /// Returns how many more packets may be redirected to this socket without overflowing the RX ring
@@ -131,35 +127,46 @@ public final class QueueRings {
     return receiveRing.wasUsed();
   }
 
-  /// Passes up to `limit` packets, and at most 64, to `arrival`, recycling each frame afterwards.
-  /// If `arrival` throws, the remaining packets stay on the ring.
+  /// Reads a batch of up to `limit` packets, and at most 256. [#endBatch] must follow.
   ///
-  /// @return the number of packets passed to `arrival`
-  public int receive(int limit, Arrival arrival) {
-    int count = receiveRing.available(Math.min(limit, MAX_BATCH));
-    receiveRing.read(addresses, lengths, count);
-    batchCount = count;
-    prefetch(count);
-    arrival.onBatch(addresses, lengths, count);
-    int delivered = 0;
-    try {
-      while (delivered < count) {
-        long address = addresses[delivered];
-        int length = lengths[delivered];
-        delivered++;
-        int frame = memory.frame(address);
+  /// @return the number of packets
+  public int beginBatch(int limit) {
+    batchCount = receiveRing.available(Math.min(limit, MAX_BATCH));
+    receiveRing.read(addresses, lengths, batchCount);
+    prefetch(batchCount);
+    return batchCount;
+  }
+
+  /// Returns the offset in the packet memory (UMEM) of a packet of the current batch.
+  public long address(int index) {
+    return addresses[index];
+  }
+
+  public int length(int index) {
+    return lengths[index];
+  }
+
+  /// Recycles the frames of the batch's first `count` packets, unless they are retained. The other
+  /// packets stay on the ring.
+  public void endBatch(int count) {
+    receiveRing.release(count);
+    // The frames of a large batch bypass the pool.
+    int freeEntries = count < minRefillFrames ? 0 : fillRing.reserve(count);
+    int refilled = 0;
+    for (int i = 0; i < count; i++) {
+      int frame = memory.frame(addresses[i]);
+      if (refilled < freeEntries && !framePool.isRetained(frame)) {
+        fillAddresses[refilled++] = memory.offset(frame);
+      } else {
         heldByKernel[frame] = false;
-        try {
-          arrival.onPacket(frame, address, length);
-        } finally {
-          framePool.give(frame);
-        }
+        framePool.give(frame);
       }
-    } finally {
-      filledCount -= delivered;
-      receiveRing.release(delivered);
     }
-    return delivered;
+    filledCount -= count - refilled;
+    if (refilled > 0) {
+      fillRing.put(fillAddresses, refilled);
+      fillRing.submit(refilled);
+    }
   }
 
   /// Loads the first three cache lines of each packet, which hold all headers up to those of a
@@ -199,9 +206,7 @@ public final class QueueRings {
   /// or no frame is free. Does nothing if too few frames are missing to be worth a batch.
   public void refill() {
     int missingCount = targetFilledFrames - filledCount;
-    if (missingCount
-        < Math.min(
-            MIN_REFILL_BATCH, Math.max(1, Math.min(targetFilledFrames, receiveRing.size()) / 8))) {
+    if (missingCount < minRefillFrames) {
       return;
     }
     int freeEntries = fillRing.reserve(missingCount);

@@ -2,9 +2,10 @@ package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
 
-/// Parses the frames of a batch that have the common headers: Ethernet without a tag, IPv4 without
-/// options, and a UDP datagram that fills the IP packet. It accepts only frames that `FrameParser`
-/// accepts, and leaves all others to it. It does not verify UDP checksums. Not thread-safe.
+/// Parses a frame that has the common headers: Ethernet without a tag, IPv4 without options, and a
+/// UDP datagram that fills the IP packet. It accepts only frames that `FrameParser` accepts, and
+/// leaves all others to it. It does not verify UDP checksums. The headers are returned as two
+/// `long`s, which stay in registers.
 public final class CommonHeaders {
   /// The offset of the payload in a frame.
   public static final int BYTES = Wire.ETHERNET_BYTES + Wire.IPV4_BYTES + Wire.UDP_BYTES;
@@ -17,72 +18,61 @@ public final class CommonHeaders {
   private static final long PROTOCOL_MASK = 0x3fff_00ff_0000L;
   private static final long UNFRAGMENTED_UDP = Wire.IPPROTO_UDP << 16;
 
-  /// The source and destination address of each frame.
-  private final long[] ipAddresses;
+  /// Returned by [#udpHeader] for a frame with other headers. Its destination port is 0.
+  public static final long UNCOMMON = 0;
 
-  /// The UDP header of each frame, or 0 if the frame was not accepted.
-  private final long[] udpHeaders;
+  private CommonHeaders() {}
 
-  public CommonHeaders(int maxFrames) {
-    ipAddresses = new long[maxFrames];
-    udpHeaders = new long[maxFrames];
+  /// Returns the source and destination address of the frame at `offset`. `memory` must extend for
+  /// [#BYTES] from there, even if the frame is shorter.
+  public static long addresses(MemorySegment memory, long offset) {
+    return memory.get(Wire.LONG, offset + 26);
   }
 
-  /// Parses `count` frames, which are given by their offsets in `memory` and their lengths.
-  public void parse(MemorySegment memory, long[] offsets, int[] lengths, int count) {
-    for (int i = 0; i < count; i++) {
-      if (lengths[i] < BYTES) {
-        udpHeaders[i] = 0;
-        continue;
-      }
-      long type = memory.get(Wire.LONG, offsets[i] + 10);
-      long protocol = memory.get(Wire.LONG, offsets[i] + 18);
-      long addresses = memory.get(Wire.LONG, offsets[i] + 26);
-      long udp = memory.get(Wire.LONG, offsets[i] + 34);
-      int udpBytes = (int) udp >>> 16;
-      long sum = (type & Wire.INT_MASK) + halves(protocol) + halves(addresses);
-      boolean isValid =
-          (type & TYPE_MASK) == IPV4_WITHOUT_OPTIONS + Wire.IPV4_BYTES + udpBytes
-              && (protocol & PROTOCOL_MASK) == UNFRAGMENTED_UDP
-              && InternetChecksum.fold(sum) == 0xffff
-              && udpBytes >= Wire.UDP_BYTES
-              && udpBytes - Wire.UDP_BYTES <= lengths[i] - BYTES;
-      ipAddresses[i] = addresses;
-      udpHeaders[i] = isValid ? udp : 0;
-    }
+  /// Returns the UDP header of the frame at `offset`, or [#UNCOMMON].
+  ///
+  /// @param addresses the frame's [#addresses]
+  public static long udpHeader(MemorySegment memory, long offset, int length, long addresses) {
+    long type = memory.get(Wire.LONG, offset + 10);
+    long protocol = memory.get(Wire.LONG, offset + 18);
+    long udp = memory.get(Wire.LONG, offset + 34);
+    int udpBytes = (int) udp >>> 16;
+    long sum = (type & Wire.INT_MASK) + halves(protocol) + halves(addresses);
+    boolean isValid =
+        (type & TYPE_MASK) == IPV4_WITHOUT_OPTIONS + Wire.IPV4_BYTES + udpBytes
+            && (protocol & PROTOCOL_MASK) == UNFRAGMENTED_UDP
+            && InternetChecksum.fold(sum) == 0xffff
+            && udpBytes >= Wire.UDP_BYTES
+            && udpBytes - Wire.UDP_BYTES <= length - BYTES;
+    return isValid ? udp : UNCOMMON;
   }
 
   private static long halves(long value) {
     return (value >>> 32) + (value & Wire.INT_MASK);
   }
 
-  /// Returns whether a frame was accepted. The other accessors are defined only for such a frame.
-  public boolean isValid(int index) {
-    return udpHeaders[index] != 0;
-  }
-
   /// Returns the lower 64 bits of the IPv4-mapped source address.
-  public long sourceLow(int index) {
-    return Wire.IPV4_MAPPED_PREFIX | ipAddresses[index] >>> 32;
+  public static long sourceLow(long addresses) {
+    return Wire.IPV4_MAPPED_PREFIX | addresses >>> 32;
   }
 
-  public long targetLow(int index) {
-    return Wire.IPV4_MAPPED_PREFIX | (ipAddresses[index] & Wire.INT_MASK);
+  public static long targetLow(long addresses) {
+    return Wire.IPV4_MAPPED_PREFIX | (addresses & Wire.INT_MASK);
   }
 
-  public int sourcePort(int index) {
-    return (int) (udpHeaders[index] >>> 48);
+  public static int sourcePort(long udpHeader) {
+    return (int) (udpHeader >>> 48);
   }
 
-  public int targetPort(int index) {
-    return (int) (udpHeaders[index] >>> 32) & 0xffff;
+  public static int targetPort(long udpHeader) {
+    return (int) (udpHeader >>> 32) & 0xffff;
   }
 
-  public boolean hasUdpChecksum(int index) {
-    return (short) udpHeaders[index] != 0;
+  public static boolean hasUdpChecksum(long udpHeader) {
+    return (short) udpHeader != 0;
   }
 
-  public int payloadBytes(int index) {
-    return ((int) udpHeaders[index] >>> 16) - Wire.UDP_BYTES;
+  public static int payloadBytes(long udpHeader) {
+    return ((int) udpHeader >>> 16) - Wire.UDP_BYTES;
   }
 }

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -88,17 +89,17 @@ final class FrameOwnershipTest {
       case REFILL -> rings.refill();
       case KERNEL_TAKES -> kernel.consumeFillRing();
       case KERNEL_RECEIVES -> kernel.produceRx();
-      case RECEIVE -> receive((_, _, _) -> {});
+      case RECEIVE -> receive(_ -> {});
       case RECEIVE_AND_RETAIN ->
           receive(
-              (frame, _, _) -> {
+              frame -> {
                 if (memory.receive().retain(frame)) {
                   retainedFrames.add(frame);
                 }
               });
       case RECEIVE_AND_MAYBE_THROW ->
           receive(
-              (frame, _, _) -> {
+              frame -> {
                 if (random.nextInt(3) == 0) {
                   if (random.nextBoolean() && memory.receive().retain(frame)) {
                     retainedFrames.add(frame);
@@ -135,12 +136,17 @@ final class FrameOwnershipTest {
     private static final long serialVersionUID = 1L;
   }
 
-  private void receive(QueueRings.Arrival arrival) {
+  private void receive(IntConsumer handler) {
+    int count = rings.beginBatch(random.nextInt(RING_SIZE) + 1);
+    int next = 0;
     try {
-      int _ = rings.receive(random.nextInt(RING_SIZE) + 1, arrival);
+      while (next < count) {
+        handler.accept(memory.frame(rings.address(next++)));
+      }
     } catch (HandlerFailure e) {
       // Expected; only the resulting state is checked.
     }
+    rings.endBatch(next);
   }
 
   private void send() {

@@ -151,7 +151,6 @@ final class FrameTest {
   @Test
   void theShortcutForCommonHeadersAgreesWithTheParser() {
     var parser = new FrameParser(false);
-    var common = new CommonHeaders(1);
     int acceptedCount = 0;
     for (int round = 0; round < 300_000; round++) {
       int payloadBytes = random.nextInt(24);
@@ -180,20 +179,21 @@ final class FrameTest {
       int frameBytes = CommonHeaders.BYTES + payloadBytes;
       int length = random.nextInt(4) == 0 ? random.nextInt(frameBytes + 8) : frameBytes;
       MemorySegment frame = memory.asSlice(at, length);
-      common.parse(frame, new long[] {0}, new int[] {length}, 1);
-      assertTrue(common.isValid(0) || changes > 0 || length < frameBytes);
-      if (common.isValid(0)) {
+      long addresses = CommonHeaders.addresses(memory, at);
+      long udp = CommonHeaders.udpHeader(memory, at, length, addresses);
+      assertTrue(udp != CommonHeaders.UNCOMMON || changes > 0 || length < frameBytes);
+      if (udp != CommonHeaders.UNCOMMON) {
         acceptedCount++;
         assertTrue(parser.parse(frame, 0, length));
         assertEquals(CommonHeaders.BYTES, parser.payloadOffset());
-        assertEquals(parser.payloadBytes(), common.payloadBytes(0));
-        assertEquals(frame.get(Wire.SHORT, 40) != 0, common.hasUdpChecksum(0));
+        assertEquals(parser.payloadBytes(), CommonHeaders.payloadBytes(udp));
+        assertEquals(frame.get(Wire.SHORT, 40) != 0, CommonHeaders.hasUdpChecksum(udp));
         assertEquals(
             new Endpoint(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort()),
-            new Endpoint(0, common.sourceLow(0), common.sourcePort(0)));
+            new Endpoint(0, CommonHeaders.sourceLow(addresses), CommonHeaders.sourcePort(udp)));
         assertEquals(
             new Endpoint(parser.targetHigh(), parser.targetLow(), parser.targetPort()),
-            new Endpoint(0, common.targetLow(0), common.targetPort(0)));
+            new Endpoint(0, CommonHeaders.targetLow(addresses), CommonHeaders.targetPort(udp)));
       }
     }
     assertTrue(acceptedCount > 50_000 && acceptedCount < 250_000, "accepted: " + acceptedCount);
