@@ -117,7 +117,6 @@ final class ArchitectureTest {
           // Connects only to the process's own listener.
           "org.vexor.gateway.proxy.ListenerProbe",
           "org.vexor.base.net.Connector",
-          "org.vexor.base.net.RoutedHttpClient",
           // Library clients that open their own sockets, but ask Connector whether to use a proxy.
           "org.vexor.serve.stream.nats.NatsConnector",
           "org.vexor.masque.link.TcpDialer",
@@ -288,6 +287,8 @@ final class ArchitectureTest {
                     "org.vexor.netty..",
                     "org.vexor.quic..",
                     "org.vexor.masque..",
+                    "org.vexor.solana.http",
+                    "org.vexor.solana.rpc",
                     "org.vexor.serve..",
                     "org.vexor.gateway..",
                     "org.vexor.node..",

@@ -107,13 +107,13 @@ final class OpenAndClose {
         .filter(
             name ->
                 !name.matches(
-                    "Attach.*|Signal.*|Common-Cleaner|HttpClient.*|ForkJoinPool.*|VirtualThread.*|.*Poller"
+                    "Attach.*|Signal.*|Common-Cleaner|ForkJoinPool.*|VirtualThread.*|.*Poller"
                         + "|globalEventExecutor|Native reference cleanup thread"))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Returns the memory growth per round, once it has settled. Frames are freed by the garbage
-  /// collector, and the JDK's `HttpClient` threads can take seconds to end.
+  /// collector.
   private static long growthKb(long before) throws IOException {
     long perRoundKb = Long.MAX_VALUE;
     for (int i = 0; i < 100 && perRoundKb > NEGLIGIBLE_KB; i++) {

@@ -282,7 +282,7 @@ final class TvuService extends ReportingService implements JobService {
               config.threading,
               parallelism);
       if (node.leaders().isPresent()) {
-        opened.ports().forEach(PacketPort::skipChecksums); // the leader's signature covers a shred
+        opened.ports().forEach(PacketPort::skipChecksums); // the leader signs a shred's content
       }
       return opened;
     } catch (PortException e) {

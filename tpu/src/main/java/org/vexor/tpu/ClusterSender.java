@@ -37,8 +37,8 @@ import org.vexor.tpu.send.LeaderPaths;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. An instance runs on its own daemon threads, and on those of the JDK's
-/// `HttpClient`. Thread-safe.
+/// signature statuses. An instance runs on its own daemon threads, and on the one that the RPC
+/// clients of a process share. Thread-safe.
 @API(status = API.Status.STABLE)
 public final class ClusterSender implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ClusterSender.class.getName());

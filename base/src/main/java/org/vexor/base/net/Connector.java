@@ -2,41 +2,33 @@ package org.vexor.base.net;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.WebSocket;
-import java.security.GeneralSecurityException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManager;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import org.vexor.base.host.Ipv6Support;
 
-/// Opens outbound TCP connections over the route that a [Router] selects. Thread-safe. Selecting a
-/// route may block, so only [#webSocket] may be called on an event loop.
+/// Opens outbound TCP connections over the route that a [Router] selects. Thread-safe. The methods
+/// may block, so an event loop must not call them.
 public final class Connector {
   public static final int PROXY_AUTHENTICATION_REQUIRED = 407;
   public static final String PROXY_AUTHENTICATION_FAILED = "proxy authentication failed (HTTP 407)";
-
-  private static final String PROXY_AUTHORIZATION = "Proxy-Authorization";
-
-  /// By default, the JDK does not send Basic credentials with CONNECT.
-  private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
 
   /// Process-wide, so that no connection can bypass a required proxy.
   private static volatile Router installed = new JdkRouter();
@@ -49,6 +41,13 @@ public final class Connector {
 
   private final Optional<Router> router;
 
+  /// The address that last worked, for each of the configured names that have several.
+  private final Map<String, InetAddress> reachable = new ConcurrentHashMap<>();
+
+  private interface Sockets {
+    Socket create() throws IOException;
+  }
+
   private Connector(Optional<Router> router) {
     this.router = router;
   }
@@ -58,11 +57,8 @@ public final class Connector {
     return new Connector(Optional.of(router));
   }
 
-  /// Sets the router of [#SYSTEM]. Call it before the first HTTP client is created.
+  /// Sets the router of [#SYSTEM]. Call it before the first connection.
   public static void install(Router router) {
-    if (System.getProperty(DISABLED_SCHEMES) == null) {
-      System.setProperty(DISABLED_SCHEMES, "");
-    }
     installed = router;
   }
 
@@ -97,53 +93,75 @@ public final class Connector {
   /// @param timeout for the TCP handshake and the proxy's response together
   public Connection connect(Target target, Duration timeout) throws IOException {
     Optional<HttpProxy> route = route(target);
+    return new Connection(
+        connect(target, route, /* isTunnel= */ true, timeout, Socket::new), route);
+  }
+
+  /// Like [#connect], for a client with an event loop that has selected its [#route].
+  ///
+  /// @param isTunnel false to connect only to the proxy, which then forwards HTTP requests
+  public SocketChannel openChannel(
+      Target target, Optional<HttpProxy> route, boolean isTunnel, Duration timeout)
+      throws IOException {
+    return connect(target, route, isTunnel, timeout, () -> SocketChannel.open().socket())
+        .getChannel();
+  }
+
+  private Socket connect(
+      Target target, Optional<HttpProxy> route, boolean isTunnel, Duration timeout, Sockets sockets)
+      throws IOException {
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     if (route.isEmpty()) {
-      return new Connection(
-          open(resolve(target.host()), target.port(), target.source(), deadlineNs), route);
+      return open(target, deadlineNs, sockets);
     }
     HttpProxy proxy = route.get();
     Socket socket;
     try {
-      socket = open(resolve(proxy.host()), proxy.port(), deadlineNs);
+      socket = open(new Target(proxy.host(), proxy.port(), Target.Kind.HTTP), deadlineNs, sockets);
+    } catch (SocketTimeoutException e) {
+      throw new SocketTimeoutException(proxy.describe(String.valueOf(e.getMessage())));
     } catch (IOException e) {
-      throw proxy.failure(String.valueOf(e.getMessage()));
+      throw new ConnectException(proxy.describe(String.valueOf(e.getMessage())));
     }
     try {
-      tunnel(socket, proxy, target, deadlineNs);
-      return new Connection(socket, route);
+      if (isTunnel) {
+        tunnel(socket, proxy, target, deadlineNs);
+      }
+      return socket;
     } catch (IOException e) {
       socket.close();
       throw e;
     }
   }
 
-  static List<InetAddress> resolve(String host) throws UnknownHostException {
+  /// Returns the addresses of a name, beginning with the one that last worked.
+  private List<InetAddress> resolve(Target hop) throws UnknownHostException {
     try {
-      return List.of(InetAddress.getAllByName(host));
+      InetAddress preferred = reachable.get(hop.authority());
+      return Stream.of(InetAddress.getAllByName(hop.host()))
+          .sorted(Comparator.comparing(address -> !address.equals(preferred)))
+          .toList();
     } catch (UnknownHostException _) {
-      throw new UnknownHostException("host name " + host + " does not resolve");
+      throw new UnknownHostException("host name " + hop.host() + " does not resolve");
     }
   }
 
-  static Socket open(List<InetAddress> addresses, int port, long deadlineNs) throws IOException {
-    return open(addresses, port, Optional.empty(), deadlineNs);
-  }
-
   /// Tries each address, with an equal share of the remaining time.
-  private static Socket open(
-      List<InetAddress> addresses, int port, Optional<InetAddress> source, long deadlineNs)
-      throws IOException {
+  private Socket open(Target hop, long deadlineNs, Sockets sockets) throws IOException {
+    List<InetAddress> addresses = resolve(hop);
     for (int i = 0; ; i++) {
-      var socket = new Socket();
+      Socket socket = sockets.create();
       try {
         socket.setTcpNoDelay(true);
-        if (source.isPresent()) {
-          bind(socket, source.get());
+        if (hop.source().isPresent()) {
+          bind(socket, hop.source().get());
         }
         socket.connect(
-            new InetSocketAddress(addresses.get(i), port),
+            new InetSocketAddress(addresses.get(i), hop.port()),
             Math.ceilDiv(remainingMs(deadlineNs), addresses.size() - i));
+        if (i > 0) {
+          reachable.put(hop.authority(), addresses.get(i));
+        }
         return socket;
       } catch (IOException e) {
         socket.close();
@@ -179,7 +197,7 @@ public final class Connector {
         }
       } while (!handshake.accept((byte) next));
     } catch (SocketTimeoutException _) {
-      throw proxy.failure("CONNECT " + target + " timed out");
+      throw new SocketTimeoutException(proxy.describe("CONNECT " + target + " timed out"));
     }
     socket.setSoTimeout(0);
   }
@@ -213,96 +231,5 @@ public final class Connector {
       socket.close();
       throw e;
     }
-  }
-
-  /// A new HTTP/1.1 client, for requests from [#request] and for [#webSocket]. Like [#connect], it
-  /// tries each address of a name.
-  ///
-  /// @param usesTls false saves loading the trust store, which takes longer than the first requests
-  public HttpClient httpClient(boolean usesTls, Duration connectTimeout) {
-    return httpClient(HttpClient.newBuilder(), usesTls, connectTimeout);
-  }
-
-  /// Like [#httpClient(boolean, Duration)], but the client does all its work on one thread, which
-  /// saves waking others. Its body subscribers must not block, so it is not for WebSockets.
-  public HttpClient singleThreadedHttpClient(boolean usesTls, Duration connectTimeout) {
-    return httpClient(HttpClient.newBuilder().executor(Runnable::run), usesTls, connectTimeout);
-  }
-
-  private HttpClient httpClient(
-      HttpClient.Builder builder, boolean usesTls, Duration connectTimeout) {
-    builder.connectTimeout(connectTimeout);
-    if (!usesTls) {
-      try {
-        SSLContext withoutTrust = SSLContext.getInstance("TLS");
-        withoutTrust.init(new KeyManager[0], new TrustManager[0], null);
-        builder.sslContext(withoutTrust);
-      } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("TLS is not available in this JDK", e);
-      }
-    }
-    return new RoutedHttpClient(builder, new AddressSelector(this, connectTimeout));
-  }
-
-  /// Creates a request builder with the proxy's credentials, which the JDK sends only to a proxy.
-  /// An `Authenticator` is not used, because it would turn each 401 from the server into an
-  /// exception without the body.
-  ///
-  /// @throws IllegalArgumentException if the configured proxy is invalid
-  public HttpRequest.Builder request(URI url) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(url);
-    proxyAuthorization(url).ifPresent(value -> request.header(PROXY_AUTHORIZATION, value));
-    return request;
-  }
-
-  /// Opens a WebSocket without blocking. Cancelling the result aborts it.
-  ///
-  /// @param authorization the `Authorization` header for the server
-  public CompletableFuture<WebSocket> webSocket(
-      HttpClient http,
-      URI url,
-      Duration timeout,
-      Optional<String> authorization,
-      WebSocket.Listener listener) {
-    var opened = new CompletableFuture<WebSocket>();
-    var _ =
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                WebSocket.Builder builder = http.newWebSocketBuilder().connectTimeout(timeout);
-                authorization.ifPresent(value -> builder.header("Authorization", value));
-                proxyAuthorization(url)
-                    .ifPresent(value -> builder.header(PROXY_AUTHORIZATION, value));
-                AddressSelector.Exchange<WebSocket> handshake =
-                    () -> await(builder.buildAsync(url, listener));
-                WebSocket socket =
-                    http instanceof RoutedHttpClient routed
-                        ? routed.selector().run(url, handshake)
-                        : handshake.run();
-                if (!opened.complete(socket)) {
-                  socket.abort();
-                }
-              } catch (IOException | InterruptedException e) {
-                boolean _ = opened.completeExceptionally(new CompletionException(e));
-              } catch (RuntimeException e) {
-                boolean _ = opened.completeExceptionally(e);
-              }
-            });
-    return opened;
-  }
-
-  private static WebSocket await(CompletableFuture<WebSocket> handshake) throws IOException {
-    try {
-      return handshake.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof IOException failure) {
-        throw failure;
-      }
-      throw e;
-    }
-  }
-
-  private Optional<String> proxyAuthorization(URI url) {
-    return router().route(Target.of(url)).flatMap(HttpProxy::authorization);
   }
 }

@@ -71,7 +71,7 @@ public record HttpProxy(
   }
 
   /// The value of the `Proxy-Authorization` header.
-  Optional<String> authorization() {
+  public Optional<String> authorization() {
     return credentials
         .map(login -> login.getUserName() + ":" + new String(login.getPassword()))
         .map(pair -> Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)))
@@ -80,7 +80,11 @@ public record HttpProxy(
 
   /// Describes a failure of this proxy, or of the connection to it.
   public IOException failure(String reason) {
-    return new IOException("HTTP proxy " + this + ": " + reason);
+    return new IOException(describe(reason));
+  }
+
+  String describe(String reason) {
+    return "HTTP proxy " + this + ": " + reason;
   }
 
   /// Describes this proxy's refusal of a CONNECT request.

@@ -43,17 +43,12 @@ public final class LoopbackRelay implements AutoCloseable {
         Socket local = listener.accept()) {
       listener.close();
       local.setTcpNoDelay(true);
-      relay(local, local.getInputStream(), remote);
+      InputStream localInput = local.getInputStream();
+      var _ = Thread.startVirtualThread(() -> copy(localInput, remote));
+      copy(remote.getInputStream(), local);
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "the relay has no client", e);
     }
-  }
-
-  /// Copies in both directions, until either socket is closed.
-  static void relay(Socket local, InputStream localInput, Socket remote) throws IOException {
-    InputStream remoteInput = remote.getInputStream();
-    var _ = Thread.startVirtualThread(() -> copy(localInput, remote));
-    copy(remoteInput, local);
   }
 
   private static void copy(InputStream from, Socket to) {

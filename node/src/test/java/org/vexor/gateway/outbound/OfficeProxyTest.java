@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,20 +45,10 @@ final class OfficeProxyTest {
 
     public static void main(String[] arguments) throws Exception {
       Connector.install(new OutboundRouter(System.getenv()));
-      try (var client = new RpcClient(URI.create("http://" + arguments[0]), TIMEOUT);
-          HttpClient http = Connector.SYSTEM.httpClient(/* usesTls= */ false, TIMEOUT)) {
+      try (var client = new RpcClient(URI.create("http://" + arguments[0]), TIMEOUT)) {
         System.out.println("slot " + client.call("getSlot"));
-        WebSocket socket =
-            Connector.SYSTEM
-                .webSocket(
-                    http,
-                    URI.create("ws://" + arguments[0]),
-                    TIMEOUT,
-                    Optional.empty(),
-                    new WebSocket.Listener() {})
-                .join();
+        OutboundClients.openWebSocket("ws://" + arguments[0], TIMEOUT);
         System.out.println("connected");
-        socket.abort();
       }
     }
   }
@@ -95,7 +82,8 @@ final class OfficeProxyTest {
       }
       assertEquals(
           List.of(
-              "POST http://" + rpcAuthority + " HTTP/1.1", "CONNECT " + rpcAuthority + " HTTP/1.1"),
+              "POST http://" + rpcAuthority + "/ HTTP/1.1",
+              "CONNECT " + rpcAuthority + " HTTP/1.1"),
           httpProxy.requestLines());
     }
   }

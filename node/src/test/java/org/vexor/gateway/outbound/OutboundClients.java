@@ -4,11 +4,10 @@ import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,6 +32,8 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.nats.NatsProbe;
+import org.vexor.solana.http.HttpClient;
+import org.vexor.solana.http.WebSocketServer;
 import org.vexor.solana.rpc.RpcClient;
 
 /// The client process of [OutboundRoutesTest]. It repeatedly uses every kind of outbound
@@ -127,13 +128,16 @@ final class OutboundClients {
   }
 
   private static Client webSocketClient(String url) {
-    HttpClient http = Connector.SYSTEM.httpClient(url.startsWith("wss"), TIMEOUT);
-    return () ->
-        Connector.SYSTEM
-            .webSocket(
-                http, URI.create(url), TIMEOUT, Optional.empty(), new WebSocket.Listener() {})
-            .join()
-            .abort();
+    return () -> openWebSocket(url, TIMEOUT);
+  }
+
+  /// Opens a WebSocket, and closes it.
+  static void openWebSocket(String url, Duration timeout) {
+    var server =
+        new WebSocketServer(URI.create(url), url, Optional.empty(), text -> text, () -> {});
+    try (var http = new HttpClient(Connector.SYSTEM, timeout)) {
+      var _ = http.open(server, new ChannelInboundHandlerAdapter()).join();
+    }
   }
 
   private static Client grpcClient(String host, int port) {

@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.base.Metrics;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
-import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.base.net.Target;
-import org.vexor.base.net.WebSocketServer;
 import org.vexor.base.text.Urls;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
@@ -25,6 +23,8 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.Row;
 import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.solana.http.ReconnectingWebSocket;
+import org.vexor.solana.http.WebSocketServer;
 
 /// Reports a program's dashboard topics and metrics to an aggregator over one outbound WebSocket,
 /// and reconnects when the connection is lost. It runs on its own thread and never blocks the
@@ -67,7 +67,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
           /* pongTimeout= */ Duration.ofSeconds(60),
           /* minBackoff= */ Duration.ofSeconds(1),
           /* maxBackoff= */ Duration.ofSeconds(30),
-          /* maxMessageChars= */ 4 << 10,
+          /* maxMessageBytes= */ 4 << 10,
           /* maxQueuedChars= */ 16 << 20);
 
   private final Destination destination;
@@ -203,12 +203,12 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   }
 
   private static String withFix(String reason) {
-    return switch (reason) {
-      case ReconnectingWebSocket.AUTHENTICATION_FAILED -> reason + "; check --report-token";
-      case Connector.PROXY_AUTHENTICATION_FAILED ->
-          reason + "; check the password in --report-proxy, HTTPS_PROXY or HTTP_PROXY";
-      default -> reason;
-    };
+    if (reason.equals(ReconnectingWebSocket.AUTHENTICATION_FAILED)) {
+      return reason + "; check --report-token";
+    }
+    return reason.endsWith(Connector.PROXY_AUTHENTICATION_FAILED)
+        ? reason + "; check the password in --report-proxy, HTTPS_PROXY or HTTP_PROXY"
+        : reason;
   }
 
   @Override

@@ -1,15 +1,12 @@
 package org.vexor.serve.http;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -20,24 +17,16 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
 import io.netty.handler.timeout.IdleStateHandler;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.vexor.solana.http.Futures;
 
 /// Handles the requests of a connection one at a time, until a WebSocket or an event stream takes
 /// it over.
 final class HttpConnection extends SerialHandler {
   private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());
-
-  private static final int MIN_CHUNK_BYTES = 32 << 10;
-
-  /// Holds most responses whole.
-  private static final int FIRST_CHUNK_BYTES = 64 << 10;
-
-  /// Each chunk costs two thread switches, and each streaming connection holds one.
-  private static final int MAX_CHUNK_BYTES = 256 << 10;
 
   private final HttpSite site;
   private final HttpLimits limits;
@@ -99,56 +88,67 @@ final class HttpConnection extends SerialHandler {
     } else if (account.charge(call.body().length)) {
       boolean canChunk = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
       activity.begin();
-      Responder responder = site.responder(call.method(), call.path());
-      Optional<ServerResponse> response = respondAtOnce(responder, call);
-      if (response.isPresent()) {
-        finish(context, call, response::get, canChunk);
-      } else {
-        Thread.ofVirtual()
-            .name("http")
-            .start(() -> finish(context, call, () -> respond(responder, call), canChunk));
-      }
+      var _ =
+          respond(site.responder(call.method(), call.path()), call, context.channel().eventLoop())
+              .exceptionally(failure -> internalError(call, failure))
+              .thenCompose(response -> finish(context, call, response, canChunk))
+              .whenComplete(
+                  (_, failure) -> {
+                    account.release(call.body().length);
+                    activity.end();
+                    if (failure != null) {
+                      var _ = internalError(call, failure);
+                      var _ = context.close();
+                    }
+                  });
     }
   }
 
-  private static Optional<ServerResponse> respondAtOnce(Responder responder, HttpCall call) {
+  private static CompletableFuture<ServerResponse> respond(
+      Responder responder, HttpCall call, EventLoop loop) {
     try {
-      return responder.respondAtOnce(call);
+      return responder
+          .respondOnLoop(call, loop)
+          .orElseGet(() -> Futures.onVirtualThread(() -> responder.respond(call)));
     } catch (RuntimeException e) {
-      return Optional.of(internalError(call, e));
+      return CompletableFuture.failedFuture(e);
     }
   }
 
-  private static ServerResponse respond(Responder responder, HttpCall call) {
-    try {
-      return responder.respond(call);
-    } catch (IOException | RuntimeException e) {
-      return internalError(call, e);
-    }
-  }
-
-  private static ServerResponse internalError(HttpCall call, Exception cause) {
+  private static ServerResponse internalError(HttpCall call, Throwable failure) {
     LOG.log(
-        System.Logger.Level.WARNING, "cannot handle " + call.method() + ' ' + call.path(), cause);
+        System.Logger.Level.WARNING,
+        "cannot handle " + call.method() + ' ' + call.path(),
+        Futures.cause(failure));
     return ServerResponse.INTERNAL_ERROR;
   }
 
-  private void finish(
-      ChannelHandlerContext context,
-      HttpCall call,
-      Supplier<ServerResponse> source,
-      boolean canChunk) {
-    try {
-      ServerResponse response = source.get();
-      if (response.stream().isPresent()) {
-        sendStreamed(context, response, response.stream().get(), canChunk);
-      } else {
-        send(context, response, call);
-      }
-      account.release(call.body().length);
-    } finally {
-      activity.end();
+  /// Sends a response. If a streamed one fails, the connection is closed without the last chunk, so
+  /// that the client can detect the truncation.
+  ///
+  /// @param canChunk whether the client supports chunked transfer coding, which HTTP/1.0 lacks
+  private CompletableFuture<Void> finish(
+      ChannelHandlerContext context, HttpCall call, ServerResponse response, boolean canChunk) {
+    if (response.stream().isEmpty()) {
+      send(context, response, call);
+      return CompletableFuture.completedFuture(null);
     }
+    var head =
+        new DefaultHttpResponse(
+            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
+    response.headers().forEach(head.headers()::set);
+    HttpUtil.setTransferEncodingChunked(head, canChunk);
+    return new BodyWriter(
+            context.channel(), account, limits, site.refusals(), response.stream().get())
+        .send(head, response.body())
+        .thenAccept(
+            isComplete -> {
+              if (isComplete) {
+                done(context);
+              } else {
+                var _ = context.close();
+              }
+            });
   }
 
   /// Sends a response with a complete body. The next request is read only after this response is
@@ -169,61 +169,6 @@ final class HttpConnection extends SerialHandler {
           return fullResponse;
         };
     var _ = account.write(body.length, messageFactory).addListener(_ -> done(context));
-  }
-
-  /// Sends a streamed response. Only one chunk is in flight at a time, so a slow client applies
-  /// backpressure to `body`. On a failure the connection is closed without the last chunk, so that
-  /// the client can detect the truncation.
-  ///
-  /// @param canChunk whether the client supports chunked transfer coding, which HTTP/1.0 lacks
-  private void sendStreamed(
-      ChannelHandlerContext context, ServerResponse response, InputStream body, boolean canChunk) {
-    var head =
-        new DefaultHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
-    response.headers().forEach(head.headers()::set);
-    HttpUtil.setTransferEncodingChunked(head, canChunk);
-    // A written chunk may still count towards the limit when the next is queued.
-    int chunkBytes = Math.clamp(limits.totalBufferBytes() / 256, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES);
-    boolean isComplete = false;
-    try (body) {
-      boolean isOpen = writeAndWait(context, 0, head);
-      byte[] chunk = new byte[Math.min(FIRST_CHUNK_BYTES, chunkBytes)];
-      while (isOpen && !isComplete) {
-        int length = body.readNBytes(chunk, 0, chunk.length);
-        ByteBuf content = Unpooled.wrappedBuffer(chunk, 0, length);
-        boolean isLast = length < chunk.length;
-        isOpen =
-            writeAndWait(
-                context,
-                length,
-                isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content));
-        isComplete = isOpen && isLast;
-        chunk = isLast || chunk.length == chunkBytes ? chunk : new byte[chunkBytes];
-      }
-    } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "aborted a streamed response: " + e.getMessage());
-    } finally {
-      if (isComplete) {
-        done(context);
-      } else {
-        var _ = context.close();
-      }
-    }
-  }
-
-  /// Writes a message of `size` bytes and waits for the write to complete. Closes the connection if
-  /// the write times out. Returns whether the write succeeded.
-  private boolean writeAndWait(ChannelHandlerContext context, int size, Object message) {
-    ChannelFuture written = account.write(size, () -> message);
-    if (!written.awaitUninterruptibly(limits.writeTimeout().toMillis())) {
-      site.refusals()
-          .disconnect(
-              context.channel(),
-              Refusals.Limit.WRITE_TIMEOUT,
-              "it has not read its response for " + limits.writeTimeout().toSeconds() + " s");
-    }
-    return written.isSuccess();
   }
 
   /// Upgrades the connection to a WebSocket. Netty's handler validates the handshake and responds

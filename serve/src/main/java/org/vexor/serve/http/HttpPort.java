@@ -20,7 +20,7 @@ import org.vexor.netty.EventLoops;
 import org.vexor.quic.tls.TcpTlsContext;
 
 /// An HTTP/1.1 server that serves an [HttpSite] on one or more addresses. It has one event loop,
-/// and runs each request on a virtual thread.
+/// and runs each request that may block on a virtual thread.
 public final class HttpPort implements AutoCloseable {
 
   private final EventLoopGroup eventLoop =

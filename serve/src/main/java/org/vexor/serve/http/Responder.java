@@ -1,7 +1,9 @@
 package org.vexor.serve.http;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// Handles the HTTP requests for one path and method.
 @FunctionalInterface
@@ -11,9 +13,9 @@ public interface Responder {
   /// @throws IOException on a failure, which is logged; the client gets status 500
   ServerResponse respond(HttpCall call) throws IOException;
 
-  /// Returns a response with a complete body if that needs no wait; otherwise [#respond] is called.
-  /// It runs on the server's event loop.
-  default Optional<ServerResponse> respondAtOnce(HttpCall call) {
+  /// Starts a response on the server's event loop if that needs no blocking. Otherwise it returns
+  /// empty, and [#respond] is called.
+  default Optional<CompletableFuture<ServerResponse>> respondOnLoop(HttpCall call, EventLoop loop) {
     return Optional.empty();
   }
 }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.vexor.solana.http.BodySource;
 
 /// An HTTP response. Immutable, and reusable unless it is streamed.
 public final class ServerResponse {
@@ -17,14 +18,14 @@ public final class ServerResponse {
   private final int status;
   private final Map<String, String> headers;
   private final byte[] body;
-  private final Optional<InputStream> stream;
+  private final Optional<BodySource> stream;
 
   private ServerResponse(int status, Map<String, String> headers, byte[] body) {
     this(status, headers, body, Optional.empty());
   }
 
   private ServerResponse(
-      int status, Map<String, String> headers, byte[] body, Optional<InputStream> stream) {
+      int status, Map<String, String> headers, byte[] body, Optional<BodySource> stream) {
     this.stream = stream;
     this.status = status;
     this.headers = headers;
@@ -50,8 +51,12 @@ public final class ServerResponse {
   /// receives it, and then closes it. Such a response can be sent only once, and only as the result
   /// of a [Responder], not of the filter of [HttpSite#guard].
   public static ServerResponse streamed(String contentType, InputStream body) {
-    return new ServerResponse(
-        200, Map.of("Content-Type", contentType), new byte[0], Optional.of(body));
+    return streamed(contentType, new byte[0], new StreamSource(body));
+  }
+
+  /// Like [#streamed(String, InputStream)], for a body that is `start` and then `rest`.
+  public static ServerResponse streamed(String contentType, byte[] start, BodySource rest) {
+    return new ServerResponse(200, Map.of("Content-Type", contentType), start, Optional.of(rest));
   }
 
   /// A copy with another status.
@@ -75,7 +80,7 @@ public final class ServerResponse {
     return headers;
   }
 
-  Optional<InputStream> stream() {
+  Optional<BodySource> stream() {
     return stream;
   }
 

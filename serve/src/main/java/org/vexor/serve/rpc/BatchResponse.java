@@ -114,8 +114,7 @@ final class BatchResponse extends InputStream {
       // Every call has a timeout.
       outcome = (startedCall == null ? call.body().get() : startedCall.join()).get();
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
-      outcome = RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, "Internal error");
+      outcome = internalError(e);
     }
     if (call.keepsOutcome() && !(outcome instanceof RpcOutcome.Streamed)) {
       keptOutcomes.put(index, outcome);
@@ -129,6 +128,12 @@ final class BatchResponse extends InputStream {
         outcome instanceof RpcOutcome.Streamed(InputStream body)
             ? body
             : streamOf(outcome.response(call.id()).toString()));
+  }
+
+  /// Logs an unexpected failure, and returns the client's error.
+  static RpcOutcome internalError(Throwable failure) {
+    LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", failure);
+    return RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, "Internal error");
   }
 
   /// Returns a replacement for a response that cannot be delivered whole. Calls that have already

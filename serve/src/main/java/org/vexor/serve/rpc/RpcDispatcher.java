@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.netty.channel.EventLoop;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
@@ -18,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.vexor.base.MemoryBudget;
 import org.vexor.serve.http.Refusals;
+import org.vexor.solana.http.Futures;
 import org.vexor.solana.rpc.RpcException;
 
 /// Parses a JSON-RPC 2.0 request or batch, runs its calls and joins their responses. Thread-safe.
@@ -40,7 +43,7 @@ final class RpcDispatcher {
 
   private static final int MAX_JSON_DEPTH = 32;
 
-  /// Holds a call with the largest transaction.
+  /// The longest request that an event loop parses. It holds a call with the largest transaction.
   private static final int MAX_IMMEDIATE_BYTES = 6 << 10;
 
   /// The maximum number of concurrent calls for which [RpcMethods#buildsLargeResponse]. A further
@@ -124,13 +127,29 @@ final class RpcDispatcher {
     return response.failureResponse("the upstream response is incomplete: " + cause.getMessage());
   }
 
-  /// Executes a single `sendTransaction` call if that needs no wait. Returns empty, and has no
-  /// effect, for any other request.
-  Optional<Reply> replyAtOnce(
-      byte[] request, RpcMethods methods, Optional<InetSocketAddress> connection) {
-    // Other requests are not parsed twice.
-    if (request.length > MAX_IMMEDIATE_BYTES
-        || !new String(request, StandardCharsets.ISO_8859_1).contains("\"skipPreflight\"")) {
+  /// A single call that is in progress on an event loop.
+  ///
+  /// @param release frees the call's concurrency permit; idempotent
+  record StartedCall(JsonNode id, CompletableFuture<RpcOutcome> outcome, Runnable release) {
+    /// Returns the response, which then owns the permit. Blocks if the outcome is streamed.
+    Reply reply(RpcOutcome result) {
+      if (result instanceof RpcOutcome.Streamed) {
+        var call =
+            new BatchResponse.Call(
+                id, /* isConcurrent= */ false, /* keepsOutcome= */ false, () -> finished(result));
+        return readStart(new BatchResponse(List.of(call), /* isArray= */ false, release));
+      }
+      release.run();
+      byte[] text = result.response(id).toString().getBytes(StandardCharsets.UTF_8);
+      return new Reply(text, Optional.empty(), result.retryAfter());
+    }
+  }
+
+  /// Starts a request that is a single call and needs no thread. Returns empty, and has no effect,
+  /// for any other request.
+  Optional<StartedCall> startOnLoop(
+      byte[] request, RpcMethods methods, Optional<InetSocketAddress> connection, EventLoop loop) {
+    if (request.length > MAX_IMMEDIATE_BYTES) {
       return Optional.empty();
     }
     JsonNode call;
@@ -140,12 +159,38 @@ final class RpcDispatcher {
       return Optional.empty(); // reply() reports the error
     }
     JsonNode id = call.path("id");
-    if (!isId(id) || !hasSideEffects(call.path("method").asText())) {
+    if (!isId(id) || !call.path("method").isTextual()) {
       return Optional.empty();
     }
-    return methods
-        .sendAtOnce(new RpcParams(call.path("params"), id, connection))
-        .map(submission -> textReply(run(submission).response(id).toString()));
+    String method = call.path("method").textValue();
+    var params = new RpcParams(call.path("params"), id, connection);
+    return hasSideEffects(method)
+        ? methods.sendAtOnce(params).map(submission -> completed(id, run(submission)))
+        : methods.onLoop(method, params).map(loopCall -> start(method, id, loopCall, loop));
+  }
+
+  private static StartedCall completed(JsonNode id, RpcOutcome outcome) {
+    return new StartedCall(id, CompletableFuture.completedFuture(outcome), () -> {});
+  }
+
+  private StartedCall start(String method, JsonNode id, RpcMethods.LoopCall call, EventLoop loop) {
+    if (!limiter.tryAcquire(method)) {
+      return completed(id, errorOf(new CallLimiter.LimitException(MAX_CALLS, "calls")));
+    }
+    CompletableFuture<RpcOutcome> outcome =
+        CompletableFuture.completedFuture(loop)
+            .thenCompose(call::start)
+            .exceptionally(failure -> errorOf(Futures.cause(failure)));
+    return new StartedCall(id, outcome, once(() -> limiter.release(method)));
+  }
+
+  private static Runnable once(Runnable action) {
+    var hasRun = new AtomicBoolean();
+    return () -> {
+      if (!hasRun.getAndSet(true)) {
+        action.run();
+      }
+    };
   }
 
   private static boolean isId(JsonNode id) {
@@ -208,7 +253,10 @@ final class RpcDispatcher {
     if (batch.isEmpty()) {
       return new Reply(new byte[0], Optional.empty(), OptionalLong.empty());
     }
-    var response = new BatchResponse(batch, root.isArray(), onClose);
+    return readStart(new BatchResponse(batch, root.isArray(), onClose));
+  }
+
+  private static Reply readStart(BatchResponse response) {
     try {
       byte[] start = response.readNBytes(MAX_BUFFERED_BYTES);
       if (start.length == MAX_BUFFERED_BYTES) {
@@ -318,19 +366,16 @@ final class RpcDispatcher {
   /// A response body that releases its concurrency permit when it is closed.
   private static final class PermitStream extends FilterInputStream {
     private final Runnable release;
-    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     PermitStream(InputStream body, Runnable release) {
       super(body);
-      this.release = release;
+      this.release = once(release);
     }
 
     @Override
     public void close() throws IOException {
-      if (!isClosed.getAndSet(true)) {
-        release.run();
-        super.close();
-      }
+      release.run();
+      super.close();
     }
   }
 
@@ -342,7 +387,7 @@ final class RpcDispatcher {
     }
   }
 
-  private RpcOutcome errorOf(Exception failure) {
+  private RpcOutcome errorOf(Throwable failure) {
     return switch (failure) {
       case RpcParams.Invalid e -> e.outcome();
       case CallLimiter.LimitException e -> {
@@ -350,7 +395,9 @@ final class RpcDispatcher {
         yield RpcOutcome.error(RpcOutcome.TOO_MANY_REQUESTS, String.valueOf(e.getMessage()));
       }
       case RpcException e -> RpcOutcome.upstreamError(e);
-      default -> RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, String.valueOf(failure.getMessage()));
+      case IOException e ->
+          RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, String.valueOf(e.getMessage()));
+      default -> BatchResponse.internalError(failure);
     };
   }
 }

@@ -1,7 +1,9 @@
 package org.vexor.serve.rpc;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// The JSON-RPC methods of an [RpcServer]. Implementations are thread-safe and may block.
 @FunctionalInterface
@@ -28,6 +30,18 @@ public interface RpcMethods {
   /// Like [#prepare] for `sendTransaction`, if neither the checks nor the change would block;
   /// otherwise empty.
   default Optional<Completion> sendAtOnce(RpcParams params) {
+    return Optional.empty();
+  }
+
+  /// A call that runs on the server's event loop.
+  @FunctionalInterface
+  interface LoopCall {
+    /// Starts the call without blocking. The result fails as [RpcMethods#call] does.
+    CompletableFuture<RpcOutcome> start(EventLoop loop);
+  }
+
+  /// Like [#call], if the call needs no thread; otherwise empty.
+  default Optional<LoopCall> onLoop(String method, RpcParams params) {
     return Optional.empty();
   }
 

@@ -2,9 +2,7 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -14,7 +12,6 @@ import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.Refusals;
-import org.vexor.serve.http.Responder;
 import org.vexor.serve.http.ServerResponse;
 
 /// Serves JSON-RPC over HTTP and WebSocket. It listens on the configured port and, unless that is
@@ -41,7 +38,7 @@ public final class RpcServer implements AutoCloseable {
     var subscribers = new Subscribers(subscriptions, Scheduler.SYSTEM, refusals);
     this.methods = methods;
     var pubSub = new PubSub(subscribers, this::executeToString);
-    site.on("POST", "/", new PostResponder())
+    site.on("POST", "/", new PostResponder(dispatcher, methods))
         .on("OPTIONS", "/", RpcServer::corsPreflight)
         .get("/health", _ -> withCors(ServerResponse.of("text/plain", health())))
         .socket("/", pubSub);
@@ -91,36 +88,9 @@ public final class RpcServer implements AutoCloseable {
     return dispatcher.executeToString(request.getBytes(StandardCharsets.UTF_8), methods);
   }
 
-  private final class PostResponder implements Responder {
-    @Override
-    public ServerResponse respond(HttpCall call) {
-      return toResponse(dispatcher.reply(call.body(), methods, call.peer()));
-    }
-
-    @Override
-    public Optional<ServerResponse> respondAtOnce(HttpCall call) {
-      return dispatcher.replyAtOnce(call.body(), methods, call.peer()).map(RpcServer::toResponse);
-    }
-  }
-
-  private static ServerResponse toResponse(RpcDispatcher.Reply reply) {
-    if (reply.rest().isPresent()) {
-      var start = new ByteArrayInputStream(reply.start());
-      return withCors(
-          ServerResponse.streamed(
-              "application/json", new SequenceInputStream(start, reply.rest().get())));
-    }
-    ServerResponse response = withCors(ServerResponse.of("application/json", reply.start()));
-    return reply.retryAfter().isEmpty()
-        ? response
-        : response
-            .withStatus(429)
-            .withHeader("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
-  }
-
   /// Adds CORS headers that allow any origin, as Agave does (rpc/src/rpc_service.rs). That is safe
   /// because a transaction is authorized by its signatures, not by its origin.
-  private static ServerResponse withCors(ServerResponse response) {
+  static ServerResponse withCors(ServerResponse response) {
     return response
         .withHeader("Access-Control-Allow-Origin", "*")
         .withHeader("Access-Control-Expose-Headers", "Retry-After");

@@ -2,6 +2,7 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -42,8 +43,26 @@ public final class RpcCalls {
   /// Returns the response that the HTTP server would give on its event loop, if any.
   public Optional<JsonNode> dispatchAtOnce(String request) {
     return dispatcher
-        .replyAtOnce(request.getBytes(StandardCharsets.UTF_8), methods, Optional.empty())
+        .startOnLoop(
+            request.getBytes(StandardCharsets.UTF_8),
+            new SendingOnly(methods),
+            Optional.empty(),
+            new EmbeddedChannel().eventLoop())
+        .map(call -> call.reply(call.outcome().resultNow()))
         .map(reply -> parse(new String(reply.start(), StandardCharsets.UTF_8)));
+  }
+
+  /// Leaves forwarded calls to a thread, since an embedded event loop has no sockets.
+  private record SendingOnly(RpcMethods methods) implements RpcMethods {
+    @Override
+    public RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
+      return methods.call(method, params);
+    }
+
+    @Override
+    public Optional<Completion> sendAtOnce(RpcParams params) {
+      return methods.sendAtOnce(params);
+    }
   }
 
   /// Returns the response to a call with ID 7.

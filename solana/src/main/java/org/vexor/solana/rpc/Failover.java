@@ -4,15 +4,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.vexor.base.Shutdown;
+import org.vexor.solana.http.Futures;
 
 /// Chooses among the URLs of a client, and demotes those that fail or lag. Thread-safe.
 final class Failover {
@@ -81,40 +85,102 @@ final class Failover {
         endpoints.stream().map(endpoint -> endpoint.forProxy(caller, timeout)).toList());
   }
 
-  /// Tries the nodes until one gives a conclusive result. Otherwise returns the first result, or
-  /// throws the most informative failure.
+  /// Like [#callAsync], with all requests on the calling thread.
   <T> T call(String method, Request<T> request, Predicate<T> isConclusive) throws RpcException {
-    Map<RpcEndpoint, RpcException> failures = new LinkedHashMap<>();
-    List<T> inconclusive = new ArrayList<>();
-    Optional<RpcException> rejection = Optional.empty();
-    for (RpcEndpoint endpoint : inOrder()) {
-      boolean isAnotherUp =
-          failures.values().stream()
+    return join(
+        callAsync(method, endpoint -> Futures.now(() -> request.send(endpoint)), isConclusive));
+  }
+
+  /// Returns the result of a completed call, or throws its failure.
+  static <T> T join(CompletableFuture<T> call) throws RpcException {
+    if (!call.isCompletedExceptionally()) {
+      return call.resultNow();
+    }
+    switch (call.exceptionNow()) {
+      case RpcException e -> throw e;
+      case Error e -> throw e;
+      case RuntimeException e -> throw e;
+      case Throwable e -> throw new IllegalStateException(e);
+    }
+  }
+
+  /// Tries the nodes until one gives a conclusive result. Otherwise returns the first result, or
+  /// fails with the most informative [RpcException].
+  <T> CompletableFuture<T> callAsync(
+      String method,
+      Function<RpcEndpoint, CompletableFuture<T>> request,
+      Predicate<T> isConclusive) {
+    return new Call<>(method, request, isConclusive).tryNext();
+  }
+
+  /// The attempts of one call, which follow each other.
+  private final class Call<T> {
+    private final String method;
+    private final Function<RpcEndpoint, CompletableFuture<T>> request;
+    private final Predicate<T> isConclusive;
+    private final Iterator<RpcEndpoint> remaining = inOrder().iterator();
+    private final Map<RpcEndpoint, RpcException> failures = new LinkedHashMap<>();
+    private final List<T> inconclusive = new ArrayList<>();
+    private Optional<RpcException> rejection = Optional.empty();
+
+    Call(
+        String method,
+        Function<RpcEndpoint, CompletableFuture<T>> request,
+        Predicate<T> isConclusive) {
+      this.method = method;
+      this.request = request;
+      this.isConclusive = isConclusive;
+    }
+
+    CompletableFuture<T> tryNext() {
+      RpcEndpoint endpoint = remaining.hasNext() ? remaining.next() : null;
+      // A timeout is not worth the risk once another node has responded.
+      if (endpoint != null && !(endpoint.isDown() && isAnotherUp())) {
+        return request
+            .apply(endpoint)
+            .thenApply(Collections::singletonList) // a reader may return null
+            .exceptionallyCompose(failure -> onFailure(endpoint, failure))
+            .thenCompose(
+                value -> value.isEmpty() ? tryNext() : onValue(endpoint, value.getFirst()));
+      }
+      return inconclusive.isEmpty()
+          ? CompletableFuture.failedFuture(
+              rejection.orElseGet(() -> mostInformative(List.copyOf(failures.values()))))
+          : CompletableFuture.completedFuture(inconclusive.getFirst());
+    }
+
+    private boolean isAnotherUp() {
+      return rejection.isPresent()
+          || !inconclusive.isEmpty()
+          || failures.values().stream()
               .anyMatch(e -> e.code() == RpcException.METHOD_NOT_FOUND || e.isDeferred());
-      if (endpoint.isDown() && (rejection.isPresent() || isAnotherUp || !inconclusive.isEmpty())) {
-        break; // not worth risking a timeout once another node has responded
-      }
-      try {
-        T value = send(endpoint, request);
-        if (isConclusive.test(value)) {
-          failures.forEach(Failover::demoteIfUnhealthy);
-          return value;
-        }
-        inconclusive.add(value);
-      } catch (RpcException e) {
-        if (!NODE_ERRORS.contains(e.code())) {
-          if (WRITES.contains(method)) {
-            throw e;
-          }
-          rejection = Optional.of(rejection.orElse(e));
-        }
-        failures.put(endpoint, e);
-      }
     }
-    if (!inconclusive.isEmpty()) {
-      return inconclusive.getFirst();
+
+    private CompletableFuture<T> onValue(RpcEndpoint endpoint, T value) {
+      endpoint.recordOutcome(Optional.empty());
+      if (isConclusive.test(value)) {
+        failures.forEach(Failover::demoteIfUnhealthy);
+        return CompletableFuture.completedFuture(value);
+      }
+      inconclusive.add(value);
+      return tryNext();
     }
-    throw rejection.orElseGet(() -> mostInformative(List.copyOf(failures.values())));
+
+    /// Completes without a value if the next node should be tried.
+    private CompletableFuture<List<T>> onFailure(RpcEndpoint endpoint, Throwable failure) {
+      if (!(Futures.cause(failure) instanceof RpcException e)) {
+        return CompletableFuture.failedFuture(failure);
+      }
+      recordFailure(endpoint, e);
+      if (!NODE_ERRORS.contains(e.code())) {
+        if (WRITES.contains(method)) {
+          return CompletableFuture.failedFuture(e);
+        }
+        rejection = Optional.of(rejection.orElse(e));
+      }
+      failures.put(endpoint, e);
+      return CompletableFuture.completedFuture(List.of());
+    }
   }
 
   /// Returns the slot of the preferred node that is not far behind another. At first and
@@ -226,9 +292,15 @@ final class Failover {
   }
 
   private static long readSlot(RpcEndpoint endpoint, Request<Long> request) throws RpcException {
-    long slot = send(endpoint, request);
-    endpoint.recordSlot(slot);
-    return slot;
+    try {
+      long slot = request.send(endpoint);
+      endpoint.recordOutcome(Optional.empty());
+      endpoint.recordSlot(slot);
+      return slot;
+    } catch (RpcException e) {
+      recordFailure(endpoint, e);
+      throw e;
+    }
   }
 
   /// Slots of different clusters are not comparable.
@@ -245,18 +317,11 @@ final class Failover {
     return false;
   }
 
-  private static <T> T send(RpcEndpoint endpoint, Request<T> request) throws RpcException {
-    try {
-      T value = request.send(endpoint);
-      endpoint.recordOutcome(Optional.empty());
-      return value;
-    } catch (RpcException e) {
-      boolean isOutage =
-          e.code() == RpcException.NO_RESPONSE || e.code() == RpcException.WRONG_CLUSTER;
-      if (!e.isDeferred()) {
-        endpoint.recordOutcome(isOutage ? Optional.of(e) : Optional.empty());
-      }
-      throw e;
+  private static void recordFailure(RpcEndpoint endpoint, RpcException e) {
+    boolean isOutage =
+        e.code() == RpcException.NO_RESPONSE || e.code() == RpcException.WRONG_CLUSTER;
+    if (!e.isDeferred()) {
+      endpoint.recordOutcome(isOutage ? Optional.of(e) : Optional.empty());
     }
   }
 

@@ -9,11 +9,13 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.HttpHeaders;
+import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import org.vexor.base.MemoryBudget;
+import org.vexor.solana.http.Response;
 
 /// Decodes, classifies and parses the body of a response.
 final class ResponseBody {
@@ -37,7 +39,7 @@ final class ResponseBody {
                   StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
               .build());
 
-  private static final int GZIP_BUFFER_BYTES = 16 << 10;
+  static final int GZIP_BUFFER_BYTES = 16 << 10;
 
   private ResponseBody() {}
 
@@ -48,30 +50,43 @@ final class ResponseBody {
     return MAPPER.readTree(body);
   }
 
-  /// Removes the content coding. May read from `body`.
-  static InputStream decode(HttpHeaders headers, InputStream body) throws IOException {
-    return isCompressed(headers) ? new GZIPInputStream(body, GZIP_BUFFER_BYTES) : body;
-  }
-
-  /// Removes the content coding of a complete body.
+  /// Returns the whole body without its content coding.
   ///
-  /// @throws IOException if it decompresses to more than [#MAX_BYTES]
-  static byte[] decode(HttpHeaders headers, byte[] body) throws IOException {
-    if (!isCompressed(headers)) {
-      return body;
-    }
-    try (InputStream content = decode(headers, new ByteArrayInputStream(body))) {
-      byte[] decoded = content.readNBytes(MAX_BYTES);
-      if (content.read() >= 0) {
-        throw new IOException(TOO_LARGE);
+  /// @throws IOException if it has more than [#MAX_BYTES]
+  static byte[] decode(Response response) throws IOException {
+    if (response.rest().isEmpty()) {
+      byte[] body = start(response, MAX_BYTES + 1);
+      if (body.length <= MAX_BYTES) {
+        return body;
       }
-      return decoded;
     }
+    throw new IOException(TOO_LARGE);
   }
 
-  private static boolean isCompressed(HttpHeaders headers) {
-    return headers.firstValue("Content-Encoding").filter(GZIP::equalsIgnoreCase).isPresent()
-        && !headers.firstValue("Content-Length").orElse("").equals("0");
+  /// Returns up to `limit` of the bytes that have arrived, without the content coding.
+  static byte[] start(Response response, int limit) throws IOException {
+    byte[] received = response.start();
+    if (!isCompressed(response)) {
+      return received.length <= limit ? received : Arrays.copyOf(received, limit);
+    }
+    var decoded = new ByteArrayOutputStream();
+    byte[] buffer = new byte[Math.min(limit, GZIP_BUFFER_BYTES)];
+    try (var content = new GZIPInputStream(new ByteArrayInputStream(received), buffer.length)) {
+      for (int count = 0; count >= 0 && decoded.size() < limit; ) {
+        count = content.read(buffer, 0, Math.min(buffer.length, limit - decoded.size()));
+        decoded.write(buffer, 0, Math.max(0, count));
+      }
+    } catch (EOFException e) {
+      if (response.rest().isEmpty()) {
+        throw new IOException("the compressed response is incomplete", e);
+      }
+    }
+    return decoded.toByteArray();
+  }
+
+  static boolean isCompressed(Response response) {
+    return GZIP.equalsIgnoreCase(response.headers().get("Content-Encoding"))
+        && response.start().length > 0;
   }
 
   /// Whether these bytes begin a JSON object.
@@ -83,29 +98,23 @@ final class ResponseBody {
     return i < start.length && start[i] == '{';
   }
 
-  /// Whether a complete body is a well-formed success for this ID, and has nothing else, so that a
-  /// client can receive it unchanged.
-  static boolean isSuccess(JsonMapper mapper, byte[] body, JsonNode id) throws IOException {
-    try (JsonParser parser = mapper.createParser(body)) {
-      boolean hasVersion = false;
-      boolean hasResult = false;
-      boolean hasId = false;
+  /// Whether these bytes begin a success: `result` has a value, and follows the version and at most
+  /// this ID.
+  static boolean beginsSuccess(JsonMapper mapper, byte[] start, JsonNode id) throws IOException {
+    try (JsonParser parser = mapper.createParser(start)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return false;
       }
+      boolean hasVersion = false;
       for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-        parser.nextToken();
-        switch (name) {
-          case "jsonrpc" -> hasVersion = parser.getText().equals("2.0");
-          case "result" -> hasResult = true;
-          case "id" -> hasId = id.equals(parser.readValueAsTree());
-          default -> {
-            return false;
-          }
+        JsonToken value = parser.nextToken();
+        if (name.equals("jsonrpc") && parser.getText().equals("2.0")) {
+          hasVersion = true;
+        } else if (!name.equals("id") || !id.equals(parser.readValueAsTree())) {
+          return hasVersion && name.equals("result") && value != JsonToken.VALUE_NULL;
         }
-        parser.skipChildren();
       }
-      return hasVersion && hasResult && hasId && parser.nextToken() == null;
+      return false;
     } catch (JacksonException _) {
       return false; // the caller's parser reports the error
     }

@@ -1,26 +1,38 @@
 package org.vexor.solana.rpc;
 
-import java.net.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// Parses the headers about the time and rate limits. An invalid value counts as absent.
+/// Parses the headers about the time, rate limits and proxies. An invalid value counts as absent.
 final class ResponseHeaders {
+  private static final Pattern DETAILS = Pattern.compile("; *details=\"([^\"]+)\"");
+
   private ResponseHeaders() {}
 
+  /// Returns why a proxy has generated a response instead of the server (RFC 9209 §2.1.5).
+  static Optional<String> proxyDetails(HttpHeaders headers) {
+    return Optional.ofNullable(headers.get("Proxy-Status"))
+        .map(DETAILS::matcher)
+        .filter(Matcher::find)
+        .map(details -> details.group(1));
+  }
+
   static Optional<Instant> date(HttpHeaders headers) {
-    return headers.firstValue("Date").flatMap(ResponseHeaders::parseDate);
+    return Optional.ofNullable(headers.get("Date")).flatMap(ResponseHeaders::parseDate);
   }
 
   /// Returns `Retry-After`, which is in seconds or a date (RFC 9110 §10.2.3); at least one second.
   ///
   /// @param clock replaces a missing `Date` header
   static Optional<Duration> retryAfter(HttpHeaders headers, InstantSource clock) {
-    Optional<String> value = headers.firstValue("Retry-After");
+    Optional<String> value = Optional.ofNullable(headers.get("Retry-After"));
     return value
         .filter(text -> text.matches("[0-9]{1,6}"))
         .map(Long::parseLong)
@@ -36,8 +48,7 @@ final class ResponseHeaders {
   /// Returns the number of calls of the request's method that the server allows in ten seconds, as
   /// Solana's public endpoints state it.
   static Optional<Integer> methodLimit(HttpHeaders headers) {
-    return headers
-        .firstValue("x-ratelimit-method-limit")
+    return Optional.ofNullable(headers.get("x-ratelimit-method-limit"))
         .filter(text -> text.matches("[1-9][0-9]{0,5}"))
         .map(Integer::parseInt);
   }
@@ -45,8 +56,7 @@ final class ResponseHeaders {
   /// Whether the server says that the request's method has used up its own limit. Refused calls
   /// count too, so the remainder can be negative.
   static boolean isMethodExhausted(HttpHeaders headers) {
-    return headers
-        .firstValue("x-ratelimit-method-remaining")
+    return Optional.ofNullable(headers.get("x-ratelimit-method-remaining"))
         .filter(text -> text.matches("0|-[0-9]+"))
         .isPresent();
   }

@@ -3,26 +3,23 @@ package org.vexor.solana.rpc;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.ByteArrayInputStream;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.net.ConnectException;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Connector;
+import org.vexor.solana.http.Futures;
+import org.vexor.solana.http.HttpClient;
+import org.vexor.solana.http.Post;
+import org.vexor.solana.http.Response;
 
 /// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
 final class RpcEndpoint {
@@ -51,9 +48,6 @@ final class RpcEndpoint {
   /// Longer than a run of skipped leader windows.
   private static final long ADVANCING_NS = Duration.ofSeconds(15).toNanos();
 
-  /// Lets the HTTP client's own, more specific timeouts fire first.
-  private static final long GRACE_MS = 100;
-
   private static final String GENESIS_REQUEST =
       "{\"jsonrpc\":\"2.0\",\"id\":0,\"method\":\"getGenesisHash\",\"params\":[]}";
 
@@ -63,6 +57,10 @@ final class RpcEndpoint {
   private final Duration timeout;
   private final HttpClient http;
   private final JsonMapper mapper;
+  private final HttpHeaders headers =
+      new DefaultHttpHeaders()
+          .add("Content-Type", "application/json")
+          .add("Accept-Encoding", ResponseBody.GZIP);
   private volatile boolean isGenesisVerified;
   private volatile Optional<String> genesis = Optional.empty();
   private volatile Optional<Duration> clockOffset = Optional.empty();
@@ -83,6 +81,7 @@ final class RpcEndpoint {
     this.timeout = timeout;
     this.http = http;
     this.mapper = mapper;
+    url.authorization().ifPresent(user -> headers.add("Authorization", user));
   }
 
   /// See [RpcClient#forProxy].
@@ -175,14 +174,33 @@ final class RpcEndpoint {
     return post(method, request);
   }
 
-  /// Like [#query], but a long response is returned as a stream as soon as it begins.
-  RpcResponse forward(String method, String request, JsonNode id) throws RpcException {
-    verifyGenesis();
-    return send(method, request, post -> stream(method, post, id));
+  /// Like [#query], but it does not block, and a long response is a stream as soon as it begins.
+  CompletableFuture<RpcResponse> forward(
+      String method, String request, JsonNode id, Optional<EventLoop> loop) {
+    if (needsGenesisCheck()) {
+      return Futures.onVirtualThread(
+              () -> {
+                verifyGenesis();
+                return method;
+              })
+          .thenCompose(_ -> forward(method, request, id, loop));
+    }
+    return send(method, request, MAX_BUFFERED_BYTES, loop)
+        .thenCompose(response -> Futures.now(() -> classify(method, response, id)))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Futures.cause(failure) instanceof IOException e
+                        ? asRpcException(method, e)
+                        : failure));
+  }
+
+  private boolean needsGenesisCheck() {
+    return !isGenesisVerified && target.genesis().isPresent();
   }
 
   void verifyGenesis() throws RpcException {
-    if (!isGenesisVerified && target.genesis().isPresent()) {
+    if (needsGenesisCheck()) {
       String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
       if (actual.isEmpty()) {
         throw noResponse("getGenesisHash", "the result is not a hash", null);
@@ -198,127 +216,89 @@ final class RpcEndpoint {
   }
 
   private JsonNode post(String method, String request) throws RpcException {
-    return send(
-        method,
-        request,
-        post -> {
-          HttpResponse<byte[]> response = exchange(post);
-          noteLimit(method, response);
-          target.limiter().received(response.body().length);
-          return result(method, response, ResponseBody.decode(response.headers(), response.body()));
-        });
-  }
-
-  private RpcResponse stream(String method, HttpRequest request, JsonNode id)
-      throws IOException, InterruptedException {
-    var body = new BodyStream(timeout, target.limiter()::received);
-    InputStream content = body;
-    boolean isStreamed = false;
-    try {
-      HttpResponse<InputStream> response = http.send(request, _ -> body);
+    CompletableFuture<Response> pending =
+        send(method, request, ResponseBody.MAX_BYTES + 1, Optional.empty());
+    try (Response response = Futures.await(pending)) {
       noteLimit(method, response);
-      content = ResponseBody.decode(response.headers(), body);
-      byte[] start = content.readNBytes(MAX_BUFFERED_BYTES);
-      if (response.statusCode() == OK && start.length > MAX_PARSED_BYTES) {
-        isStreamed = start.length == MAX_BUFFERED_BYTES && ResponseBody.beginsObject(start);
-        if (isStreamed) {
-          body.allowSlowBody();
-          return new RpcResponse.Streamed(
-              new SequenceInputStream(new ByteArrayInputStream(start), content));
-        }
-        if (ResponseBody.isSuccess(mapper, start, id)) {
-          return new RpcResponse.Streamed(new ByteArrayInputStream(start));
-        }
+      // The header is truncated to seconds, and is already old after a long body.
+      if (response.start().length < MAX_BUFFERED_BYTES) {
+        clockOffset =
+            ResponseHeaders.date(response.headers())
+                .map(date -> Duration.between(date.plusMillis(500), target.clock().instant()));
       }
-      return new RpcResponse.Result(result(method, response, start));
-    } finally {
-      if (!isStreamed) {
-        content.close();
-      }
-    }
-  }
-
-  private void noteLimit(String method, HttpResponse<?> response) {
-    ResponseHeaders.methodLimit(response.headers())
-        .ifPresent(limit -> target.limiter().onMethodLimit(method, limit));
-  }
-
-  private interface Exchange<T> {
-    T run(HttpRequest request) throws IOException, InterruptedException;
-  }
-
-  private <T> T send(String method, String request, Exchange<T> exchange) throws RpcException {
-    Duration pause = target.limiter().remainingPause(method);
-    // The server itself answers the clients of a proxy.
-    if (!pause.isZero() && !isProxy()) {
-      throw rateLimited(method, pause);
-    }
-    Duration wait = target.limiter().tryAcquire(method, caller);
-    if (!wait.isZero()) {
-      throw RpcException.deferred(
-          "%s of %s: deferred to stay within the endpoint's rate limit".formatted(method, url),
-          wait);
-    }
-    try {
-      HttpRequest.Builder post =
-          Connector.SYSTEM
-              .request(url.uri())
-              .timeout(timeout)
-              .header("Content-Type", "application/json")
-              .header("Accept-Encoding", ResponseBody.GZIP)
-              .POST(HttpRequest.BodyPublishers.ofString(request));
-      url.authorization().ifPresent(user -> post.header("Authorization", user));
-      return exchange.run(post.build());
-    } catch (RpcException e) {
-      throw e;
+      return result(method, response, ResponseBody.decode(response));
     } catch (IOException e) {
-      throw noResponse(method, HttpFailure.reason(e, http, timeout), e);
-    } catch (IllegalArgumentException e) {
-      // The configured proxy is invalid.
-      throw noResponse(method, String.valueOf(e.getMessage()), e);
+      throw asRpcException(method, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      boolean _ = pending.cancel(false);
+      var _ = pending.thenAccept(Response::close);
       throw noResponse(method, "interrupted", e);
     }
   }
 
-  /// The timeout of an [HttpRequest] ends with the response headers; this one covers the body too.
-  private HttpResponse<byte[]> exchange(HttpRequest request)
-      throws IOException, InterruptedException {
-    var body =
-        HttpResponse.BodyHandlers.limiting(
-            HttpResponse.BodyHandlers.ofByteArray(), ResponseBody.MAX_BYTES);
-    Future<HttpResponse<byte[]>> response =
-        http.sendAsync(
-            request,
-            head -> {
-              // The header is truncated to seconds: assume the middle of that second.
-              clockOffset =
-                  ResponseHeaders.date(head.headers())
-                      .map(
-                          date -> Duration.between(date.plusMillis(500), target.clock().instant()));
-              return body.apply(head);
-            });
+  private RpcResponse classify(String method, Response response, JsonNode id) throws IOException {
+    boolean isStreamed = false;
     try {
-      return response.get(timeout.toMillis() + GRACE_MS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      var expired = new HttpTimeoutException("incomplete response");
-      expired.initCause(e);
-      throw expired;
-    } catch (ExecutionException e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      if (String.valueOf(cause.getMessage()).startsWith("body exceeds capacity")) {
-        throw new IOException(ResponseBody.TOO_LARGE, e);
+      noteLimit(method, response);
+      byte[] start = ResponseBody.start(response, MAX_PARSED_BYTES + 1);
+      boolean isOk = response.status() == OK;
+      if (start.length > MAX_PARSED_BYTES) {
+        isStreamed = isOk && ResponseBody.beginsSuccess(mapper, start, id);
+        start = isStreamed ? start : ResponseBody.start(response, MAX_BUFFERED_BYTES);
       }
-      throw cause instanceof IOException failure ? failure : new IOException(cause.getMessage(), e);
+      boolean isLong = start.length == MAX_BUFFERED_BYTES || response.rest().isPresent();
+      isStreamed |= isOk && isLong && ResponseBody.beginsObject(start);
+      return isStreamed
+          ? new RpcResponse.Streamed(new ForwardedBody(response))
+          : new RpcResponse.Result(result(method, response, start));
     } finally {
-      response.cancel(true); // closes the connection unless the response is complete
+      if (!isStreamed) {
+        response.close();
+      }
     }
   }
 
-  private JsonNode result(String method, HttpResponse<?> response, byte[] body)
-      throws RpcException {
-    int status = response.statusCode();
+  private void noteLimit(String method, Response response) {
+    ResponseHeaders.methodLimit(response.headers())
+        .ifPresent(limit -> target.limiter().onMethodLimit(method, limit));
+  }
+
+  /// Fails with an [RpcException] if a rate limit forbids the request.
+  private CompletableFuture<Response> send(
+      String method, String request, int bufferedBytes, Optional<EventLoop> loop) {
+    Duration pause = target.limiter().remainingPause(method);
+    // The server itself answers the clients of a proxy.
+    if (!pause.isZero() && !isProxy()) {
+      return CompletableFuture.failedFuture(rateLimited(method, pause));
+    }
+    Duration wait = target.limiter().tryAcquire(method, caller);
+    if (!wait.isZero()) {
+      return CompletableFuture.failedFuture(
+          RpcException.deferred(
+              "%s of %s: deferred to stay within the endpoint's rate limit".formatted(method, url),
+              wait));
+    }
+    byte[] body = request.getBytes(StandardCharsets.UTF_8);
+    return http.post(
+        url.uri(),
+        new Post(headers, body, timeout, bufferedBytes, target.limiter()::received),
+        loop);
+  }
+
+  private RpcException asRpcException(String method, IOException failure) {
+    if (failure instanceof RpcException e) {
+      return e;
+    }
+    String reason = String.valueOf(failure.getMessage());
+    return noResponse(
+        method,
+        reason.equals("Connection refused") ? "connection refused" : url.redact(reason),
+        failure);
+  }
+
+  private JsonNode result(String method, Response response, byte[] body) throws RpcException {
+    int status = response.status();
     if (status == TOO_MANY_REQUESTS || status == UNAVAILABLE) {
       Optional<Duration> pause = ResponseHeaders.retryAfter(response.headers(), target.clock());
       if (status == TOO_MANY_REQUESTS || pause.isPresent()) {
@@ -345,7 +325,7 @@ final class RpcEndpoint {
     }
     if (status != OK) {
       String cause =
-          HttpFailure.proxyDetails(response.headers())
+          ResponseHeaders.proxyDetails(response.headers())
               .map(this::start)
               .orElseGet(() -> start(body));
       throw noResponse(method, "HTTP status " + status + ": " + cause, null).withHttpStatus(status);
@@ -361,7 +341,7 @@ final class RpcEndpoint {
   }
 
   /// Converts a JSON-RPC error. Some providers send the error, or its code, as a string.
-  private RpcException errorResponse(String method, JsonNode error, HttpResponse<?> response) {
+  private RpcException errorResponse(String method, JsonNode error, Response response) {
     String message = error.isTextual() ? error.textValue() : error.path("message").asText();
     int code = error.path("code").asInt();
     if (Math.abs(code) % 1_000 == TOO_MANY_REQUESTS) { // 429, -32429
@@ -375,9 +355,9 @@ final class RpcEndpoint {
         data.isMissingNode() ? "" : url.redact(data.toString()));
   }
 
-  private RpcException backOff(String method, Duration pause, HttpResponse<?> response) {
+  private RpcException backOff(String method, Duration pause, Response response) {
     Duration capped = pause.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause;
-    if (!isProxy() && response.statusCode() == UNAVAILABLE) {
+    if (!isProxy() && response.status() == UNAVAILABLE) {
       target.limiter().pauseAll(capped);
     } else if (!isProxy()) {
       target.limiter().pause(method, capped, ResponseHeaders.isMethodExhausted(response.headers()));

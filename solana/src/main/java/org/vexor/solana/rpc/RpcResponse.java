@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.InputStream;
 import org.apiguardian.api.API;
 
-/// The response to a call that a proxy forwards; see [RpcClient#forward].
+/// The response to a call that a proxy forwards; see [RpcClient#forward(String, JsonNode,
+/// JsonNode)].
 @API(status = API.Status.STABLE)
 public sealed interface RpcResponse {
   /// A short, successful response.

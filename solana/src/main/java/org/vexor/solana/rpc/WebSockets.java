@@ -1,7 +1,7 @@
 package org.vexor.solana.rpc;
 
 import java.util.List;
-import org.vexor.base.net.WebSocketServer;
+import org.vexor.solana.http.WebSocketServer;
 
 /// Opens WebSockets, with proxy authentication. Thread-safe.
 public final class WebSockets {

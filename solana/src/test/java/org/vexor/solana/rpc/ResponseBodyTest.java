@@ -128,9 +128,9 @@ final class ResponseBodyTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{'jsonrpc':'2.0','result':%s,'id':1}",
+        "{'jsonrpc':'2.0','id':1,'result':%s}",
         "{'result':%s,'id':7}",
-        "{'jsonrpc':'2.0','result':%s,'error':null,'id':7}"
+        "{'jsonrpc':'2.0','error':null,'result':%s,'id':7}"
       })
   void anIrregularSuccessIsParsed(String template) throws IOException {
     respond(template, 2_000);
@@ -142,7 +142,7 @@ final class ResponseBodyTest {
   @ValueSource(
       strings = {
         "{'jsonrpc':'2.0','result':null,'error':{'code':-1,'message':%s},'id':7}",
-        "{'jsonrpc':'2.0','id':7,'result':[%s",
+        "{'jsonrpc':'2.0','id':7,'error':[%s",
         "[%s]"
       })
   void aLongErrorOrMalformedResponseFails(String template) {

@@ -2,9 +2,7 @@ package org.vexor.solana.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.http.HttpHeaders;
-import java.util.List;
-import java.util.Map;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,8 +10,7 @@ final class ResponseHeadersTest {
   @ParameterizedTest
   @CsvSource({"0, true", "-4, true", "1, false", "10, false", "-, false"})
   void aMethodIsExhaustedWithoutAPositiveRemainder(String remainder, boolean isExhausted) {
-    var headers =
-        HttpHeaders.of(Map.of("x-ratelimit-method-remaining", List.of(remainder)), (_, _) -> true);
+    var headers = new DefaultHttpHeaders().add("X-RateLimit-Method-Remaining", remainder);
     assertEquals(isExhausted, ResponseHeaders.isMethodExhausted(headers));
   }
 }

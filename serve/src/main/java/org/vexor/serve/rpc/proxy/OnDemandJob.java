@@ -2,10 +2,12 @@ package org.vexor.serve.rpc.proxy;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
+import org.vexor.solana.http.Futures;
 import org.vexor.solana.rpc.RpcException;
 
 /// The health of a job whose probes would cost the user RPC calls. It counts as working until a
@@ -49,12 +51,28 @@ final class OnDemandJob {
       onResult(Optional.empty());
       return result;
     } catch (IOException e) {
-      if (e instanceof RpcException error && error.mayBeCallersMistake()) {
-        health.requireProbe();
-      } else {
-        onResult(Optional.of(String.valueOf(e.getMessage())));
-      }
+      onFailure(e);
       throw e;
+    }
+  }
+
+  /// Like [#call], for a call that is in progress.
+  <T> CompletableFuture<T> watch(CompletableFuture<T> call) {
+    return call.whenComplete(
+        (_, error) -> {
+          if (error == null) {
+            onResult(Optional.empty());
+          } else if (Futures.cause(error) instanceof IOException e) {
+            onFailure(e);
+          }
+        });
+  }
+
+  private void onFailure(IOException e) {
+    if (e instanceof RpcException error && error.mayBeCallersMistake()) {
+      health.requireProbe();
+    } else {
+      onResult(Optional.of(String.valueOf(e.getMessage())));
     }
   }
 

@@ -2,11 +2,13 @@ package org.vexor.serve.rpc.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.vexor.runtime.health.Problem;
@@ -82,20 +84,46 @@ final class ProxyMethods implements RpcMethods {
 
   @Override
   public RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
+    Optional<Completion> special = specialCall(method, params);
+    return special.isPresent() ? special.get().run() : forward(method, params);
+  }
+
+  @Override
+  public Optional<LoopCall> onLoop(String method, RpcParams params) {
+    return specialCall(method, params).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            loop ->
+                startForwarding(method, params, Optional.of(loop))
+                    .thenApply(ProxyMethods::outcome));
+  }
+
+  /// Returns a call that is not simply forwarded.
+  private Optional<Completion> specialCall(String method, RpcParams params) {
     return switch (method) {
-      case "sendTransaction" -> prepare(method, params).run();
-      case String name when name.equals("getHealth") && params.isEmpty() -> health();
+      case "sendTransaction" -> Optional.of(() -> prepare(method, params).run());
+      case String name when name.equals("getHealth") && params.isEmpty() ->
+          Optional.of(this::health);
       case String name when name.equals("getIdentity") && params.isEmpty() ->
-          new RpcOutcome.Result(
-              JsonNodeFactory.instance.objectNode().put("identity", node.identity().toString()));
+          Optional.of(
+              () ->
+                  new RpcOutcome.Result(
+                      JsonNodeFactory.instance
+                          .objectNode()
+                          .put("identity", node.identity().toString())));
       case String name when name.equals("getClusterNodes") && params.isEmpty() ->
-          new RpcOutcome.Result(NodeJson.of(node.clusterNodes()));
-      case RankMapRpc.METHOD -> forwardRenamed(method, RankMapRpc.LEGACY_METHOD, params);
-      case RankMapRpc.LEGACY_METHOD -> forwardRenamed(method, RankMapRpc.METHOD, params);
+          Optional.of(() -> new RpcOutcome.Result(NodeJson.of(node.clusterNodes())));
+      case RankMapRpc.METHOD ->
+          Optional.of(() -> forwardRenamed(method, RankMapRpc.LEGACY_METHOD, params));
+      case RankMapRpc.LEGACY_METHOD ->
+          Optional.of(() -> forwardRenamed(method, RankMapRpc.METHOD, params));
       case String name when node.restrictsLeaders() && SENDING_METHOD.matcher(name).find() ->
-          throw new RpcParams.Invalid(
-              "Invalid params: this proxy has a leader list, which the upstream node would ignore; use sendTransaction");
-      default -> forward(method, params);
+          Optional.of(
+              () -> {
+                throw new RpcParams.Invalid(
+                    "Invalid params: this proxy has a leader list, which the upstream node would ignore; use sendTransaction");
+              });
+      default -> Optional.empty();
     };
   }
 
@@ -105,10 +133,17 @@ final class ProxyMethods implements RpcMethods {
   }
 
   private RpcOutcome forward(String method, RpcParams params) throws IOException {
-    RpcResponse response =
-        method.equals(GET_BLOCKHASH)
-            ? blockhashes.call(() -> checking.forward(method, params.list(), params.id()))
-            : forwarding.forward(method, params.list(), params.id());
+    return outcome(RpcClient.await(startForwarding(method, params, Optional.empty())));
+  }
+
+  private CompletableFuture<RpcResponse> startForwarding(
+      String method, RpcParams params, Optional<EventLoop> loop) {
+    return method.equals(GET_BLOCKHASH)
+        ? blockhashes.watch(checking.forward(method, params.list(), params.id(), loop))
+        : forwarding.forward(method, params.list(), params.id(), loop);
+  }
+
+  private static RpcOutcome outcome(RpcResponse response) {
     return switch (response) {
       case RpcResponse.Result(JsonNode value) -> new RpcOutcome.Result(value);
       case RpcResponse.Streamed(InputStream body) -> new RpcOutcome.Streamed(body);

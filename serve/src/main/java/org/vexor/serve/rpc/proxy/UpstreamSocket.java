@@ -6,7 +6,6 @@ import java.util.function.LongSupplier;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.Metrics;
 import org.vexor.base.net.Connector;
-import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
@@ -14,6 +13,8 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.Row;
 import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.SubscriptionSource;
+import org.vexor.solana.http.HttpClient;
+import org.vexor.solana.http.ReconnectingWebSocket;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
@@ -29,7 +30,7 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
           /* pongTimeout= */ Duration.ofSeconds(10),
           /* minBackoff= */ Duration.ofMillis(250),
           /* maxBackoff= */ Duration.ofSeconds(5),
-          /* maxMessageChars= */ (int) MemoryBudget.RPC_UPSTREAM_MESSAGE.bytes(),
+          /* maxMessageBytes= */ (int) MemoryBudget.RPC_UPSTREAM_MESSAGE.bytes(),
           /* maxQueuedChars= */ (int) MemoryBudget.RPC_UPSTREAM_MESSAGE.bytes() / 4);
 
   private static final String FIX =
@@ -52,7 +53,10 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
     health = new JobHealth("no notification forwarded", clockNs);
     socket =
         new ReconnectingWebSocket(
-            Connector.SYSTEM, () -> WebSockets.servers(client), OPTIONS, new Listener());
+            HttpClient.withThread("vexor-pubsub", Connector.SYSTEM, OPTIONS.connectTimeout()),
+            () -> WebSockets.servers(client),
+            OPTIONS,
+            new Listener());
   }
 
   void attach(Subscribers newSubscribers) {

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
@@ -72,6 +73,10 @@ final class ProxyFixture implements ProxyMethods.LocalNode, AutoCloseable {
 
   void error(String method, String json) {
     answer(method, RpcCalls.json("{'error':" + json + "}"));
+  }
+
+  void respondWith(String method, Supplier<ServerResponse> response) {
+    script.put(method, _ -> response.get());
   }
 
   void httpStatus(String method, int status) {

@@ -1,4 +1,4 @@
-package org.vexor.base.net;
+package org.vexor.solana.http;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

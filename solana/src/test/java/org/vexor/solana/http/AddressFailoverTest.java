@@ -1,14 +1,15 @@
-package org.vexor.base.net;
+package org.vexor.solana.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.vexor.base.net.TestResolver.FIRST;
-import static org.vexor.base.net.TestResolver.SECOND;
+import static org.vexor.solana.http.TestResolver.FIRST;
+import static org.vexor.solana.http.TestResolver.SECOND;
 
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,9 +20,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -31,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,18 +47,22 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.HttpProxy;
 
 /// Tests HTTP and WebSocket connections to a name with two loopback addresses.
 @EnabledOnOs(OS.LINUX)
 final class AddressFailoverTest {
   private static final String NAME = "rpc" + TestResolver.DOMAIN;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Post POST =
+      new Post(EmptyHttpHeaders.INSTANCE, new byte[0], TIMEOUT, 1_000, _ -> {});
   private static final String PASSWORD = "password";
   private static final List<SSLContext> ORIGINAL_CONTEXT = new ArrayList<>();
 
   private final List<AutoCloseable> resources = new ArrayList<>();
   private final Map<ServerSocket, Thread> acceptors = new HashMap<>();
-  private final HttpClient http = closeLater(Connector.DIRECT.httpClient(true, TIMEOUT));
+  private final HttpClient http = closeLater(new HttpClient(Connector.DIRECT, TIMEOUT));
 
   /// Makes the default TLS context present and trust a certificate for [#NAME].
   @BeforeAll
@@ -105,12 +108,8 @@ final class AddressFailoverTest {
   @ValueSource(booleans = {false, true})
   void webSocketsReachTheSecondAddress(boolean isTls) throws Exception {
     URI url = url(isTls ? "wss" : "ws", NAME, serve(SECOND, 0, isTls).getLocalPort());
-    WebSocket socket =
-        Connector.DIRECT
-            .webSocket(http, url, TIMEOUT, Optional.empty(), new WebSocket.Listener() {})
-            .get();
-    assertFalse(socket.isOutputClosed());
-    socket.abort();
+    var server = new WebSocketServer(url, NAME, Optional.empty(), text -> text, () -> {});
+    assertTrue(http.open(server, new ChannelInboundHandlerAdapter()).get().isActive());
   }
 
   @Test
@@ -152,9 +151,8 @@ final class AddressFailoverTest {
             closeLater(new Socket()).connect(full.getLocalSocketAddress(), 200);
           }
         });
-    HttpClient client = closeLater(Connector.DIRECT.httpClient(false, Duration.ofSeconds(3)));
-    var request = Connector.DIRECT.request(url("http", NAME, port)).build();
-    assertTrue(client.send(request, BodyHandlers.ofString()).body().startsWith(SECOND));
+    HttpClient client = closeLater(new HttpClient(Connector.DIRECT, Duration.ofSeconds(3)));
+    assertTrue(get(client, url("http", NAME, port)).startsWith(SECOND));
   }
 
   @Test
@@ -163,27 +161,29 @@ final class AddressFailoverTest {
         HttpProxy.parse(
             "my_proxy" + TestResolver.DOMAIN + ":" + serve(SECOND, 0, false).getLocalPort());
     Connector connector = Connector.of(_ -> Optional.of(proxy));
-    HttpClient client = closeLater(connector.httpClient(false, TIMEOUT));
-    var request = connector.request(url("http", NAME, 1)).build();
-    assertEquals(SECOND + " " + NAME + ":1", client.send(request, BodyHandlers.ofString()).body());
+    HttpClient client = closeLater(new HttpClient(connector, TIMEOUT));
+    assertEquals(SECOND + " " + NAME + ":1", get(client, url("http", NAME, 1)));
   }
 
   @Test
   void cancellingARequestClosesItsConnection() throws Exception {
     var server = closeLater(new ServerSocket(0, 1, InetAddress.ofLiteral(SECOND)));
-    var request = Connector.DIRECT.request(url("http", SECOND, server.getLocalPort())).build();
-    var response = http.sendAsync(request, BodyHandlers.ofString());
+    var response = http.post(url("http", SECOND, server.getLocalPort()), POST, Optional.empty());
     try (Socket accepted = server.accept()) {
       accepted.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
-      assertEquals('G', accepted.getInputStream().read());
+      assertEquals('P', accepted.getInputStream().read());
       assertTrue(response.cancel(true));
       assertTrue(accepted.getInputStream().readAllBytes().length > 0);
     }
   }
 
   private String get(URI url) throws InterruptedException, ExecutionException {
-    var request = Connector.DIRECT.request(url).timeout(TIMEOUT).build();
-    return http.sendAsync(request, BodyHandlers.ofString()).get().body();
+    return get(http, url);
+  }
+
+  private static String get(HttpClient client, URI url)
+      throws InterruptedException, ExecutionException {
+    return new String(client.post(url, POST, Optional.empty()).get().start(), US_ASCII);
   }
 
   private static URI url(String scheme, String host, int port) {
@@ -213,7 +213,7 @@ final class AddressFailoverTest {
                     try (Socket socket = listener.accept()) {
                       respond(socket, address);
                     } catch (IOException | GeneralSecurityException _) {
-                      // A probe, a rejected certificate, or the end of the test.
+                      // A rejected certificate, or the end of the test.
                     }
                   }
                 });
@@ -234,8 +234,8 @@ final class AddressFailoverTest {
     String key = "";
     for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
       String value = line.substring(line.indexOf(' ') + 1);
-      host = line.startsWith("Host:") ? value : host;
-      key = line.startsWith("Sec-WebSocket-Key:") ? value : key;
+      host = line.toLowerCase(Locale.ROOT).startsWith("host:") ? value : host;
+      key = line.toLowerCase(Locale.ROOT).startsWith("sec-websocket-key:") ? value : key;
     }
     byte[] accept =
         MessageDigest.getInstance("SHA-1")

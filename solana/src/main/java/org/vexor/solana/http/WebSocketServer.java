@@ -1,4 +1,4 @@
-package org.vexor.base.net;
+package org.vexor.solana.http;
 
 import java.io.IOException;
 import java.net.URI;

@@ -1,4 +1,4 @@
-package org.vexor.base.net;
+package org.vexor.solana.http;
 
 import java.net.URI;
 import java.time.Duration;
@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
+import org.vexor.base.net.Connector;
 
 /// A WebSocket client for text messages that keeps one connection to one of several servers.
 ///
@@ -32,7 +33,7 @@ public final class ReconnectingWebSocket implements AutoCloseable {
   ///
   /// @param connectTimeout for the TCP, TLS and WebSocket handshakes
   /// @param pongTimeout the connection fails if nothing arrives for this long after a ping
-  /// @param maxMessageChars a longer message goes to [Listener#onOversizedMessage]
+  /// @param maxMessageBytes a longer message goes to [Listener#onOversizedMessage]
   /// @param maxQueuedChars the capacity of the send queue
   public record Options(
       Duration connectTimeout,
@@ -40,7 +41,7 @@ public final class ReconnectingWebSocket implements AutoCloseable {
       Duration pongTimeout,
       Duration minBackoff,
       Duration maxBackoff,
-      int maxMessageChars,
+      int maxMessageBytes,
       int maxQueuedChars) {}
 
   /// Whether a client is up.
@@ -57,7 +58,7 @@ public final class ReconnectingWebSocket implements AutoCloseable {
     /// A connection is open. The server knows nothing of earlier connections.
     default void onOpen() {}
 
-    /// A message has arrived on the open connection. Runs on a thread of the HTTP client.
+    /// A message has arrived on the open connection. Runs on the event loop.
     void onMessage(String text);
 
     /// A message has been discarded because of its length. Unless this method returns true, the
@@ -113,10 +114,11 @@ public final class ReconnectingWebSocket implements AutoCloseable {
       Supplier<List<WebSocketServer>> servers,
       Options options,
       Listener listener) {
-    this(new ConnectorTransport(connector), servers, options, listener);
+    this(new HttpClient(connector, options.connectTimeout()), servers, options, listener);
   }
 
-  ReconnectingWebSocket(
+  /// @param transport closed with this client
+  public ReconnectingWebSocket(
       WebSocketTransport transport,
       Supplier<List<WebSocketServer>> servers,
       Options options,
@@ -259,8 +261,7 @@ public final class ReconnectingWebSocket implements AutoCloseable {
     if (!isOversized) {
       listener.onMessage(text);
     } else if (!listener.onOversizedMessage(text)) {
-      connection.fail(
-          "a message exceeds the limit of " + options.maxMessageChars() + " characters");
+      connection.fail("a message exceeds the limit of " + options.maxMessageBytes() + " bytes");
     }
   }
 
@@ -311,13 +312,15 @@ public final class ReconnectingWebSocket implements AutoCloseable {
 
   /// Closes the connection, without calling the listener.
   @Override
-  public synchronized void close() {
-    isClosed = true;
-    open = null;
-    status = new Status(status.server(), Optional.of("closed"));
-    if (current != null) {
-      current.abort();
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+      open = null;
+      status = new Status(status.server(), Optional.of("closed"));
+      if (current != null) {
+        current.abort();
+      }
     }
-    transport.close();
+    transport.close(); // waits for the event loop, which takes the lock
   }
 }

@@ -1,21 +1,22 @@
-package org.vexor.base.net;
+package org.vexor.solana.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.WebSocket;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.vexor.base.net.ReconnectingWebSocket.Status;
+import org.vexor.solana.http.ReconnectingWebSocket.Status;
 
 final class ReconnectingWebSocketTest
     implements ReconnectingWebSocket.Listener, WebSocketTransport {
@@ -26,7 +27,7 @@ final class ReconnectingWebSocketTest
           /* pongTimeout= */ Duration.ofSeconds(10),
           /* minBackoff= */ Duration.ofSeconds(1),
           /* maxBackoff= */ Duration.ofSeconds(4),
-          /* maxMessageChars= */ 8,
+          /* maxMessageBytes= */ 8,
           /* maxQueuedChars= */ 6);
 
   private final List<FakeWebSocket> attempts = new ArrayList<>();
@@ -49,9 +50,8 @@ final class ReconnectingWebSocketTest
   }
 
   @Override
-  public CompletableFuture<WebSocket> open(
-      WebSocketServer server, Duration timeout, WebSocket.Listener listener) {
-    attempts.add(new FakeWebSocket(server, listener));
+  public CompletableFuture<Channel> open(WebSocketServer server, ChannelHandler handler) {
+    attempts.add(new FakeWebSocket(server, handler));
     return attempts.getLast().handshake;
   }
 
@@ -88,6 +88,7 @@ final class ReconnectingWebSocketTest
     nowNs += ms * 1_000_000;
     for (int i = 0; i < 4; i++) {
       client.doWork(nowNs);
+      attempts.forEach(attempt -> attempt.channel.runPendingTasks());
     }
   }
 
@@ -102,7 +103,7 @@ final class ReconnectingWebSocketTest
   }
 
   private void refuse() {
-    attempts.getLast().handshake.completeExceptionally(new ConnectException());
+    attempts.getLast().handshake.completeExceptionally(new ConnectException("Connection refused"));
     advance(0);
   }
 
@@ -152,9 +153,9 @@ final class ReconnectingWebSocketTest
     assertFalse(client.send("early"));
     FakeWebSocket socket = attempts.getFirst();
     socket.accept();
-    assertEquals(0, socket.demand, "no message may precede onOpen");
+    assertFalse(socket.channel.config().isAutoRead(), "no message may precede onOpen");
     assertEquals(1, client.doWork(nowNs));
-    assertEquals(1, socket.demand);
+    assertTrue(socket.channel.config().isAutoRead());
     assertEquals(0, client.doWork(nowNs));
     assertEquals(Optional.of("not connected yet"), client.status().failure());
     socket.pong();
@@ -188,9 +189,9 @@ final class ReconnectingWebSocketTest
     assertEquals(2, socket.pings);
     advance(9_999);
     assertEquals(2, socket.pings);
-    assertFalse(socket.isAborted);
+    assertFalse(socket.isAborted());
     advance(1);
-    assertTrue(socket.isAborted);
+    assertTrue(socket.isAborted());
     assertEquals(new Status("a", Optional.of("no response to a ping for 10 s")), client.status());
     assertFalse(client.send("x"));
     assertNextAttemptAfter(1_000);
@@ -205,7 +206,6 @@ final class ReconnectingWebSocketTest
     }
     socket.receive("next", true);
     assertEquals(List.of("open", "xxxxxxxx", "next"), events);
-    assertEquals(1, socket.demand);
   }
 
   @Override
@@ -224,7 +224,6 @@ final class ReconnectingWebSocketTest
     advance(0);
     assertEquals(
         List.of("open", "<" + "x".repeat(255) + "..." + "y".repeat(255) + ">", "next"), events);
-    assertEquals(1, socket.demand);
   }
 
   @Test
@@ -238,17 +237,12 @@ final class ReconnectingWebSocketTest
   }
 
   @Test
-  void failsOnALongOrBinaryMessage() {
+  void failsOnALongMessage() {
     FakeWebSocket socket = connect();
     socket.receive("12345", false);
     socket.receive("6789", true);
     advance(0);
-    assertEquals("down: a message exceeds the limit of 8 characters", events.getLast());
-    advance(1_000);
-    socket = connect();
-    var _ = socket.listener.onBinary(socket, ByteBuffer.allocate(1), true);
-    advance(0);
-    assertEquals("down: unexpected binary message", events.getLast());
+    assertEquals("down: a message exceeds the limit of 8 bytes", events.getLast());
   }
 
   @Test
@@ -287,7 +281,7 @@ final class ReconnectingWebSocketTest
     FakeWebSocket brief = connect();
     client.disconnect("Connection refused");
     advance(0);
-    assertTrue(brief.isAborted);
+    assertTrue(brief.isAborted());
     assertEquals(List.of("b up", "b Connection refused"), log.subList(2, 4));
     assertNextAttemptAfter(2_000);
 
@@ -311,7 +305,7 @@ final class ReconnectingWebSocketTest
     advance(1);
     assertEquals(List.of("down: Connect timed out"), events);
     attempts.getFirst().accept();
-    assertTrue(attempts.getFirst().isAborted);
+    assertTrue(attempts.getFirst().isAborted());
   }
 
   @Test
@@ -322,11 +316,12 @@ final class ReconnectingWebSocketTest
     assertTrue(client.send("abc"));
     assertTrue(client.send("def"));
     assertFalse(client.send("g"));
+    advance(0);
     assertFalse(client.isQueueEmpty());
-    assertEquals(List.of("abc"), socket.sent);
-    socket.write.complete(socket);
+    socket.write.complete(true);
     assertTrue(client.isQueueEmpty());
     assertTrue(client.send("hijklm"));
+    advance(0);
     assertEquals(List.of("abc", "def", "hijklm"), socket.sent);
   }
 
@@ -344,6 +339,7 @@ final class ReconnectingWebSocketTest
   void aFailedWriteFailsTheConnection() {
     connect().write = CompletableFuture.failedFuture(new IOException("Broken pipe"));
     assertTrue(client.send("a"));
+    attempts.getLast().channel.runPendingTasks();
     assertFalse(client.send("b"));
     advance(0);
     assertEquals("down: Broken pipe", events.getLast());
@@ -352,14 +348,14 @@ final class ReconnectingWebSocketTest
   @Test
   void reportsTheFirstReasonWithoutSecrets() {
     FakeWebSocket socket = connect();
-    var _ = socket.listener.onClose(socket, 1008, "KEY has expired");
-    socket.listener.onError(socket, new IOException("later"));
+    socket.channel.pipeline().fireChannelRead(new CloseWebSocketFrame(1008, "KEY has expired"));
+    socket.channel.pipeline().fireExceptionCaught(new IOException("later"));
     advance(0);
     assertEquals(
         "a the server closed the connection with status 1008: ... has expired", log.getLast());
     advance(1_000);
     socket = connect();
-    socket.listener.onError(socket, new IOException());
+    socket.channel.pipeline().fireExceptionCaught(new IOException());
     advance(0);
     assertEquals("a IOException", log.getLast());
   }
@@ -377,7 +373,7 @@ final class ReconnectingWebSocketTest
     client.close();
     socket.receive("late", true);
     advance(60_000);
-    assertTrue(socket.isAborted);
+    assertTrue(socket.isAborted());
     assertEquals(List.of("open", "transport closed"), events);
     assertEquals(1, attempts.size());
     assertTrue(client.status().failure().isPresent());
