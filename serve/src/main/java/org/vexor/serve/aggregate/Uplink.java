@@ -130,8 +130,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
                 address,
                 server,
                 destination.token().map(token -> "Bearer " + token),
-                // The JDK quotes a URL that it refuses, including its credentials.
-                text -> text.replace(address.toString(), server),
+                /* redactor= */ text -> text,
                 () -> {}));
     socket = new ReconnectingWebSocket(connector, () -> servers, OPTIONS, new Listener());
   }

@@ -83,6 +83,9 @@ public final class HttpClient implements WebSocketTransport, AutoCloseable {
     CompletableFuture<Channel> opened =
         Futures.onVirtualThread(
                 () -> {
+                  if (server.url().getRawFragment() != null) {
+                    throw new IOException("a WebSocket URL cannot have a fragment; write # as %23");
+                  }
                   server.precondition().check();
                   return loop();
                 })
