@@ -51,7 +51,7 @@ final class LeavesNothingTest {
   void proxyClientDoesNotLeak() throws Exception {
     try (var client =
         ChildProcess.start(OpenAndClose.class, "ProxyClient", "https://127.0.0.1:9")) {
-      assertNoLeaks(client, "masque-packets", "masque-tcp");
+      assertNoLeaks(client, "masque-packets");
     }
   }
 

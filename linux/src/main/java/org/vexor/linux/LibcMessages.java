@@ -11,6 +11,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.Charset;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Recognizes the C library's error texts in any language. The JDK reports most errors only by that
@@ -20,7 +21,14 @@ public final class LibcMessages {
   private static final int MAX_BYTES = 1_024;
   private static final Map<String, String> TRANSLATIONS = new ConcurrentHashMap<>();
 
+  private static final Pattern NATIVE_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
+
   private LibcMessages() {}
+
+  /// Removes the prefix that Netty's epoll transport adds to an error text.
+  public static String withoutCall(String message) {
+    return NATIVE_CALL.matcher(message).replaceFirst("");
+  }
 
   /// Returns whether the message of `failure` or of a cause [#contains] this text.
   public static boolean isCausedBy(@Nullable Throwable failure, String english) {

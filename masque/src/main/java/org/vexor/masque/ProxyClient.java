@@ -3,23 +3,23 @@ package org.vexor.masque;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.vexor.masque.channel.SharedIoHandler;
+import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.UdpTunnel;
-import org.vexor.masque.link.HalfCloseEpollHandler;
 import org.vexor.masque.link.MarkedSockets;
 import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.netty.EventLoops;
+import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketChannelConfig;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
@@ -42,8 +42,9 @@ import org.vexor.quic.tls.TlsOptions;
 /// }
 /// ```
 ///
-/// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
-/// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
+/// It starts the daemon thread `masque-packets`. On other systems than Linux, HTTP/2 and HTTP/1.1
+/// run on a second one, `masque-tcp`. Thread-safe. Callbacks run on these threads and must not
+/// block or call [#close].
 @API(status = API.Status.STABLE)
 public final class ProxyClient implements AutoCloseable {
   /// The largest datagram of a channel of [#transport]. Any QUIC packet on Ethernet fits.
@@ -61,7 +62,6 @@ public final class ProxyClient implements AutoCloseable {
   private final RateSampler rateSampler = new RateSampler(engine.counters(), System::nanoTime);
   private final PortLoops packetLoops;
   private final EventLoopGroup tcpLoops;
-  private final Optional<EventLoopGroup> ownConnectionLoops;
   private final TcpTransport tcpTransport;
   private final MasqueClient client;
 
@@ -70,20 +70,25 @@ public final class ProxyClient implements AutoCloseable {
       Optional<MarkedSockets> markedSockets,
       ProxyResolver resolver,
       int minPayloadBytes) {
-    packetLoops = PortLoops.start("masque-packets", 1, () -> engine);
+    packetLoops =
+        PortLoops.startWith(
+            "masque-packets", 1, SharedIoHandler.newFactory(engine, IdleMode.BLOCK));
     tcpLoops =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("masque-local", true), NioIoHandler.newFactory());
+            1, new DefaultThreadFactory("masque-tcp", true), NioIoHandler.newFactory());
     DatagramTransport udpTransport =
         markedSockets
             .map(
                 sockets -> proxyTransport().withOption(PacketChannelConfig.SO_MARK, sockets.mark()))
             .orElseGet(this::proxyTransport);
+    EventLoopGroup shared = packetLoops.transport().loops();
+    EventLoopGroup loops = TcpChannels.isEpoll(shared) ? shared : tcpLoops;
     tcpTransport =
-        markedSockets
-            .map(sockets -> new TcpTransport(sockets.loop(), sockets::newTcpChannel))
-            .orElseGet(ProxyClient::startTcpTransport);
-    ownConnectionLoops = Optional.of(tcpTransport.loops()).filter(_ -> markedSockets.isEmpty());
+        new TcpTransport(
+            loops,
+            markedSockets.isPresent()
+                ? markedSockets.get()::newTcpChannel
+                : TcpChannels.clients(loops));
     client =
         MasqueClient.start(
             options,
@@ -91,17 +96,6 @@ public final class ProxyClient implements AutoCloseable {
             Optional.of(tcpTransport),
             resolver,
             minPayloadBytes);
-  }
-
-  /// Prefers epoll, which can set `TCP_USER_TIMEOUT`. Without it, a tunnel over HTTP/1.1 notices a
-  /// lost NAT mapping only after 15 minutes.
-  private static TcpTransport startTcpTransport() {
-    var threads = new DefaultThreadFactory("masque-tcp", true);
-    return Epoll.isAvailable()
-        ? new TcpTransport(
-            new MultiThreadIoEventLoopGroup(1, threads, HalfCloseEpollHandler.newFactory()),
-            EpollSocketChannel::new)
-        : TcpTransport.nio(new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()));
   }
 
   /// Returns the UDP transport for connections to the proxy. It disables IP fragmentation, as path
@@ -179,14 +173,15 @@ public final class ProxyClient implements AutoCloseable {
     return new EngineThread(engine, packetLoops.executor());
   }
 
-  /// Returns the event loop group of the TCP connections to the proxy.
+  /// Returns the event loop group of the TCP connections to the proxy. A relayed connection on it
+  /// needs no hand-over.
   ///
   /// @hidden
   public EventLoopGroup connectionLoops() {
     return tcpTransport.loops();
   }
 
-  /// Returns a NIO event loop group for the caller's TCP connections. Its thread, `masque-local`,
+  /// Returns a NIO event loop group for the caller's TCP connections. Its thread, `masque-tcp`,
   /// starts at the first use.
   public EventLoopGroup tcpLoops() {
     return tcpLoops;
@@ -215,7 +210,6 @@ public final class ProxyClient implements AutoCloseable {
   public void close() {
     client.close();
     EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, tcpLoops);
-    ownConnectionLoops.ifPresent(loops -> EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, loops));
     packetLoops.close();
   }
 }

@@ -7,6 +7,7 @@ import io.netty.channel.socket.DatagramPacket;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.netty.UndeliveredDatagram;
 import org.vexor.quic.direct.DirectConnection;
@@ -37,6 +38,9 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   private Optional<PacketOutlet> outlet = Optional.empty();
 
   private final boolean directIo;
+  private final Runnable endBatch = this::endBatch;
+  private @Nullable ChannelHandlerContext handlerContext;
+  private boolean isBatchEndScheduled;
 
   DirectIoHandler(boolean directIo) {
     this.directIo = directIo;
@@ -51,6 +55,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   public void handlerAdded(ChannelHandlerContext context) {
     if (directIo && context.channel() instanceof PacketDatagramChannel packetChannel) {
       outlet = Optional.of(new PacketOutlet(packetChannel.portWriter()));
+      handlerContext = context;
     }
   }
 
@@ -82,6 +87,26 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     outlet.ifPresent(packetOutlet -> packetOutlet.send(connection));
     connection.sent();
     QuicheCalls.sendAndFlush(connection.channel());
+  }
+
+  /// Holds a connection's packets until the event loop has handled its pending I/O, and then sends
+  /// them through [#outlet]. Without an outlet, it does nothing.
+  void deferSend(DirectConnection connection) {
+    if (handlerContext == null) {
+      return;
+    }
+    intake.addToBatch(connection, handlerContext.pipeline().last());
+    if (!isBatchEndScheduled) {
+      isBatchEndScheduled = true;
+      handlerContext.executor().execute(endBatch);
+    }
+  }
+
+  private void endBatch() {
+    isBatchEndScheduled = false;
+    if (handlerContext != null && !handlerContext.isRemoved() && !intake.isBatchEmpty()) {
+      channelReadComplete(handlerContext);
+    }
   }
 
   /// Like [#flush], but if [#outlet] is present, also flushes the UDP port to reduce latency. The

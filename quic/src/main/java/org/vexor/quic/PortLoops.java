@@ -1,6 +1,7 @@
 package org.vexor.quic;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -49,13 +50,15 @@ public final class PortLoops implements AutoCloseable {
 
   private static PortLoops start(
       String name, int count, Supplier<PacketEngine> engines, IdleMode idle) {
+    return startWith(name, count, PacketIoHandler.newFactory(engines, idle));
+  }
+
+  /// Starts event loops whose handlers are or wrap a [PacketIoHandler].
+  ///
+  /// @hidden
+  public static PortLoops startWith(String name, int count, IoHandlerFactory handlers) {
     return new PortLoops(
-        name,
-        count,
-        PacketLoops.create(
-            count,
-            new DefaultThreadFactory(name, true),
-            PacketIoHandler.newFactory(engines, idle)));
+        name, count, PacketLoops.create(count, new DefaultThreadFactory(name, true), handlers));
   }
 
   /// Returns the transport on which to bind QUIC endpoints.

@@ -27,7 +27,7 @@ final class LoopbackProxy implements AutoCloseable {
     secret = HexFormat.of().formatHex(random);
     server =
         new SocksServer(
-            proxyClient.tcpLoops(),
+            proxyClient.connectionLoops(),
             proxyClient.transport(),
             proxyClient.client(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

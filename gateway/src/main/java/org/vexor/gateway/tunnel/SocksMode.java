@@ -22,7 +22,7 @@ public final class SocksMode implements TunnelMode {
       Optional<SocksLogin> login) {
     listener =
         new SocksServer(
-            proxy.tcpLoops(),
+            proxy.connectionLoops(),
             proxy.transport(),
             proxy.client(),
             listen.toSocketAddress(),

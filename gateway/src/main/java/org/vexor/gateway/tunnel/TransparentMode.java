@@ -52,7 +52,9 @@ public final class TransparentMode implements TunnelMode {
     killSwitch.filter(each -> !each.confirm()).ifPresent(KillSwitch::throwIfRefused);
     UriTemplate template = proxy.client().options().template();
     List<Network> only = selection.only();
-    listener = TransparentProxy.start(proxy.client(), limits, events, selection::target);
+    listener =
+        TransparentProxy.start(
+            proxy.connectionLoops(), proxy.client(), limits, events, selection::target);
     host = new HostState(warning -> report(Level.WARNING, warning));
     // IPv6 destinations are selected, but there is no IPv6 listener.
     boolean missesIpv6 =

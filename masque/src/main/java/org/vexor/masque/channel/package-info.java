@@ -1,5 +1,5 @@
-/// Operations on Netty's TCP channels that the client and the proxy share: half-close
-/// ([HalfClosedSocket]), resets, keepalive and TLS errors.
+/// Operations on Netty's TCP channels that the client and the proxy share: their event loop
+/// ([SharedIoHandler]), half-close ([HalfClosedSocket]), resets, keepalive and TLS errors.
 @NullMarked
 package org.vexor.masque.channel;
 

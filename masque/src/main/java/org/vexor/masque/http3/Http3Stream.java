@@ -122,6 +122,7 @@ final class Http3Stream implements ServerStream {
       // Netty's codec ignores the reader index and sends from index 0, so slice off any bytes that
       // were already read.
       ByteBuf readableSlice = bytes.readerIndex() == 0 ? bytes : bytes.slice();
+      connection.quic().deferSend();
       var _ = channel.write(new DefaultHttp3DataFrame(readableSlice), channel.voidPromise());
     } else {
       bytes.release();

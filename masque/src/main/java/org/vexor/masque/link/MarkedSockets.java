@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -50,7 +51,7 @@ public final class MarkedSockets implements AutoCloseable {
     this.mark = mark;
     loops =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("masque-marked", true), HalfCloseEpollHandler.newFactory());
+            1, new DefaultThreadFactory("masque-marked", true), EpollIoHandler.newFactory());
   }
 
   /// Returns the firewall mark that is set on each socket.
@@ -58,7 +59,7 @@ public final class MarkedSockets implements AutoCloseable {
     return mark;
   }
 
-  /// The event loop with which the channels must be registered.
+  /// An event loop for the channels that look up the proxy.
   public EventLoop loop() {
     return loops.next();
   }

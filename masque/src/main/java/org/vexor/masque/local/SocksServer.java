@@ -8,10 +8,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.netty.AcceptErrorHandler;
 import org.vexor.netty.BindErrors;
@@ -27,7 +27,7 @@ public final class SocksServer implements AutoCloseable {
 
   /// Binds the port and starts serving.
   ///
-  /// @param loops [io.netty.channel.nio.NioIoHandler] event loops, for TCP
+  /// @param loops the event loops for TCP, preferably those of `client`
   /// @param udp the transport for UDP associations
   /// @param client the MASQUE client, which [#close] does not close
   /// @param listenAddress the address to bind
@@ -45,7 +45,8 @@ public final class SocksServer implements AutoCloseable {
     ChannelFuture bindFuture =
         new ServerBootstrap()
             .group(loops)
-            .channel(NioServerSocketChannel.class)
+            .channelFactory(TcpChannels.servers(loops))
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, TcpChannels.RELAY_READS)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .handler(new AcceptErrorHandler())

@@ -6,13 +6,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -23,12 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.vexor.linux.KernelException;
+import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.masque.link.HalfCloseEpollHandler;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.AcceptErrorHandler;
 import org.vexor.netty.BindErrors;
-import org.vexor.netty.EventLoops;
 import org.vexor.packet.Endpoint;
 
 /// A transparent proxy: accepts traffic that the kernel intercepts (TPROXY, or REDIRECT for TCP
@@ -37,7 +33,6 @@ import org.vexor.packet.Endpoint;
 /// It listens on loopback, and rejects direct connections. Thread-safe; do not call [#close] on an
 /// event loop.
 public final class TransparentProxy implements AutoCloseable {
-  private static final long SHUTDOWN_TIMEOUT_MS = 50;
   private static final Endpoint IPV4_LOOPBACK = Endpoint.parse("127.0.0.1:0");
   private static final Endpoint IPV6_LOOPBACK = Endpoint.parse("[::1]:0");
 
@@ -52,6 +47,7 @@ public final class TransparentProxy implements AutoCloseable {
   private final Function<InetSocketAddress, UdpTarget> targets;
 
   private TransparentProxy(
+      EventLoopGroup loops,
       MasqueClient client,
       ListenerLimits limits,
       TunnelObserver listener,
@@ -60,20 +56,17 @@ public final class TransparentProxy implements AutoCloseable {
     this.client = client;
     this.limits = limits;
     this.listener = listener;
-    loops =
-        new MultiThreadIoEventLoopGroup(
-            1,
-            new DefaultThreadFactory("masque-transparent", true),
-            HalfCloseEpollHandler.newFactory());
+    this.loops = loops;
   }
 
   /// Binds the ports and starts serving, also over IPv6 if the loopback interface has it.
   ///
+  /// @param loops event loops for epoll channels, preferably those of `client`
   /// @param client the MASQUE client, which [#close] does not close
   /// @param targets gives the target of the tunnel for an original destination
-  /// @throws IllegalStateException if the loopback interface is down, or Netty's epoll transport or
-  ///   CAP_NET_ADMIN is missing
+  /// @throws IllegalStateException if the loopback interface is down, or CAP_NET_ADMIN is missing
   public static TransparentProxy start(
+      EventLoopGroup loops,
       MasqueClient client,
       ListenerLimits limits,
       TunnelObserver listener,
@@ -83,11 +76,7 @@ public final class TransparentProxy implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new IllegalStateException("the loopback interface is down: ip link set lo up"));
-    if (!Epoll.isAvailable()) {
-      throw new IllegalStateException(
-          "Netty's epoll transport is not available: " + Epoll.unavailabilityCause().getMessage());
-    }
-    var proxy = new TransparentProxy(client, limits, listener, targets);
+    var proxy = new TransparentProxy(loops, client, limits, listener, targets);
     try {
       proxy.listen(IPV4_LOOPBACK);
       // With IP_TRANSPARENT, binding ::1 would succeed even where IPv6 is disabled.
@@ -121,6 +110,7 @@ public final class TransparentProxy implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.AUTO_READ, false)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, TcpChannels.RELAY_READS)
             // The application is already connected, so only a relayed FIN may end it cleanly.
             .childOption(ChannelOption.SO_LINGER, 0)
             .handler(new AcceptErrorHandler())
@@ -157,7 +147,6 @@ public final class TransparentProxy implements AutoCloseable {
     tcpListeners.forEach(serverChannel -> serverChannel.close().awaitUninterruptibly());
     udpListeners.forEach(TransparentUdp::close);
     var _ = connections.close().awaitUninterruptibly();
-    EventLoops.shutDown(SHUTDOWN_TIMEOUT_MS, loops);
   }
 
   private final class Acceptor extends ChannelInitializer<Channel> {
@@ -173,9 +162,9 @@ public final class TransparentProxy implements AutoCloseable {
       channel.closeFuture().addListener(_ -> counters.connectionsClosed.increment());
       connections.add(channel);
       UdpTarget destination = targets.apply(target.get());
-      var handler = new TransparentConnection(channel, destination, counters, listener);
-      channel.pipeline().addLast(handler);
-      client.connectTcp(destination.toString(), handler.responseHandler());
+      client.connectTcp(
+          destination.toString(),
+          new TransparentConnection(channel, destination, counters, listener));
     }
   }
 }

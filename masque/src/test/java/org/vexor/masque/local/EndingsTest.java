@@ -11,7 +11,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -39,7 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.link.HalfCloseEpollHandler;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.testkit.net.RequiresRoot;
 
@@ -124,6 +121,7 @@ final class EndingsTest {
     try (ListenerLab lab = lab(HttpVersion.HTTP_2, false);
         var front =
             TransparentProxy.start(
+                lab.tcpLoops,
                 lab.client,
                 ListenerLimits.DEFAULT,
                 TunnelObserver.NONE,
@@ -214,10 +212,7 @@ final class EndingsTest {
 
   /// Serves connections as the transparent front does, without the interception that needs root.
   private int startTransparent(ListenerLab lab) {
-    EventLoopGroup loop =
-        lab.masqueLab.register(
-            new MultiThreadIoEventLoopGroup(1, HalfCloseEpollHandler.newFactory()),
-            group -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
+    EventLoopGroup loop = lab.tcpLoops;
     var acceptor =
         new ChannelInitializer<>() {
           @Override
@@ -225,8 +220,7 @@ final class EndingsTest {
             var handler =
                 new TransparentConnection(
                     channel, UdpTarget.of(authority), new ListenerCounters(), TunnelObserver.NONE);
-            channel.pipeline().addLast(handler);
-            lab.client.connectTcp(authority, handler.responseHandler());
+            lab.client.connectTcp(authority, handler);
           }
         };
     Channel server =

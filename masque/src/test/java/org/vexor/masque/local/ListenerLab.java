@@ -1,5 +1,6 @@
 package org.vexor.masque.local;
 
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -13,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.channel.SharedIoHandler;
+import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientTimeouts;
 import org.vexor.masque.client.MasqueClient;
@@ -29,6 +32,7 @@ import org.vexor.masque.proxy.request.TunnelProtocol;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
+import org.vexor.netty.IdleMode;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -52,8 +56,17 @@ final class ListenerLab implements AutoCloseable {
   /// The event loop for the UDP ports. It runs on a packet engine, because Netty's NIO channels
   /// cannot send empty datagrams.
   final PortLoops portLoops =
-      PortLoops.start(
-          "front-lab", 1, () -> PacketEngines.local(new EngineOptions(2_048, 512, 256)));
+      PortLoops.startWith(
+          "front-lab",
+          1,
+          SharedIoHandler.newFactory(
+              PacketEngines.local(new EngineOptions(2_048, 512, 256)), IdleMode.BLOCK));
+
+  /// The event loop for TCP, which is the same one on Linux.
+  final EventLoopGroup tcpLoops =
+      TcpChannels.isEpoll(portLoops.transport().loops())
+          ? portLoops.transport().loops()
+          : masqueLab.loops();
 
   final MasqueProxy proxy;
   final MasqueClient client;
@@ -84,7 +97,7 @@ final class ListenerLab implements AutoCloseable {
                     ClientOptions.of(UriTemplate.ofProxy(url), MasqueLab.clientTls())
                         .withTimeouts(CLIENT_TIMEOUTS)),
                 Optional.of(portLoops.transport()),
-                Optional.of(TcpTransport.nio(masqueLab.loops()))),
+                Optional.of(new TcpTransport(tcpLoops, TcpChannels.clients(tcpLoops)))),
             MasqueClient::close);
     echo = masqueLab.register(new DatagramSocket(MasqueLab.anyPort()), DatagramSocket::close);
     Thread.ofVirtual().start(() -> echo(echo));

@@ -116,7 +116,7 @@ final class TransferTest {
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.masqueLab.register(
         new SocksServer(
-            lab.masqueLab.loops(),
+            lab.tcpLoops,
             lab.portLoops.transport(),
             lab.client,
             MasqueLab.anyPort(),

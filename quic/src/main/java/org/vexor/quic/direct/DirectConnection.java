@@ -29,8 +29,8 @@ public final class DirectConnection {
   /// The keys under which [PacketIntake] has stored this connection in its connection ID table.
   final List<Long> idKeys = new ArrayList<>(1);
 
-  /// Whether packets arrived in the current read batch.
-  boolean receivedPackets;
+  /// Whether the connection is part of the current read batch.
+  boolean isInBatch;
 
   /// Whether datagrams arrived in the current read batch.
   boolean receivedDatagrams;

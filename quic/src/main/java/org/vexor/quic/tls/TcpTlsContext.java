@@ -17,7 +17,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// A context for TLS over TCP, for protocols that can fall back from QUIC to TCP. It takes the same
 /// options as [TlsContext]. It uses the JDK's TLS 1.3 or 1.2, and supports neither early data nor
-/// key logs. Thread-safe.
+/// key logs. netty-tcnative is faster, but refuses peers with Ed25519 or P-521 keys. Thread-safe.
 public final class TcpTlsContext {
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
   private static final String HOST_NAME_VERIFICATION = "HTTPS";

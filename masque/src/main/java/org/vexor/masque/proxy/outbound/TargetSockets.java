@@ -13,10 +13,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.masque.channel.SharedIoHandler;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.IdleMode;
-import org.vexor.netty.PacketIoHandler;
 import org.vexor.netty.PacketLoops;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
@@ -41,7 +41,8 @@ public final class TargetSockets {
         executor -> {
           LoopEngine engine = LoopEngine.open(packets);
           socketsByLoop.put(executor, new LoopSockets(engine));
-          return PacketIoHandler.newFactory(engine::engine, IdleMode.MODERATE).newHandler(executor);
+          return SharedIoHandler.newFactory(engine.engine(), IdleMode.MODERATE)
+              .newHandler(executor);
         };
     loops = PacketLoops.create(loopCount, threadFactory, factory);
     loops.forEach(

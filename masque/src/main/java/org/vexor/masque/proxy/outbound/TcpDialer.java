@@ -5,14 +5,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.Inet4Address;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.dial.AddressRace;
 import org.vexor.packet.Endpoint;
 
@@ -20,7 +21,7 @@ import org.vexor.packet.Endpoint;
 public final class TcpDialer {
   private final EventLoopGroup loops;
 
-  /// Creates a dialer whose connections run on `loops`, which must be NIO event loops.
+  /// Creates a dialer whose connections run on `loops`.
   public TcpDialer(EventLoopGroup loops) {
     this.loops = loops;
   }
@@ -29,23 +30,30 @@ public final class TcpDialer {
   /// completes with the first connection that succeeds, which has auto-read disabled and
   /// half-closure allowed. If all attempts fail, the stage fails with the last error.
   ///
+  /// @param preferred the event loop for the connection, if it is one of this dialer's
   /// @param timeout the connect timeout of each attempt
   /// @param handlers creates a channel handler for each attempt
   public CompletionStage<Channel> dial(
-      List<Endpoint> targets, Duration timeout, Supplier<ChannelHandler> handlers) {
+      EventLoop preferred,
+      List<Endpoint> targets,
+      Duration timeout,
+      Supplier<ChannelHandler> handlers) {
+    EventLoop loop = loops.equals(preferred.parent()) ? preferred : loops.next();
     return AddressRace.run(
         AddressRace.alternating(targets, target -> target.address() instanceof Inet4Address),
-        target -> dial(target, timeout, handlers.get()),
+        target -> dial(loop, target, timeout, handlers.get()),
         redundantChannel -> {
           var _ = redundantChannel.close();
         });
   }
 
-  private CompletionStage<Channel> dial(Endpoint target, Duration timeout, ChannelHandler handler) {
+  private CompletionStage<Channel> dial(
+      EventLoop loop, Endpoint target, Duration timeout, ChannelHandler handler) {
     var result = new CompletableFuture<Channel>();
     new Bootstrap()
-        .group(loops)
-        .channel(NioSocketChannel.class)
+        .group(loop)
+        .channelFactory(TcpChannels.clients(loops))
+        .option(ChannelOption.RECVBUF_ALLOCATOR, TcpChannels.RELAY_READS)
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
         // Stay open after a failed write, because a target that has stopped reading may have sent a

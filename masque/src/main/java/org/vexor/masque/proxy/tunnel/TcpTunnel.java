@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
+import org.vexor.linux.LibcMessages;
 import org.vexor.masque.channel.LoopTasks;
 import org.vexor.masque.channel.ResetOnClose;
 import org.vexor.masque.field.ProxyStatus;
@@ -144,6 +145,7 @@ final class TcpTunnel implements StreamListener {
         dispatcher
             .dialer()
             .dial(
+                stream.eventLoop(),
                 endpoints,
                 dispatcher.proxyAdmission().settings().limits().connectTimeout(),
                 ChannelInboundHandlerAdapter::new)
@@ -182,7 +184,7 @@ final class TcpTunnel implements StreamListener {
           Refusal.of(RefusalReason.CONNECTION_TIMEOUT, "connect timeout");
       case NoRouteToHostException _ ->
           Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
-      case ConnectException _ ->
+      case ConnectException _ when LibcMessages.isCausedBy(failure, "Connection refused") ->
           Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target refused the connection");
       default -> SocketShortage.refusal(failure);
     };

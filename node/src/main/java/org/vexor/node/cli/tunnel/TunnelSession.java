@@ -178,13 +178,7 @@ final class TunnelSession {
                 monitoringSources(tunnel),
                 messages,
                 components,
-                Map.of(
-                    "masque-packets",
-                    proxyClient.transport().loops(),
-                    "masque-tcp",
-                    proxyClient.connectionLoops(),
-                    "masque-local",
-                    proxyClient.tcpLoops()))) {
+                Map.of("masque-packets", proxyClient.transport().loops()))) {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(durationSeconds);
       killSwitch.ifPresent(KillSwitch::started);
       tunnel.run(
