@@ -63,14 +63,14 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     this.config = config;
     this.proxy = options.template().authority();
     client = ProxyClient.start(options, config.hasBoundPorts() ? PathMtu.BOUND_SOLANA_BYTES : 0);
-    drops = DropHealth.of(client.client(), () -> 0, System::nanoTime);
     healthCheck =
         new ProxyHealthCheck(
             client.client(),
             echo,
             client.connectionLoops(),
+            System::nanoTime,
             verdict -> healthListener.accept(verdict, logLine(verdict)));
-    var _ = client.connectionLoops().scheduleWithFixedDelay(drops::sample, 1, 1, TimeUnit.SECONDS);
+    drops = healthCheck.health().drops();
   }
 
   /// Starts a client that presents the node's identity if the proxy requests a certificate.
@@ -271,8 +271,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private String action(Kind kind) {
     return switch (kind) {
       case READY, TRYING -> "";
-      case REFUSED -> "set valid proxy credentials: --masque-auth";
-      case DEGRADED, SILENT, UNREACHABLE -> "run vexor doctor --proxy " + proxy;
+      case REFUSED -> healthCheck.health().action(RefusalCause.CREDENTIALS);
+      case DEGRADED, SILENT, UNREACHABLE -> healthCheck.health().doctorAction();
     };
   }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.vexor.gateway.masque.ProxyVerdict.Kind;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
@@ -17,9 +18,11 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.ProbeRequest;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.runtime.health.Problem;
 
-/// Continuously checks a node's proxy: the connection, a [ProxyProbe], and the responses of an echo
-/// server if one is configured. Runs on one executor thread; the accessors are thread-safe.
+/// Continuously checks a node's proxy: the connection, and a [TunnelHealth] whose traffic is the
+/// responses of an echo server, if one is configured. Runs on one executor thread; the accessors
+/// are thread-safe.
 final class ProxyHealthCheck implements TunnelListener {
   private static final long POLL_INTERVAL_MS = 50;
 
@@ -34,8 +37,10 @@ final class ProxyHealthCheck implements TunnelListener {
   private final MasqueClient client;
   private final ScheduledExecutorService executor;
   private final ProxyProbe probe;
+  private final TunnelHealth health;
   private final Consumer<ProxyVerdict> onChange;
   private final Optional<UdpTunnel> echoTunnel;
+  private final Optional<Problem> noEcho;
   private final AtomicLong responses = new AtomicLong();
   private volatile long respondedNs;
   private volatile long roundTripNs = -1;
@@ -47,22 +52,31 @@ final class ProxyHealthCheck implements TunnelListener {
   private boolean wasOpen;
   private volatile boolean isRunning;
 
+  /// @param clockNs the clock of the [TunnelHealth]
   /// @param onChange called on the executor when the kind or the HTTP version changes
   ProxyHealthCheck(
       MasqueClient client,
       Optional<UdpTarget> echo,
       ScheduledExecutorService executor,
+      LongSupplier clockNs,
       Consumer<ProxyVerdict> onChange) {
     this.client = client;
     this.executor = executor;
     this.onChange = onChange;
     probe = ProxyProbe.ofTargets(client, List.of(echo.orElse(ProbeRequest.NO_TARGET)));
+    health = new TunnelHealth(client, probe, "--masque-auth", clockNs);
     echoTunnel = echo.map(target -> client.open(target, this));
+    noEcho =
+        echo.map(target -> new Problem("no echo response from " + target, health.doctorAction()));
     probe.onResult(this::checkIfUnknown);
     client.onStatus(_ -> checkIfUnknown());
     isRunning = true;
     var _ =
         executor.scheduleWithFixedDelay(this::check, 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  TunnelHealth health() {
+    return health;
   }
 
   ProxyVerdict verdict() {
@@ -124,18 +138,22 @@ final class ProxyHealthCheck implements TunnelListener {
       respondedNs = nowNs - ECHO_INTERVAL_NS;
     }
     wasOpen = open;
+    boolean _ = health.poll(responses.get(), open ? noEcho : Optional.empty());
     if (status.version().isEmpty()) {
       return status.phase() == ClientStatus.Phase.CONNECTING
           ? ProxyVerdict.UNKNOWN
           : new ProxyVerdict(Kind.UNREACHABLE, Optional.empty(), status.reason());
     }
     if (open) {
-      probe.reset();
       return evaluateEcho(echoTunnel.orElseThrow(), status, nowNs);
     }
-    boolean isAccepted = probe.poll();
+    boolean isAccepted = probe.result().orElse(null) instanceof ProxyProbe.Result.Accepted;
     if (probe.result().orElse(null) instanceof ProxyProbe.Result.Refused refused) {
       return refused(status, refused);
+    }
+    Optional<Problem> problem = health.problem();
+    if (problem.isPresent() && verdict.isUsable()) {
+      return new ProxyVerdict(Kind.SILENT, status.version(), problem.get().reason());
     }
     if (isAccepted && (echoTunnel.isEmpty() || verdict.kind() == Kind.REFUSED)) {
       return healthy(status);
@@ -158,8 +176,7 @@ final class ProxyHealthCheck implements TunnelListener {
     }
     return nowNs - openSinceNs < ECHO_TIMEOUT_NS
         ? verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN
-        : new ProxyVerdict(
-            Kind.SILENT, status.version(), "no echo response from " + tunnel.target());
+        : new ProxyVerdict(Kind.SILENT, status.version(), noEcho.orElseThrow().reason());
   }
 
   private void sendEcho(UdpTunnel tunnel, long nowNs) {

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.masque.ProxyVerdict.Kind;
 import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxyConfigs;
@@ -275,8 +277,31 @@ final class TunnelHealthTest {
     var _ = awaitProblem(health(client, ProxyProbe.ofAdmission(client)), "answered 404");
   }
 
-  /// Starts a TLS server that gives every request the same response, and returns its port.
+  @Test
+  void aNodeIsNotReadyOnceItsProxyStopsRespondingToRequests() throws Exception {
+    var isResponding = new AtomicBoolean(true);
+    MasqueClient client =
+        client(server(new ResponseHead(200, FieldLines.EMPTY), isResponding), "2");
+    try (var executor = Executors.newSingleThreadScheduledExecutor()) {
+      var check = new ProxyHealthCheck(client, Optional.empty(), executor, nowNs::get, _ -> {});
+      Await.until(check.verdict()::toString, () -> check.verdict().kind() == Kind.READY);
+      isResponding.set(false);
+      Await.until(
+          () -> check.verdict().toString(),
+          () -> {
+            nowNs.addAndGet(JobHealth.TIMEOUT.toNanos() + 1);
+            return check.verdict().kind() == Kind.SILENT;
+          });
+      check.close();
+    }
+  }
+
   private int server(ResponseHead response) throws Exception {
+    return server(response, new AtomicBoolean(true));
+  }
+
+  /// Starts a TLS server that gives every request the same response, and returns its port.
+  private int server(ResponseHead response, AtomicBoolean isResponding) throws Exception {
     var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     resources.push(() -> loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync());
     ProxyOptions options = ProxySetup.options(config(""));
@@ -288,7 +313,9 @@ final class TunnelHealthTest {
             ProxyLimits.DEFAULT,
             _ ->
                 (stream, _) -> {
-                  stream.respond(response, true);
+                  if (isResponding.get()) {
+                    stream.respond(response, true);
+                  }
                   return NoopStreamListener.STREAM;
                 });
     resources.push(server);

@@ -6,7 +6,6 @@ import java.util.List;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestHead;
-import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.link.ProxyLink;
 
 /// The state that [ProxyConnections] holds for one connection to the proxy. Confined to the
@@ -44,10 +43,8 @@ final class LinkState {
   }
 
   /// Sends the request of a tunnel that can move to another connection.
-  ///
-  /// @param handler receives the response or the failure on behalf of `tunnel`
-  void requestTunnel(RequestHead head, ResponseHandler handler, MovableRequest tunnel) {
-    var request = new TrackedRequest(handler, tunnel);
+  void requestTunnel(RequestHead head, MovableRequest tunnel) {
+    var request = new TrackedRequest(tunnel);
     tunnels.add(request);
     link.request(head, request);
   }

@@ -8,10 +8,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
+import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowDrop;
+import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 
 /// The data path of a client's UDP tunnel, which outlives reconnections. Any thread may add
@@ -20,7 +25,7 @@ import org.vexor.packet.Endpoint;
 ///
 /// The queue allows only one consumer, which is the event loop of the active flow. Therefore the
 /// previous flow is deactivated on its event loop before the next flow is activated on its own.
-final class ManagedTunnel implements UdpTunnel {
+final class ManagedTunnel implements UdpTunnel, Reopenable {
   /// The maximum number of payloads that one drain task sends, so that other tasks on the event
   /// loop are not starved.
   private static final int DRAIN_LIMIT = 256;
@@ -234,6 +239,39 @@ final class ManagedTunnel implements UdpTunnel {
     if (!closed) {
       state = newState;
       Listeners.call(() -> listener.state(this, newState));
+    }
+  }
+
+  @Override
+  public RequestHead request(ClientOptions options) {
+    FieldLines credentials = options.credentials().fields(true);
+    UriTemplate template = options.template();
+    return isBound()
+        ? BoundRequest.head(template, credentials)
+        : RequestHead.connectUdp(template.authority(), template.path(target), credentials);
+  }
+
+  @Override
+  public MovableRequest newAttempt(Outcome outcome) {
+    return new TunnelAttempt(this, outcome);
+  }
+
+  @Override
+  public boolean canOverlap() {
+    return true;
+  }
+
+  @Override
+  public void onRefused(ResponseHead head) {
+    if (activeFlow == null) {
+      state(new TunnelState.Refused(head.status(), head.proxyStatus()));
+    }
+  }
+
+  @Override
+  public void onLost(String reason) {
+    if (activeFlow == null) {
+      state(new TunnelState.Lost(reason));
     }
   }
 

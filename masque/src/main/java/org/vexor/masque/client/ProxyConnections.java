@@ -324,14 +324,18 @@ final class ProxyConnections {
     return activeLinks.contains(linkState);
   }
 
-  /// Sends a request that does not belong to a [ManagedTunnel], such as CONNECT. Thread-safe.
+  /// Sends a request that is not [Reopenable], such as CONNECT. Thread-safe.
   void request(RequestHead head, ResponseHandler handler) {
     controlLoop.execute(() -> requests.send(head, handler));
   }
 
   /// Unregisters a tunnel that has been closed. Thread-safe.
-  void closed(ManagedTunnel tunnel) {
-    controlLoop.execute(() -> tunnels.remove(tunnel));
+  void closed(Reopenable tunnel) {
+    try {
+      controlLoop.execute(() -> tunnels.remove(tunnel));
+    } catch (RejectedExecutionException _) {
+      // The client was closed, so there are no tunnels.
+    }
   }
 
   void close() {

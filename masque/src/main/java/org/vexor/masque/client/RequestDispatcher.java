@@ -12,10 +12,9 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Sends the client's requests that do not belong to a [ManagedTunnel], such as CONNECT and
-/// CONNECT-IP. A request is retried if it hits a stream limit or its connection fails before the
-/// response arrives. While no stream is available, it is queued for a limited time. Confined to the
-/// client's control event loop.
+/// Sends the client's requests that are not [Reopenable], such as CONNECT. A request is retried if
+/// it hits a stream limit or its connection fails before the response arrives. While no stream is
+/// available, it is queued for a limited time. Confined to the client's control event loop.
 final class RequestDispatcher {
   /// How long a request may wait for a stream while all connections are at their stream limit.
   private static final long STREAM_WAIT_NS = Duration.ofSeconds(10).toNanos();
@@ -63,11 +62,7 @@ final class RequestDispatcher {
     private void send() {
       linkState = connections.availableLink();
       if (linkState.isPresent()) {
-        if (handler instanceof MovableRequest movable) {
-          linkState.get().requestTunnel(head, this, movable);
-        } else {
-          linkState.get().link.request(head, this);
-        }
+        linkState.get().link.request(head, this);
         return;
       }
       boolean isConnected = connections.linkCount() > 0;

@@ -12,7 +12,6 @@ import org.vexor.masque.http.StreamListener;
 
 /// A [MovableRequest] on one connection, from when it is sent until its stream closes. Thread-safe.
 final class TrackedRequest implements ResponseHandler {
-  private final ResponseHandler handler;
   private final MovableRequest tunnel;
   private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
 
@@ -24,9 +23,7 @@ final class TrackedRequest implements ResponseHandler {
     FAILED
   }
 
-  /// @param handler receives the response or the failure on behalf of `tunnel`
-  TrackedRequest(ResponseHandler handler, MovableRequest tunnel) {
-    this.handler = handler;
+  TrackedRequest(MovableRequest tunnel) {
     this.tunnel = tunnel;
   }
 
@@ -37,7 +34,7 @@ final class TrackedRequest implements ResponseHandler {
       return NoopStreamListener.STREAM;
     }
     try {
-      return handler.response(stream, head);
+      return tunnel.response(stream, head);
     } finally {
       state.set(State.RESPONDED);
     }
@@ -47,7 +44,7 @@ final class TrackedRequest implements ResponseHandler {
   @Override
   public void failed(RequestFailure failure) {
     if (state.compareAndSet(State.PENDING, State.FAILED)) {
-      handler.failed(failure);
+      tunnel.failed(failure);
     }
   }
 

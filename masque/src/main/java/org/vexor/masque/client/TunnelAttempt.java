@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.bind.BindCapsule;
 import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.client.Reopenable.Outcome;
 import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.http.RequestFailure;
 import org.vexor.masque.http.RequestStream;
@@ -26,25 +27,6 @@ final class TunnelAttempt implements MovableRequest, UdpFlowHandler {
   private List<Endpoint> publicAddresses = List.of();
   private boolean wasActivated;
   private volatile boolean isOpen;
-
-  /// Receives the attempt's result, on the stream's event loop.
-  interface Outcome {
-    /// Called when the proxy has accepted the request and the flow is active.
-    void opened();
-
-    /// Called when the proxy's response does not establish a tunnel.
-    void refused(ResponseHead head);
-
-    /// Called when the request failed without a response.
-    void failed(RequestFailure failure);
-
-    /// Called when the flow has ended unexpectedly, that is, not because the tunnel was closed or
-    /// migrated.
-    void lost(FlowEnd end);
-
-    /// Called on the control event loop while the flow is open on a retired connection.
-    void move();
-  }
 
   TunnelAttempt(ManagedTunnel tunnel, Outcome outcome) {
     this.tunnel = tunnel;

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /// The state that [TunnelOpener] holds for one tunnel. Confined to the client's control event loop.
 final class TunnelEntry {
-  final ManagedTunnel tunnel;
+  final Reopenable tunnel;
 
   /// The connection that carries the tunnel. It changes only when a move has succeeded.
   Optional<LinkState> link = Optional.empty();
@@ -22,7 +22,7 @@ final class TunnelEntry {
   /// The `System.nanoTime` at which the tunnel last opened.
   long openedNs;
 
-  TunnelEntry(ManagedTunnel tunnel) {
+  TunnelEntry(Reopenable tunnel) {
     this.tunnel = tunnel;
   }
 

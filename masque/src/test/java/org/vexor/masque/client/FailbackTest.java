@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.FlowCounters;
+import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.NoopStreamListener;
 import org.vexor.masque.http.RequestFailure;
@@ -68,7 +69,7 @@ final class FailbackTest {
 
   private void start() {
     connections.start();
-    new FakeTunnel().request();
+    connections.tunnels().add(new FakeTunnel());
     runUntil(() -> !carriers.isEmpty());
   }
 
@@ -197,22 +198,47 @@ final class FailbackTest {
     return elapsedMs;
   }
 
-  private final class FakeTunnel implements MovableRequest {
+  private final class FakeTunnel implements Reopenable {
+    @Override
+    public RequestHead request(ClientOptions options) {
+      return RequestHead.connectIp("proxy", "/", FieldLines.EMPTY);
+    }
+
+    @Override
+    public MovableRequest newAttempt(Outcome outcome) {
+      return new FakeAttempt(outcome);
+    }
+
+    @Override
+    public boolean canOverlap() {
+      return false;
+    }
+
+    @Override
+    public void onRefused(ResponseHead head) {}
+
+    @Override
+    public void onLost(String reason) {}
+  }
+
+  private final class FakeAttempt implements MovableRequest {
+    private final Reopenable.Outcome outcome;
     private boolean isOpen;
 
-    void request() {
-      connections.request(RequestHead.connectIp("proxy", "/", FieldLines.EMPTY), this);
+    FakeAttempt(Reopenable.Outcome outcome) {
+      this.outcome = outcome;
     }
 
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
       isOpen = true;
+      outcome.opened();
       return NoopStreamListener.STREAM;
     }
 
     @Override
     public void failed(RequestFailure failure) {
-      new FakeTunnel().request();
+      outcome.failed(failure);
     }
 
     @Override
@@ -224,7 +250,7 @@ final class FailbackTest {
     public void move(String reason) {
       if (isMovable) {
         isOpen = false;
-        new FakeTunnel().request();
+        outcome.lost(new FlowEnd(FlowEnd.Kind.LOCAL, 0, reason));
       }
     }
   }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.masque.client.Listeners;
 import org.vexor.masque.client.MovableRequest;
+import org.vexor.masque.client.Reopenable;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.http.RequestFailure;
@@ -57,6 +58,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private final IpTunnel tunnel;
   private final IpPort port;
   private final IpTunnelListener listener;
+  private final Reopenable.Outcome outcome;
   private final IpHeader header = new IpHeader();
   private final Consumer<ByteBuf> fragmentSender = this::send;
   private final ErrorLimit icmpRateLimit = new ErrorLimit(System.nanoTime());
@@ -81,9 +83,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// Whether a configuration has been reported to the listener.
   private boolean isConfigured;
 
-  private volatile boolean isMoving;
-
-  IpLink(IpTunnel tunnel, IpPort port, IpTunnelListener listener) {
+  IpLink(IpTunnel tunnel, IpPort port, IpTunnelListener listener, Reopenable.Outcome outcome) {
+    this.outcome = outcome;
     this.tunnel = tunnel;
     this.port = port;
     this.listener = listener;
@@ -93,17 +94,15 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   public StreamListener response(RequestStream stream, ResponseHead head) {
     var newFlow = new IpFlow(stream, this, new FlowCounters(tunnel.flowCounters()));
     flow = Optional.of(newFlow);
-    Optional<String> failureReason =
-        head.isSuccess()
-            ? head.capsuleProtocolError()
-            : Optional.of("the proxy answered " + describeRefusal(head));
-    if (failureReason.isPresent()) {
-      newFlow.packets().abort(StreamError.CANCELLED, failureReason.get());
+    if (!head.isSuccess() || head.capsuleProtocolError().isPresent()) {
+      outcome.refused(head);
+      newFlow.packets().abort(StreamError.CANCELLED, "refused");
       return newFlow;
     }
     outboundQueue = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
-    newFlow.packets().open();
+    outcome.opened();
     tunnel.onOpen(this);
+    newFlow.packets().open();
     var ipv6 = new Ipv6MtuCheck(newFlow.packets(), Ipv6MtuCheck.PATH_MTU_TIMEOUT, this::configure);
     ipv6MtuTracker = Optional.of(ipv6);
     ipv6.pathChanged();
@@ -115,18 +114,9 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     return newFlow;
   }
 
-  private static String describeRefusal(ResponseHead head) {
-    return head.status()
-        + head.proxyStatus().stream()
-            .flatMap(member -> member.details().or(member::error).stream())
-            .findFirst()
-            .map(reason -> ": " + reason)
-            .orElse("");
-  }
-
   @Override
   public void failed(RequestFailure failure) {
-    tunnel.onLost(failure.toString());
+    outcome.failed(failure);
   }
 
   private void requestAddressesIfUnassigned() {
@@ -331,14 +321,12 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   @Override
   public void ended(FlowEnd end) {
-    port.flush();
-    outboundQueue.ifPresent(PacketQueue::close);
-    outboundQueue = Optional.empty();
-    String reason = end.clientReason();
-    if (isMoving) {
-      tunnel.onMoving(reason);
-    } else {
-      tunnel.onLost(reason);
+    if (outboundQueue.isPresent()) {
+      port.flush();
+      outboundQueue.get().close();
+      outboundQueue = Optional.empty();
+      tunnel.onEnded();
+      outcome.lost(end);
     }
   }
 
@@ -347,12 +335,9 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     return flow.isPresent() && flow.get().packets().isOpen();
   }
 
-  /// Aborts the stream, so that the tunnel is opened again on a new connection. Unlike a UDP
-  /// tunnel's, the old stream cannot stay open meanwhile: a proxy assigns an address to only one
-  /// stream.
+  /// Aborts the stream, so that the tunnel is opened again on a new connection.
   @Override
   public void move(String reason) {
-    isMoving = true;
     runOnEventLoop(packets -> packets.abort(StreamError.CANCELLED, reason));
   }
 

@@ -1,45 +1,39 @@
 package org.vexor.masque.ip.client;
 
 import io.netty.buffer.ByteBuf;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.Listeners;
 import org.vexor.masque.client.MasqueClient;
+import org.vexor.masque.client.MovableRequest;
+import org.vexor.masque.client.Reopenable;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.TunnelId;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.EngineThread;
-import org.vexor.quic.cache.Backoff;
 
 /// A CONNECT-IP tunnel between a local [IpPort] and a proxy. The tunnel reconnects automatically.
 /// Thread-safe.
 public final class IpTunnel implements AutoCloseable {
-  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(200);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
-
   private final MasqueClient client;
   private final String path;
   private final TunnelId id = TunnelId.random();
   private final IpPort port;
   private final IpTunnelListener listener;
-  private final Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, new SecureRandom());
+  private final Reopenable requests = new Requests();
   final LongAdder packetsOut = new LongAdder();
   final LongAdder packetsIn = new LongAdder();
   final LongAdder dropped = new LongAdder();
   private volatile Optional<IpLink> link = Optional.empty();
   private volatile boolean closed;
-  private volatile int consecutiveFailures;
   private volatile List<Network> previousAddresses = List.of();
 
   private IpTunnel(MasqueClient client, String path, IpPort port, IpTunnelListener listener) {
@@ -87,7 +81,7 @@ public final class IpTunnel implements AutoCloseable {
       IpTunnelListener listener) {
     var tunnel = new IpTunnel(client, template.expand(scope.values()), port, listener);
     port.start(tunnel::onHostPacket, engineThread);
-    tunnel.connect();
+    client.keepOpen(tunnel.requests);
     return tunnel;
   }
 
@@ -105,31 +99,9 @@ public final class IpTunnel implements AutoCloseable {
     }
   }
 
-  private void connect() {
-    if (closed) {
-      return;
-    }
-    // If the client has no connection to the proxy, check again later. The listener is not
-    // notified, because MasqueClient reports connection failures itself.
-    if (client.status().version().isEmpty()) {
-      schedule(INITIAL_BACKOFF, this::connect);
-    } else {
-      ClientOptions options = client.options();
-      RequestHead request =
-          RequestHead.connectIp(
-              options.template().authority(), path, id.addTo(options.credentials().fields(true)));
-      client.request(request, new IpLink(this, port, listener));
-    }
-  }
-
-  private static void schedule(Duration delay, Runnable task) {
-    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
-  }
-
-  /// Called when the proxy has configured the tunnel. Resets the backoff, and stores the addresses
-  /// so that they can be requested again after a reconnection.
+  /// Called when the proxy has configured the tunnel. Stores the addresses so that they can be
+  /// requested again after a reconnection.
   void onConfigured(List<Network> addresses) {
-    consecutiveFailures = 0;
     previousAddresses = addresses;
   }
 
@@ -150,25 +122,8 @@ public final class IpTunnel implements AutoCloseable {
     }
   }
 
-  /// Called when the stream was aborted in order to move; sends the request again at once.
-  void onMoving(String reason) {
+  void onEnded() {
     link = Optional.empty();
-    if (!closed) {
-      Listeners.call(() -> listener.lost(reason));
-      connect();
-    }
-  }
-
-  /// Called when a request fails or its tunnel ends; schedules a retry.
-  void onLost(String reason) {
-    link = Optional.empty();
-    if (closed) {
-      return;
-    }
-    int failureCount = consecutiveFailures + 1;
-    consecutiveFailures = failureCount;
-    Listeners.call(() -> listener.lost(reason));
-    schedule(backoff.pause(failureCount), this::connect);
   }
 
   /// Returns the number of packets that were sent to the proxy.
@@ -193,6 +148,47 @@ public final class IpTunnel implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    client.forget(requests);
     link.ifPresent(IpLink::close);
+  }
+
+  private final class Requests implements Reopenable {
+    @Override
+    public RequestHead request(ClientOptions options) {
+      return RequestHead.connectIp(
+          options.template().authority(), path, id.addTo(options.credentials().fields(true)));
+    }
+
+    @Override
+    public MovableRequest newAttempt(Outcome outcome) {
+      return new IpLink(IpTunnel.this, port, listener, outcome);
+    }
+
+    /// A proxy assigns an address to only one stream.
+    @Override
+    public boolean canOverlap() {
+      return false;
+    }
+
+    @Override
+    public void onRefused(ResponseHead head) {
+      String details =
+          head.proxyStatus().stream()
+              .flatMap(member -> member.details().or(member::error).stream())
+              .findFirst()
+              .map(reason -> ": " + reason)
+              .orElse("");
+      onLost(
+          head.isSuccess()
+              ? head.capsuleProtocolError().orElseThrow()
+              : "the proxy answered " + head.status() + details);
+    }
+
+    @Override
+    public void onLost(String reason) {
+      if (!closed) {
+        Listeners.call(() -> listener.lost(reason));
+      }
+    }
   }
 }

@@ -5,25 +5,20 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
+import org.vexor.masque.ip.port.PacketQueue;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// Lets a request stream use a target socket that runs on a different event loop. Payloads are
-/// copied and handed over as event loop tasks, and are dropped if too many are pending.
+/// Lets a request stream use a target socket that runs on a different event loop. Payloads pass
+/// through a [PacketQueue] in each direction.
 final class CrossLoopSocket implements TargetSocket {
-  /// The maximum number of pending payloads per direction. It is chosen to be larger than the burst
-  /// that one TCP receive window can deliver at once.
-  private static final int MAX_PENDING = 512;
-
   private final EventLoop streamLoop;
   private final EventLoop socketLoop;
   private final TargetListener listener;
-  private final LongAdder drops;
-  private final AtomicInteger pendingToSocket = new AtomicInteger();
-  private final AtomicInteger pendingToStream = new AtomicInteger();
+  private final PacketQueue toSocket;
+  private final PacketQueue toStream;
 
   /// The underlying socket; null until it is opened and after it is closed. Confined to the
   /// socket's event loop.
@@ -38,7 +33,8 @@ final class CrossLoopSocket implements TargetSocket {
     this.streamLoop = streamLoop;
     this.socketLoop = socketLoop;
     this.listener = listener;
-    this.drops = drops;
+    toSocket = new PacketQueue(socketLoop, new Sender(), drops);
+    toStream = new PacketQueue(streamLoop, new Receiver(), drops);
   }
 
   /// Opens a socket on the event loop of `sockets`. The returned stage completes on `streamLoop`.
@@ -95,36 +91,46 @@ final class CrossLoopSocket implements TargetSocket {
 
   @Override
   public void send(ByteBuf payload) {
-    if (closed || pendingToSocket.incrementAndGet() > MAX_PENDING) {
-      int _ = closed ? 0 : pendingToSocket.decrementAndGet();
-      drops.increment();
-      return;
-    }
-    ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
-    socketLoop.execute(
-        () -> {
-          int _ = pendingToSocket.decrementAndGet();
-          if (socket != null) {
-            socket.send(copy);
-          }
-          copy.release();
-        });
+    toSocket.add(payload);
   }
 
+  /// The queue flushes the socket after each batch.
   @Override
-  public void flush() {
-    socketLoop.execute(
-        () -> {
-          if (socket != null) {
-            socket.flush();
-          }
-        });
-  }
+  public void flush() {}
 
   @Override
   public void close() {
     closed = true;
+    toStream.close();
     socketLoop.execute(this::closeSocket);
+  }
+
+  private final class Sender implements PacketQueue.Consumer {
+    @Override
+    public void packet(ByteBuf payload) {
+      if (socket != null) {
+        socket.send(payload);
+      }
+    }
+
+    @Override
+    public void packetsRead() {
+      if (socket != null) {
+        socket.flush();
+      }
+    }
+  }
+
+  private final class Receiver implements PacketQueue.Consumer {
+    @Override
+    public void packet(ByteBuf payload) {
+      listener.received(payload);
+    }
+
+    @Override
+    public void packetsRead() {
+      listener.batchRead();
+    }
   }
 
   /// Hands the underlying socket's events over to the stream's event loop. Runs on the socket's
@@ -132,31 +138,11 @@ final class CrossLoopSocket implements TargetSocket {
   private final class SocketListener implements TargetListener {
     @Override
     public void received(ByteBuf payload) {
-      if (pendingToStream.incrementAndGet() > MAX_PENDING) {
-        int _ = pendingToStream.decrementAndGet();
-        drops.increment();
-        return;
-      }
-      ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
-      runOnStreamLoop(
-          () -> {
-            int _ = pendingToStream.decrementAndGet();
-            if (!closed) {
-              listener.received(copy);
-            }
-            copy.release();
-          });
+      toStream.add(payload);
     }
 
     @Override
-    public void batchRead() {
-      runOnStreamLoop(
-          () -> {
-            if (!closed) {
-              listener.batchRead();
-            }
-          });
-    }
+    public void batchRead() {}
 
     @Override
     public void failed(int errno) {
