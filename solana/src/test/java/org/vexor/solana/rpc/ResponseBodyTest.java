@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +79,26 @@ final class ResponseBodyTest {
     RpcException failure = assertThrows(RpcException.class, () -> client.call("getSlot"));
     assertEquals(isRefusal, failure.isRefusal());
     assertEquals(isRateLimit, failure.retryAfter().isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"503, -32503, false", "500, -32602, true", "413, -32615, true", "200, -32000, true"})
+  void aProvidersOutageIsNoRefusal(int status, int code, boolean isRefusal) {
+    byte[] body =
+        "{\"jsonrpc\":\"2.0\",\"id\":1,\"error\":{\"code\":%d,\"message\":\"no\"}}"
+            .formatted(code)
+            .getBytes(StandardCharsets.UTF_8);
+    server.removeContext("/");
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(status, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    RpcException failure = assertThrows(RpcException.class, () -> client.call("getSlot"));
+    assertEquals(code, failure.code());
+    assertEquals(isRefusal, failure.isRefusal());
   }
 
   @ParameterizedTest
