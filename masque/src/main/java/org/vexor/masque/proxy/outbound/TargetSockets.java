@@ -36,13 +36,13 @@ public final class TargetSockets {
   ///
   /// @param packets selects the backend of each loop's packet engine
   /// @throws PortException if the requested backend is unavailable
-  public TargetSockets(int loopCount, ThreadFactory threadFactory, Selection packets) {
+  public TargetSockets(
+      int loopCount, ThreadFactory threadFactory, Selection packets, IdleMode idleMode) {
     IoHandlerFactory factory =
         executor -> {
           LoopEngine engine = LoopEngine.open(packets);
           socketsByLoop.put(executor, new LoopSockets(engine));
-          return SharedIoHandler.newFactory(engine.engine(), IdleMode.MODERATE)
-              .newHandler(executor);
+          return SharedIoHandler.newFactory(engine.engine(), idleMode).newHandler(executor);
         };
     loops = PacketLoops.create(loopCount, threadFactory, factory);
     loops.forEach(
