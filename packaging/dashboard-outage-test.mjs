@@ -1,4 +1,4 @@
-// Tests every page in headless Chromium with a real localnet, node and aggregator, which it stops, kills and restarts.
+// Tests every page in headless Chromium with a real localnet, two nodes and an aggregator, which it stops, kills and restarts.
 //
 //   node packaging/dashboard-outage-test.mjs [SCREENSHOT_DIRECTORY]
 import { spawn } from 'node:child_process';
@@ -42,16 +42,20 @@ async function freeAddress() {
 }
 
 const [rpcAddress, nodeAddress, aggregatorAddress] = [await freeAddress(), await freeAddress(), await freeAddress()];
+const [secondAddress, fedAddress, ...feeds] = [await freeAddress(), await freeAddress(), await freeAddress(), await freeAddress()];
 const startAggregator = () => start('aggregate --listen ' + aggregatorAddress, /dashboard/);
 const localnet = await start('localnet --nodes 2 --tps 20 --slot-ms 1000 --rpc-port ' + rpcAddress.split(':')[1], /--entrypoint \S+ --rpc \S+(?=\n)/);
 const startNode = () => start(`run ${localnet.match[0]} --status-socket none --metrics ${nodeAddress} --report-to http://${aggregatorAddress} --report-as one`, /slot \d+ complete/);
 let aggregator = await startAggregator(), node = await startNode();
+// The second node stays in gossip while the cluster is stopped. It also feeds a third, which is not in gossip.
+const fed = await start(`run --shred-version ${/shred version (\d+)/.exec(localnet.output)[1]} --rpc http://${rpcAddress} --tvu-bind 127.0.0.1:0 --status-socket none --metrics ${fedAddress} ${feeds.map(feed => '--source udp://' + feed).join(' ')}`, /TVU started/);
+const second = await start(`run ${localnet.match[0]} --tvu-bind 127.0.0.1:0 --gossip-bind 127.0.0.1:0 --status-socket none --metrics ${secondAddress} ${feeds.map(feed => '--forward ' + feed).join(' ')}`, /slot \d+ complete/);
 
 allowFailedRequests();
-const URLS = { node: nodeAddress, figures: nodeAddress + '/figures', overview: aggregatorAddress, details: aggregatorAddress + '/?node=one' }, windows = {};
+const URLS = { node: nodeAddress, figures: nodeAddress + '/figures', overview: aggregatorAddress, details: aggregatorAddress + '/?node=one', second: secondAddress, fed: fedAddress }, windows = {};
 for (const name in URLS) {
   windows[name] = await newWindow();
-  await open('http://' + URLS[name], 1400, 972);
+  await open('http://' + URLS[name], ...name === 'second' ? [390, 720] : [1280, 800]);
 }
 
 function on(page, name, script, expected) {
@@ -75,19 +79,22 @@ async function awaitLive(name) {
 
 await awaitLive('a running node');
 await on('node', 'the backend', () => texts('#facts li').at(-1), 'Backend UDP (AF_XDP, io_uring: not tried, all entrypoints are on loopback)');
+await on('fed', 'only sources feed it', () => [texts('#sources tbody tr').length, texts('#chart-shreds li').length, parseFloat(texts('[id="headline-Packets-in/s"]')) > 0], [2, 2, true]);
 await capture('healthy');
+await kill(fed);
 
 localnet.kill('SIGSTOP');
-const oneAlert = () => texts('#needs li').map(text => /^not ready.*neither a gossip peer nor the RPC node responds/.test(text) || text);
-for (const page of ['node', 'details', 'overview']) await on(page, 'a stopped cluster', oneAlert, [true]);
+const oneAlert = () => texts('#needs li').map(text => /^not ready.*no shreds received for \d+ s; the RPC node has reported no slot for \d+ s; .*the checklist/s.test(text) || text);
+for (const page of ['node', 'second', 'details', 'overview']) await on(page, 'a stopped cluster', oneAlert, [true]);
 await capture('cluster-stopped');
 
+await kill(second);
 await kill(node);
 for (const page of ['node', 'figures']) await on(page, 'a dead node', () => staleness(), 'No connection to the server.');
 await on('overview', 'a dead node', () => [staleness(), texts('#headline-Down')], [false, ['1']]);
 await on('details', 'a dead node', () => staleness(), 'Node one does not report to the aggregator.');
 await evaluate(() => { window.isOld = true; location.reload(); });
-await on('details', 'the last report and its age', () => [window.isOld ?? /No update for \d/.test(texts('#stale')) + ' ' + /neither a gossip peer/.test(texts('#needs li'))], ['true true']);
+await on('details', 'the last report and its age', () => [window.isOld ?? /No update for \d/.test(texts('#stale')) + ' ' + /has reported no slot/.test(texts('#needs li'))], ['true true']);
 await capture('node-dead');
 
 await kill(aggregator);

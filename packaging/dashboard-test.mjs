@@ -20,11 +20,33 @@ const gap = ageSeconds => ({ ...healthy.gaps, gaps: 1, slots: 8, recent: [{ firs
 const longName = 'x'.repeat(200), waitReason = 'waiting for the RPC node: Connection refused';
 const node = (name, fields) => ({ name, live: true, program: 'run', version: '1', alerts: [], slot: 1, final: 1, gapSlots: 0, inPerSecond: 0, dropped: 0, ...fields });
 
+const feed = (name, firstPercent, p50) => ({ name, shreds: 9, firstPercent, deliveredPercent: 99.5, p50, p99: '< 50 ms' });
+const fedBySources = {
+  ...healthy,
+  parts: [...healthy.parts, part('source udp://:3', 'degraded', 'silent')],
+  sources: [{ name: 'turbine', shreds: 0 }, { name: 'repair', shreds: 0 }, feed('udp://:1', 20, '< 3 ms'), feed('udp://:2', 80, '0 ms'), { name: 'udp://:3', shreds: 0 }],
+  chain: { subscribers: 1, delayP50Us: 450, delayP99Us: 2500 },
+  history: { time: [0, 2], in: [0, 0], allIn: [8, 8], allInBytes: [9, 9], dropped: [0, 0], transactions: [1, 1], lag: [1, 1], delayP50Us: [450, 450], delayP99Us: [2500, 2500],
+    'source turbine': [0, 0], 'source repair': [0, 0], 'source udp://:1': [5, 5], 'source udp://:2': [3, 3], 'source udp://:3': [0, 0] },
+};
+
 // Each test has the topics that the server sends, a function that reads the page, and its expected result.
 const TESTS = {
   'a healthy node collapses its components': [healthy,
     () => [texts('#needs li'), texts('#parts td'), texts('#parts summary'), texts('#gaps'), isRed('#headline-Slots-in-gaps')],
     [['None'], [], ['3 ready, 1 unused backend'], [], false]],
+  'sources are ordered by wins, and each has a line': [fedBySources,
+    () => [texts('#sources td:first-child'), texts('#sources tr:first-child td.n'), texts('#chart-shreds li'), texts('#chart-delay li'), texts('#headline-Delay-p50, #headline-Delay-p99')],
+    [['udp://:2 first', 'udp://:1', 'udp://:3 degraded'], ['80.0 %', '99.5 %', '0 ms', '< 50 ms'], ['udp://:1 5', 'udp://:2 3', 'udp://:3 0'], ['p50 0.45', 'p99 2.5'], ['0.45 ms', '2.5 ms']]],
+  'every source is on the first screen, as is the delay chart of a desktop': [fedBySources,
+    () => visible(innerWidth > 999 ? '#sources td, #chart-delay' : '#sources td').map(each => each.getBoundingClientRect()).filter(box => box.bottom > innerHeight || box.right > innerWidth).length,
+    0],
+  'a start raises no alert': [{ ...healthy, ready: { reason: 'no block yet', component: 'startup' } },
+    () => [texts('#needs li'), visible('#needs.now').length, document.title.startsWith('(')],
+    [['starting no block yet'], 0, false]],
+  'a time that the aggregator does not know is not shown': [{ nodes: [node('a', { live: false, sinceMs: null })] },
+    () => texts('#nodes td:nth-child(2) small'),
+    ['no report since the aggregator started']],
   'a new gap is an alert, is red, and is on the first screen': [{ ...healthy, gaps: gap(5) },
     () => [texts('#needs li'), isRed('#headline-Slots-in-gaps'), visible('#gaps')[0].getBoundingClientRect().bottom < innerHeight],
     [['loss Finalized chain 1 gap, 8 slots'], true, true]],
@@ -95,7 +117,7 @@ const server = createServer(({ url }, response) => {
 await new Promise(listening => server.listen(0, '127.0.0.1', listening));
 const site = `http://127.0.0.1:${server.address().port}/`;
 
-for (const [width, height] of [[1280, 720], [390, 844]]) {
+for (const [width, height] of [[1280, 800], [390, 720]]) {
   for (const [name, [events, read, expected]] of Object.entries(TESTS)) {
     // The last topic sets the heading, which shows that the page has handled the others.
     const version = `${name} at ${width} px`;
@@ -151,6 +173,9 @@ metrics = () => `# TYPE a_total counter\na_total{node="a"} ${Math.round((++reque
 await open(site + 'figures', 1280, 720);
 await until('a rate spans two reports', () => Math.abs(texts('#rows td:nth-child(3)')[0] - 100) < 30);
 await until('metric names are text', () => texts('#rows td:first-child'), ['a_total{node="a"}', 'a_total{node="<i>"}']);
+await evaluate(() => { Object.assign(document.getElementById('search'), { value: 'zzz' }).dispatchEvent(new Event('input')); });
+await until('a search without a match says so', () => texts('#no-match'), ['No metric matches.']);
+await evaluate(() => { Object.assign(document.getElementById('search'), { value: '' }).dispatchEvent(new Event('input')); });
 other = '';
 await until('a metric that has ended is removed', () => visible('#rows tr').length, 1);
 status = 502;

@@ -3,6 +3,7 @@ import asyncio
 import contextlib
 import ctypes
 import functools
+import json
 import os
 import signal
 import socket
@@ -107,6 +108,7 @@ class Lane:
         self.directory = parent / self.name
         self.directory.mkdir(mode=0o700)
         self.jobs, self.checks, self.commands, self.processes, self.tasks = {}, {}, {}, {}, []
+        self.alerts = []  # (time, program and component, text)
 
     def note(self, text):
         with open(self.directory / "timeline.log", "a") as log:
@@ -115,6 +117,28 @@ class Lane:
     def observe(self):
         for name, series in (self.jobs | self.checks).items():
             self.tasks.append(asyncio.create_task(series.repeat(lambda result, name=name: self.note("%s: %s" % (name, result)))))
+            if name.endswith("/readyz"):
+                self.tasks.append(asyncio.create_task(self.record_alerts(name.removesuffix("/readyz"), *series.attempt.args[:2])))
+
+    async def record_alerts(self, program, host, address):
+        """Follows the components that a program's dashboard shows as alerts."""
+        while True:
+            with contextlib.suppress(OSError, EOFError, asyncio.LimitOverrunError):  # some faults stop the program
+                async with connection(host, address) as (reader, writer):
+                    writer.write(get("/events"))
+                    while True:
+                        await reader.readuntil(b"event: parts\ndata: ")
+                        self.alerts += [(time.monotonic(), program + part["name"], "%s; fix: %s" % (part["why"], part["action"]))
+                                        for part in json.loads(await reader.readline()) if part["now"]]
+            await asyncio.sleep(1)
+
+    def describe_alerts(self, started, ended):
+        """One line for each alert between these times, with the text in the middle of its duration."""
+        seen = {}
+        for at, name, text in self.alerts:
+            if started <= at <= ended:
+                seen.setdefault(name, []).append((at - started, text))
+        return ["alert from %d to %d s, %s: %s" % (texts[0][0], texts[-1][0], name, texts[len(texts) // 2][1]) for name, texts in seen.items()]
 
     def log(self, name):
         return (self.directory / (name + ".log")).read_text(errors="replace")

@@ -1,12 +1,17 @@
 package org.vexor.runtime;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.vexor.runtime.health.JobHealth;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.health.RootCauses;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.Row;
 import org.vexor.runtime.status.RowDetails;
 import org.vexor.runtime.supervisor.Supervisor;
@@ -28,7 +33,15 @@ public final class NodeHealth {
   volatile boolean isRunning;
   private volatile boolean isDraining;
 
-  NodeHealth(List<Service> services, Supervisor supervisor) {
+  /// When each row was last the consequence of another one.
+  private final Map<String, Long> explainedNs = new ConcurrentHashMap<>();
+
+  private final LongSupplier clockNs;
+  private final long startNs;
+
+  NodeHealth(List<Service> services, Supervisor supervisor, LongSupplier clockNs) {
+    this.clockNs = clockNs;
+    startNs = clockNs.getAsLong();
     this.services = services;
     this.supervisor = supervisor;
   }
@@ -82,14 +95,24 @@ public final class NodeHealth {
     List<ComponentStatus> rows = rows();
     RootCauses causes = Row.causesIn(rows);
     return rows.stream()
-        .map(
-            row ->
-                row.details()
-                    .problem()
-                    .flatMap(problem -> causes.explain(row.component(), problem))
-                    .map(problem -> asConsequence(row, problem))
-                    .orElse(row))
+        .map(row -> row.details().problem().map(found -> judge(row, found, causes)).orElse(row))
         .toList();
+  }
+
+  /// A row raises no alert while another reports the cause, nor while it recovers from that cause
+  /// or the node starts.
+  private ComponentStatus judge(ComponentStatus row, Problem problem, RootCauses causes) {
+    long nowNs = clockNs.getAsLong();
+    Optional<Problem> explained = causes.explain(row.component(), problem);
+    if (explained.isPresent()) {
+      explainedNs.put(row.component(), nowNs);
+      return asConsequence(row, explained.get());
+    }
+    Long lastNs = explainedNs.get(row.component());
+    boolean isSettling =
+        (lastNs != null && nowNs - lastNs < JobHealth.TIMEOUT.toNanos())
+            || (problem.kind().isNormalAtStart() && nowNs - startNs < ReceiveHealth.DISCOVERY_NS);
+    return isSettling ? withoutAlert(row, row.reason(), row.action(), problem) : row;
   }
 
   private List<ComponentStatus> rows() {
@@ -106,15 +129,22 @@ public final class NodeHealth {
 
   /// The component may have a fault of its own too, so its advice comes second.
   private static ComponentStatus asConsequence(ComponentStatus row, Problem problem) {
-    RowDetails old = row.details();
     boolean hasOwnAdvice =
-        !row.action().isEmpty() && old.problem().orElseThrow().kind() != problem.kind();
+        !row.action().isEmpty() && row.details().problem().orElseThrow().kind() != problem.kind();
+    String action =
+        problem.action() + (hasOwnAdvice ? "; if that does not help, " + row.action() : "");
+    return withoutAlert(row, problem.reason(), action, problem);
+  }
+
+  private static ComponentStatus withoutAlert(
+      ComponentStatus row, String reason, String action, Problem problem) {
+    RowDetails old = row.details();
     return new ComponentStatus(
         row.component(),
         row.state(),
-        problem.reason(),
+        reason,
         row.performance(),
-        problem.action() + (hasOwnAdvice ? "; if that does not help, " + row.action() : ""),
+        action,
         new RowDetails(old.kind(), old.instance(), old.samples(), Optional.of(problem), true));
   }
 }

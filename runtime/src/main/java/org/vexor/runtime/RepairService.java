@@ -109,10 +109,7 @@ final class RepairService extends ReportingService {
         "Packets that could not be sent, matched no request or found a full queue",
         client.dropped());
     int responsive = client.responsivePeers();
-    String action =
-        responsive > 0
-            ? STALL_ADVICE
-            : "check the Gossip row, and that the firewall passes responses to outgoing UDP";
+    String action = responsive > 0 ? STALL_ADVICE : Problem.CHECKLIST;
     String responders = "%d active peers respond".formatted(responsive);
     // During a stall, the number of responsive peers may be out of date.
     Optional<Problem> stall =

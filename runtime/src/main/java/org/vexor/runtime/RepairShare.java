@@ -10,10 +10,8 @@ import org.vexor.turbine.tvu.IntakeCounters;
 final class RepairShare {
   private static final int PERIOD_SECONDS = 30;
   private static final int MAX_PERCENT = 50;
-  private static final String ADVICE =
-      "unless the node is catching up after an outage, turbine reaches it only in part: check for UDP packet loss, and for another node on this IP address";
-
   private final RecentDrops share;
+  private volatile long highSeconds;
 
   RepairShare(LongSupplier repaired, LongSupplier others) {
     share = new RecentDrops(repaired, others, "shreds", PERIOD_SECONDS);
@@ -32,12 +30,14 @@ final class RepairShare {
   /// Called once a second, by one thread.
   void sample() {
     share.sample();
+    highSeconds = share.percent() > MAX_PERCENT ? highSeconds + 1 : 0;
   }
 
-  /// Present if the share is too high. Thread-safe.
+  /// Present if the share was too high in two periods; one is normal after an outage. Thread-safe.
   Optional<Problem> problem() {
     long percent = Math.min(share.percent(), 100);
-    return Optional.of(new Problem("repair supplies " + percent + " % of the shreds", ADVICE))
-        .filter(_ -> percent > MAX_PERCENT);
+    return Optional.of(
+            new Problem("repair supplies " + percent + " % of the shreds", Problem.CHECKLIST))
+        .filter(_ -> highSeconds > PERIOD_SECONDS);
   }
 }

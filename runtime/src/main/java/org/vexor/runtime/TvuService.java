@@ -190,8 +190,7 @@ final class TvuService extends ReportingService implements JobService {
             epochs ->
                 monitor
                     .receiveHealth()
-                    .compareWith(
-                        () -> epochs.latestPoll().slot(), epochs::standstill, epochs::isSilent));
+                    .compareWith(() -> epochs.latestPoll().slot(), epochs::observation));
   }
 
   private long bufferDrops() {

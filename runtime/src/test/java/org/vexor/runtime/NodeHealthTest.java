@@ -2,6 +2,7 @@ package org.vexor.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,9 @@ import org.vexor.runtime.supervisor.Supervisor;
 /// Tests the rule that reports a cause in place of its consequences.
 final class NodeHealthTest {
   private final List<Service> services = new ArrayList<>();
-  private final NodeHealth health = new NodeHealth(services, new Supervisor(() -> 0, (_, _) -> {}));
+  private long nowNs;
+  private final NodeHealth health =
+      new NodeHealth(services, new Supervisor(() -> 0, (_, _) -> {}), () -> nowNs);
 
   private record Job(String name, Optional<Problem> problem) implements JobService {
     @Override
@@ -67,29 +70,48 @@ final class NodeHealthTest {
   }
 
   @Test
-  void aNetworkOutageExplainsFailuresBeforeTheRpcNodeAndGossipTimeOut() {
-    fail("leaders", Kind.RPC_FAILURE);
+  void aStoppedClusterRaisesOneAlertAndNoRowClaimsACause() {
+    fail("leaders", Kind.RPC_OUTAGE);
+    fail("tvu", Kind.NO_SHREDS);
+    fail("finality", Kind.NO_SHREDS);
+    fail("subscriptions", Kind.RPC_FAILURE);
+    fail("gossip", Kind.NO_GOSSIP);
     fail("repair", Kind.NO_RESPONSE);
-    fail("finality", Kind.NETWORK_OUTAGE);
-    assertEquals(List.of("finality"), alerts());
+    fail("sender", Kind.NO_SLOTS);
+    assertEquals(List.of("tvu"), alerts());
+    assertEquals("sender fails: sender cause", health.status().get(6).reason());
   }
 
   @Test
-  void aSharedFaultRaisesOneAlert() {
-    fail("tvu", Kind.CLUSTER_HALT);
-    fail("leaders", Kind.CLUSTER_HALT);
-    fail("sender", Kind.NO_SLOTS);
+  void aRowThatRecoversAfterItsCauseRaisesNoAlertUnlessItStaysDegraded() {
+    fail("tvu", Kind.NO_SHREDS);
+    fail("subscriptions", Kind.RPC_FAILURE);
     assertEquals(List.of("tvu"), alerts());
+    services.removeFirst();
+    fail("ledger", Kind.OTHER);
+    nowNs += Duration.ofSeconds(14).toNanos();
+    assertEquals(List.of("ledger"), alerts());
+    assertEquals("subscriptions advice", health.status().getFirst().action());
+    nowNs += Duration.ofSeconds(1).toNanos();
+    assertEquals(List.of("subscriptions", "ledger"), alerts());
+  }
+
+  @Test
+  void peersThatHaveNotRespondedYetRaiseNoAlertAtTheStart() {
+    fail("repair", Kind.NO_RESPONSE);
+    fail("ledger", Kind.OTHER);
+    assertEquals(List.of("ledger"), alerts());
+    nowNs += Duration.ofSeconds(30).toNanos();
+    assertEquals(List.of("repair", "ledger"), alerts());
   }
 
   @Test
   void independentFaultsAreAllReported() {
     fail("tables", Kind.RPC_FAILURE);
     fail("preflight", Kind.RPC_FAILURE);
-    fail("tvu", Kind.NO_SHREDS);
+    fail("tvu", Kind.BAD_SHREDS);
     fail("gossip", Kind.NO_GOSSIP);
-    fail("leaders", Kind.CLUSTER_HALT);
-    assertEquals(List.of("tables", "preflight", "tvu", "gossip", "leaders"), alerts());
+    assertEquals(List.of("tables", "preflight", "tvu", "gossip"), alerts());
   }
 
   @Test

@@ -25,7 +25,8 @@ final class RepairShareTest {
     run(20, 10);
     assertEquals(Optional.empty(), share.problem());
     run(30, 85);
-
+    assertEquals(Optional.empty(), share.problem(), "catching up after an outage");
+    run(30, 85);
     assertEquals("repair supplies 85 % of the shreds", share.problem().orElseThrow().reason());
     run(30, 37);
     assertEquals(Optional.empty(), share.problem());

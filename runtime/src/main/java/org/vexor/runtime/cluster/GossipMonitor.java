@@ -23,7 +23,7 @@ final class GossipMonitor {
 
   private final GossipNode node;
   private final NodeLog log;
-  private long valuesReceived = -1;
+  private volatile long valuesReceived = -1;
   private long valueReceivedNs;
   private int pushesDue;
   private int loggedPeers = -1;
@@ -82,9 +82,10 @@ final class GossipMonitor {
     return silenceNs >= SILENCE_NS;
   }
 
-  /// Whether an update is overdue. That proves nothing alone, but explains a lack of shreds.
-  boolean isOverdue() {
-    return silenceNs > OUTAGE_NS;
+  String describeUpdates() {
+    return valuesReceived > 0
+        ? "last update %d s ago".formatted(TimeUnit.NANOSECONDS.toSeconds(silenceNs))
+        : "no update yet";
   }
 
   /// Describes a step of the wall clock that makes peers ignore this node.

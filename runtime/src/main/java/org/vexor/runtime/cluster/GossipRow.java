@@ -31,10 +31,11 @@ public final class GossipRow implements ComponentSource {
             : membership.node().peerCount() + " verified by ping";
     var stopped = new Problem("the gossip service failed; see the log", "restart the node");
     var silence =
-        new Problem(
-            Problem.Kind.NO_GOSSIP,
-            contacts.isEmpty() ? "no entrypoint answered yet" : "no updates from any peer",
-            "check that UDP passes between this port and the entrypoints, and the system time");
+        contacts.isEmpty() && !membership.isSilent()
+            ? Problem.observed(Problem.Kind.NO_RESPONSE, "no entrypoint answered yet")
+            : Problem.observed(
+                Problem.Kind.NO_GOSSIP,
+                "no updates from any peer: " + membership.describeUpdates());
     boolean isRunning = membership.isRunning();
     Endpoint local = membership.node().port().localEndpoint();
     return Row.named("Gossip")

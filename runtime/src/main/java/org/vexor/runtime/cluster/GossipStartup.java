@@ -36,6 +36,7 @@ final class GossipStartup {
         .map(
             address ->
                 new Problem(
+                    Problem.Kind.NO_GOSSIP,
                     "the node advertises the private address %s, which a public cluster ignores"
                         .formatted(address),
                     "set --public-address to this host's public address, and do not bind to loopback"));

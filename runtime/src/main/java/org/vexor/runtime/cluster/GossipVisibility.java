@@ -1,7 +1,6 @@
 package org.vexor.runtime.cluster;
 
 import java.util.Optional;
-import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
@@ -11,29 +10,32 @@ import org.vexor.runtime.status.ReceiveHealth;
 /// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.
 public record GossipVisibility(Membership membership) implements ReceiveHealth.GossipState {
   @Override
-  public int peers() {
-    return membership.isOverdue() ? 0 : membership.node().contacts().size();
-  }
-
-  @Override
-  public String address() {
-    return advertisedTvu().map(Endpoint::toString).orElse("none yet");
+  public String observation() {
+    return "%d gossip peers, %s, advertised TVU address %s"
+        .formatted(
+            membership.node().contacts().size(),
+            membership.describeUpdates(),
+            advertisedTvu().map(Endpoint::toString).orElse("none yet"));
   }
 
   private Optional<Endpoint> advertisedTvu() {
     return Optional.ofNullable(membership.sockets().get(SocketKey.TVU));
   }
 
-  @Override
-  public Optional<String> addressConflict() {
+  private Optional<Problem> addressConflict() {
     Optional<Endpoint> advertisedTvu = advertisedTvu();
     return membership.node().contacts().stream()
         .map(KnownContact::info)
         .filter(
             info -> advertisedTvu.isPresent() && info.socket(SocketKey.TVU).equals(advertisedTvu))
-        .map(ContactInfo::owner)
-        .map(Object::toString)
-        .findFirst();
+        .findFirst()
+        .map(
+            info ->
+                new Problem(
+                    Problem.Kind.BAD_SHREDS,
+                    "node %s advertises the same address, %s"
+                        .formatted(info.owner(), advertisedTvu.orElseThrow()),
+                    "use a different --tvu-bind port for each node"));
   }
 
   @Override
@@ -43,7 +45,7 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.G
 
   @Override
   public Optional<Problem> diagnosis() {
-    return membership.diagnosis().or(membership::sharedAddress);
+    return membership.diagnosis().or(membership::sharedAddress).or(this::addressConflict);
   }
 
   @Override

@@ -75,14 +75,7 @@ public final class LeadersRow implements ComponentSource {
                 follower
                     .standstill()
                     .filter(time -> time.compareTo(JobHealth.TIMEOUT) >= 0)
-                    .map(
-                        time ->
-                            new Problem(
-                                Problem.Kind.CLUSTER_HALT,
-                                "the cluster's slot has not advanced for "
-                                    + time.toSeconds()
-                                    + " s",
-                                follower.advice())))
+                    .map(_ -> Problem.observed(Problem.Kind.RPC_OUTAGE, follower.observation())))
         .or(
             () ->
                 follower

@@ -50,6 +50,7 @@ final class SharedAddressCheck {
               .formatted(identity, tvu);
       if (isStopped) {
         return new Problem(
+            Problem.Kind.BAD_SHREDS,
             reason
                 + "; that validator stopped at %s, but Agave keeps serving a staked node for 48 hours"
                     .formatted(Instant.ofEpochMilli(wallclockMs).truncatedTo(ChronoUnit.SECONDS)),
@@ -57,8 +58,9 @@ final class SharedAddressCheck {
       }
       String fix = "use another IP address, or have that node forward its shreds to this one";
       return isOursAdvertised
-          ? new Problem(reason + ", so one of the two gets no shreds", fix)
+          ? new Problem(Problem.Kind.BAD_SHREDS, reason + ", so one of the two gets no shreds", fix)
           : new Problem(
+              Problem.Kind.BAD_SHREDS,
               reason + ", so this node's TVU is not advertised",
               fix + "; --advertise-shared-tvu overrides this, and may cut that node off");
     }

@@ -22,22 +22,20 @@ public record Problem(
     PROXY_OUTAGE(true),
     /// A MASQUE proxy is down that is used only where the direct path fails.
     FALLBACK_OUTAGE(true),
-    /// Neither shreds, nor gossip, nor RPC responses arrive.
-    NETWORK_OUTAGE(true, PROXY_OUTAGE),
-    CLUSTER_HALT(true),
-    /// The RPC node does not report the current slot.
-    RPC_OUTAGE(true, PROXY_OUTAGE, NETWORK_OUTAGE),
-    /// Some calls to the RPC node fail.
-    RPC_FAILURE(false, NETWORK_OUTAGE, RPC_OUTAGE),
-    NO_GOSSIP(true, PROXY_OUTAGE, NETWORK_OUTAGE, FALLBACK_OUTAGE),
-    /// The peers of one service do not respond.
-    NO_RESPONSE(false, PROXY_OUTAGE, NETWORK_OUTAGE, NO_GOSSIP, FALLBACK_OUTAGE),
-    /// No shreds arrive, and the cause is unknown.
+    /// No valid shreds arrive, and no cause is proved. The problem also states what gossip and the
+    /// RPC node show, so it stands for their silence too.
     NO_SHREDS(true, PROXY_OUTAGE),
     /// Shreds are missing, invalid or late, for a known reason.
     BAD_SHREDS(true),
+    /// The RPC node does not report a current or advancing slot.
+    RPC_OUTAGE(true, PROXY_OUTAGE, NO_SHREDS),
+    /// Some calls to the RPC node fail.
+    RPC_FAILURE(false, NO_SHREDS, RPC_OUTAGE),
+    NO_GOSSIP(true, PROXY_OUTAGE, NO_SHREDS, FALLBACK_OUTAGE),
+    /// The peers of one service do not respond.
+    NO_RESPONSE(false, PROXY_OUTAGE, NO_SHREDS, NO_GOSSIP, FALLBACK_OUTAGE),
     /// Neither shreds nor the RPC node show a new slot.
-    NO_SLOTS(false, NETWORK_OUTAGE, CLUSTER_HALT, PROXY_OUTAGE);
+    NO_SLOTS(false, PROXY_OUTAGE, NO_SHREDS, RPC_OUTAGE);
 
     final boolean isShared;
 
@@ -53,7 +51,15 @@ public record Problem(
     public boolean isIndependent() {
       return !isShared && causes.isEmpty();
     }
+
+    /// Whether a node that has just started has such problems until it has found its peers.
+    public boolean isNormalAtStart() {
+      return this == NO_RESPONSE || this == NO_SLOTS;
+    }
   }
+
+  /// The action where the observations prove no cause.
+  public static final String CHECKLIST = "follow the checklist in docs/troubleshooting.md";
 
   public static final Problem DRAINING = new Problem(Kind.DRAINING, "shutting down", "");
 
@@ -69,6 +75,11 @@ public record Problem(
   /// Creates a problem of the kind [Kind#OTHER], without an action.
   public static Problem of(String fact) {
     return new Problem(fact, "");
+  }
+
+  /// Creates a problem whose cause is not proved.
+  public static Problem observed(Kind kind, String fact) {
+    return new Problem(kind, fact, CHECKLIST);
   }
 
   /// Returns the problem `effect`, which this one causes. It has the same kind and action.

@@ -19,7 +19,8 @@ public record RootCauses(Map<String, Problem> problems) {
             other -> {
               Problem cause = Objects.requireNonNull(problems.get(other));
               String action = "fix the " + other + " row first";
-              return cause.kind() == problem.kind()
+              // A lack of shreds coincides with the problem, but need not be its cause.
+              return cause.kind() == problem.kind() || cause.kind() == Problem.Kind.NO_SHREDS
                   ? new Problem(problem.kind(), problem.fact(), action, problem.cause(), other)
                   : new Problem(
                       cause.kind(), problem.fact(), action, Optional.of(cause.root()), other);

@@ -109,23 +109,21 @@ public final class LeaderHealth {
 
   private Problem cause() {
     LeaderPlan plan = service.plan();
-    String checkSources = "check the TVU, Gossip and Leaders rows";
     if (slotAgeNs() > MAX_SLOT_AGE_NS) {
-      return new Problem(
-          Problem.Kind.NO_SLOTS, new LeaderProblem.Coasting(slotAgeNs()).toString(), checkSources);
+      return Problem.observed(
+          Problem.Kind.NO_SLOTS, new LeaderProblem.Coasting(slotAgeNs()).toString());
     }
     List<TpuTarget> targets = PlannedTargets.of(plan.targets());
     if (targets.isEmpty()) {
       String reason = plan.problem().orElse("no upcoming leader has a TPU address");
       return service.exclusions().isEmpty()
-          ? new Problem(Problem.Kind.NO_RESPONSE, reason, checkSources)
+          ? Problem.observed(Problem.Kind.NO_RESPONSE, reason)
           : new Problem(reason, "check the leader list");
     }
     TpuTarget first = targets.getFirst();
-    return new Problem(
+    return Problem.observed(
         Problem.Kind.NO_RESPONSE,
-        first + ": " + sender.link(first).map(LeaderLink::failure).orElse("not connected"),
-        "check that the firewall passes outgoing UDP and its responses, or use a MASQUE proxy");
+        first + ": " + sender.link(first).map(LeaderLink::failure).orElse("not connected"));
   }
 
   private long slotAgeNs() {

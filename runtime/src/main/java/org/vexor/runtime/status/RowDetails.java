@@ -10,7 +10,8 @@ import org.vexor.runtime.health.Problem;
 ///
 /// @param instance the name of one of several components of a kind; otherwise empty
 /// @param problem why the row is not ready, if the component has diagnosed that
-/// @param isConsequence whether another row reports the cause, so that this one raises no alert
+/// @param isConsequence whether the row raises no alert: another row reports the cause, or the node
+///   is starting or recovering
 public record RowDetails(
     Kind kind,
     String instance,

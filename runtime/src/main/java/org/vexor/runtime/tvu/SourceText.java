@@ -17,20 +17,25 @@ public final class SourceText {
     if (counts.shreds() == 0) {
       return "0 shreds" + lost;
     }
-    // A late copy can belong to a shred that was counted before the period.
-    long all = Math.max(counts.allShreds(), counts.shreds());
     return String.format(
         Locale.ROOT,
         "%,d shreds, first %.1f %%, delivered %.1f %%, delay p50 %s, p99 %s%s",
         counts.shreds(),
-        100.0 * counts.first() / all,
-        100.0 * counts.shreds() / all,
+        percent(counts.first(), counts),
+        percent(counts.shreds(), counts),
         delay(counts.delayBoundNs(0.5)),
         delay(counts.delayBoundNs(0.99)),
         lost);
   }
 
-  private static String delay(long boundNs) {
+  /// Returns `shreds` as a percentage of the distinct shreds of the period.
+  public static double percent(long shreds, SourceCounts counts) {
+    // A late copy can belong to a shred that was counted before the period.
+    return 100.0 * shreds / Math.max(counts.allShreds(), counts.shreds());
+  }
+
+  /// Formats the upper bound of a delay, such as `< 1.5 ms`.
+  public static String delay(long boundNs) {
     long ns = Math.min(boundNs, SourceCounts.DELAY_BOUNDS_NS.getLast());
     return (ns == 0 ? "" : ns < boundNs ? "> " : "< ")
         + BigDecimal.valueOf(ns, 6).stripTrailingZeros().toPlainString()

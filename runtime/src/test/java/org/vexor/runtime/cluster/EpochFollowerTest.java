@@ -213,7 +213,7 @@ final class EpochFollowerTest {
     assertEquals(Optional.of(Duration.ofSeconds(15)), follower.standstill());
     assertEquals(Optional.empty(), follower.problem());
     String reason = new LeadersRow(follower, () -> -1).status().getFirst().reason();
-    assertTrue(reason.endsWith("the cluster's slot has not advanced for 15 s"), reason);
+    assertTrue(reason.endsWith("the RPC node's slot has not advanced for 15 s"), reason);
 
     follower.compareWith(() -> 50);
     pollAfterSeconds(17, 11);

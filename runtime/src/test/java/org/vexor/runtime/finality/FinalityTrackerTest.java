@@ -151,10 +151,10 @@ final class FinalityTrackerTest extends FinalityFixture {
   }
 
   @Test
-  void aStallWithoutMissingBlocksPointsToTheCluster() {
+  void aStallWithoutMissingBlocksNamesNoCause() {
     receive(10, 12);
     advanceMs(7_000);
-    assertTrue(row().action().contains("the cluster has stalled"), row().action());
+    assertEquals(Problem.CHECKLIST, row().action());
   }
 
   @Test

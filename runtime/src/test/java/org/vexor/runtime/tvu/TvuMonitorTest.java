@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.MemorySegment;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -138,9 +137,7 @@ final class TvuMonitorTest {
     List<String> lines =
         log.toString().lines().filter(line -> line.startsWith("warning: TVU:")).toList();
     assertEquals(1, lines.size(), log::toString);
-    assertTrue(
-        lines.getFirst().contains("(unknown_variant): their shred variant is unknown"),
-        lines::toString);
+    assertTrue(lines.getFirst().contains("packets (unknown_variant)"), lines::toString);
     assertTrue(monitor.receiveHealth().diagnosis().isPresent());
   }
 
@@ -163,11 +160,11 @@ final class TvuMonitorTest {
                     receiver.port().localEndpoint())));
     runOneSecond(0);
     ReceiveHealth health = monitor.receiveHealth();
-    health.compareWith(() -> 10, Optional::empty, () -> false);
+    health.compareWith(() -> 10, () -> "");
     assertEquals(100, health.clusterSlot(), "a lagging RPC node has no effect");
     health.includeQueues(() -> 115, Optional::empty);
     assertEquals(115, health.clusterSlot());
-    health.compareWith(() -> 120, Optional::empty, () -> false);
+    health.compareWith(() -> 120, () -> "");
     assertEquals(120, health.clusterSlot());
   }
 
@@ -179,21 +176,12 @@ final class TvuMonitorTest {
     assertTrue(monitor.receiveHealth().diagnosis().isEmpty(), "too early to tell");
     runOneSecond(0);
     assertTrue(monitor.receiveHealth().diagnosis().orElseThrow().action().contains("--entrypoint"));
-    monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty()));
+    var twin = new Problem("node Twin advertises the same address", "use another port");
+    monitor.receiveHealth().joined(new FakeGossip(Optional.of(twin), Optional.empty(), false));
     runOneSecond(0);
-    Problem unreached = monitor.receiveHealth().diagnosis().orElseThrow();
-    assertTrue(
-        unreached.reason().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
-    assertTrue(unreached.action().contains("firewalls"), unreached::action);
-    monitor.receiveHealth().joined(new FakeGossip(3, Optional.of("Twin")));
-    runOneSecond(0);
-    assertTrue(
-        monitor
-            .receiveHealth()
-            .diagnosis()
-            .orElseThrow()
-            .reason()
-            .contains("node Twin advertises the same"));
+    Problem known = monitor.receiveHealth().diagnosis().orElseThrow();
+    assertTrue(known.reason().contains(twin.fact()), known::reason);
+    assertEquals(twin.action(), known.action());
   }
 
   @Test
@@ -241,9 +229,9 @@ final class TvuMonitorTest {
     assertEquals(isWorking, monitor.receiveHealth().problem().isEmpty());
   }
 
-  private Problem diagnose(Optional<Boolean> portCheck, Duration standstill) {
-    monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty(), portCheck));
-    monitor.receiveHealth().compareWith(() -> 0, () -> Optional.of(standstill), () -> false);
+  private Problem diagnose(Optional<Boolean> portCheck) {
+    monitor.receiveHealth().joined(new FakeGossip(Optional.empty(), portCheck, false));
+    monitor.receiveHealth().compareWith(() -> 0, () -> "RPC facts");
     for (int i = 0; i < 30; i++) {
       runOneSecond(0);
     }
@@ -251,31 +239,27 @@ final class TvuMonitorTest {
   }
 
   @Test
-  void blamesTheFirewallOnlyIfThePortCheckDidNotPass() {
-    Problem closed = diagnose(Optional.of(false), Duration.ZERO);
-    assertTrue(closed.reason().endsWith("could not reach UDP port 9004 at start"), closed::reason);
+  void blamesTheFirewallOnlyIfThePortCheckFailed() {
+    Problem closed = diagnose(Optional.of(false));
+    assertTrue(closed.reason().contains("could not reach UDP port 9004 at start"), closed::reason);
     assertTrue(closed.action().contains("firewall"), closed::action);
 
-    Problem open = diagnose(Optional.of(true), Duration.ZERO);
+    Problem open = diagnose(Optional.of(true));
     assertEquals(
-        "no current block completed yet: no shreds received: the cause is unknown (3 gossip peers, advertised TVU address 192.0.2.1:9004, the RPC node's slot advances, the entrypoint reached UDP port 9004 at start)",
+        "no current block completed yet: no shreds received for 60 s; RPC facts; gossip facts",
         open.reason());
-    assertFalse(open.action().contains("firewall"), open::action);
+    assertEquals(Problem.CHECKLIST, open.action());
+    assertEquals(Problem.CHECKLIST, diagnose(Optional.empty()).action());
 
-    Problem halted = diagnose(Optional.of(true), Duration.ofSeconds(25));
-    assertTrue(halted.reason().contains("the cluster has stalled"), halted::reason);
-    assertFalse(halted.action().contains("firewall"), halted::action);
-
-    runOneSecond(20);
-    assertEquals(
-        halted.action(),
-        monitor.receiveHealth().diagnosis().orElseThrow().action(),
-        "stray packets explain nothing");
+    runOneSecond(200);
+    Problem noise = monitor.receiveHealth().diagnosis().orElseThrow();
+    assertTrue(noise.reason().contains("dropped the last 200 packets"), noise::reason);
+    assertEquals(Problem.CHECKLIST, noise.action(), "stray packets explain nothing");
   }
 
   @Test
   void aHiddenAddressExplainsWhyNoPacketsArrive() {
-    monitor.receiveHealth().joined(new FakeGossip(3, Optional.empty(), Optional.empty(), true));
+    monitor.receiveHealth().joined(new FakeGossip(Optional.empty(), Optional.empty(), true));
     for (int i = 0; i < 30; i++) {
       runOneSecond(0);
     }
@@ -283,24 +267,16 @@ final class TvuMonitorTest {
   }
 
   private record FakeGossip(
-      int peers, Optional<String> addressConflict, Optional<Boolean> portCheck, boolean isHidden)
+      Optional<Problem> diagnosis, Optional<Boolean> portCheck, boolean isHidden)
       implements ReceiveHealth.GossipState {
-    FakeGossip(int peers, Optional<String> addressConflict) {
-      this(peers, addressConflict, Optional.empty());
-    }
-
-    FakeGossip(int peers, Optional<String> addressConflict, Optional<Boolean> portCheck) {
-      this(peers, addressConflict, portCheck, false);
-    }
-
     @Override
     public Optional<Boolean> wasReachable(Endpoint local) {
       return portCheck;
     }
 
     @Override
-    public String address() {
-      return "192.0.2.1:9004";
+    public String observation() {
+      return "gossip facts";
     }
   }
 

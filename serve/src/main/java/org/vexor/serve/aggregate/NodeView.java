@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.vexor.serve.dashboard.TopicPublisher;
 import org.vexor.serve.http.SocketClient;
 
@@ -26,9 +27,9 @@ final class NodeView {
   private volatile Optional<SocketClient> currentConnection = Optional.empty();
   private volatile String currentRunId = "";
 
-  /// When the node was registered, or last connected, in Unix milliseconds. After a disconnection,
-  /// it is the time of the last report.
-  private volatile long stateChangedMs;
+  /// When the node last connected, in Unix milliseconds. After a disconnection, it is the time of
+  /// the last report. Null if this process has had no report.
+  private volatile @Nullable Long stateChangedMs;
 
   private final LongSupplier clockNs;
   private long lastReportNs;
@@ -41,8 +42,7 @@ final class NodeView {
   NodeView(String name, LongSupplier clockNs) {
     this.name = name;
     this.clockNs = clockNs;
-    lastReportNs = clockNs.getAsLong();
-    onConnectionChange();
+    publishConnectionState();
   }
 
   synchronized void disconnectIfIdle(long timeoutNs) {

@@ -9,9 +9,9 @@ import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.stream.StreamService;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Builds the JSON of the dashboard topic `chain`: a node's identity, cluster, epoch and finality
-/// lag, and its counts of transactions, repair responses and subscribers. It listens to the node's
-/// blocks to count the transactions.
+/// Builds the JSON of the dashboard topic `chain`: a node's identity, cluster, epoch, finality lag
+/// and own delay, and its counts of transactions, repair responses and subscribers. It listens to
+/// the node's blocks to count the transactions.
 public final class ChainJson implements NodeListener {
   private final String cluster;
   private final AtomicLong transactionCount = new AtomicLong();
@@ -56,6 +56,9 @@ public final class ChainJson implements NodeListener {
     node.service(StreamService.class)
         .flatMap(StreamService::subscriberCount)
         .ifPresent(count -> json.put("subscribers", count));
+    node.service(StreamService.class)
+        .flatMap(StreamService::recentDelay)
+        .ifPresent(delay -> json.put("delayP50Us", delay.p50Us()).put("delayP99Us", delay.p99Us()));
     return json;
   }
 }

@@ -3,6 +3,7 @@ package org.vexor.serve.dashboard;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.vexor.serve.metrics.RefusalMetrics;
 import org.vexor.serve.metrics.StreamMetrics;
 import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
+import org.vexor.serve.source.Sources;
 import org.vexor.serve.stream.StreamService;
 import org.vexor.serve.stream.history.GapLog;
 import org.vexor.turbine.store.ChainEntry;
@@ -141,7 +143,12 @@ public final class MonitoringService implements Service {
     feed.add(
         "traffic",
         2,
-        () -> TrafficJson.of(node.engineStatus(), receiver.counters(), publisher.countersByRole()));
+        () -> {
+          var counters = new LinkedHashMap<>(publisher.countersByRole());
+          node.service(Sources.class).ifPresent(sources -> counters.putAll(sources.counters()));
+          return TrafficJson.of(node.engineStatus(), receiver, counters);
+        });
+    feed.add("sources", 4, () -> SourcesJson.of(receiver.sourceStatistics()));
     node.membership()
         .ifPresent(gossip -> feed.add("gossip", 20, () -> GossipJson.of(gossip.node().contacts())));
     rpcProxy.flatMap(RpcProxyService::refusals).map(RefusalMetrics::ofRpc).ifPresent(metrics::add);

@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.Row;
 import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpCall;
@@ -29,6 +31,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
   private static final int TICK_MS = 500;
 
+  private final long startNs = System.nanoTime();
   private final String program;
   private final String version;
   private final Components components;
@@ -39,10 +42,11 @@ public final class PageFeed implements EventSource, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-page").factory());
 
-  /// The number of polling rounds so far. Only the feed's thread uses this field and `isPolling`.
+  /// The number of polling rounds so far. Only the feed's thread uses this field and the next two.
   private long tickCount;
 
   private boolean isPolling;
+  private boolean wasReady;
 
   private record Topic(String name, int intervalTicks, Supplier<JsonNode> valueSupplier) {}
 
@@ -91,35 +95,34 @@ public final class PageFeed implements EventSource, AutoCloseable {
       var _ =
           executor.scheduleWithFixedDelay(
               () ->
-                  history.sample(
-                      System.nanoTime(),
-                      System.currentTimeMillis(),
-                      currentValue("traffic"),
-                      currentValue("chain"),
-                      currentValue("slots")),
+                  history.sample(System.nanoTime(), System.currentTimeMillis(), this::currentValue),
               TimeSeries.PERIOD_SECONDS,
               TimeSeries.PERIOD_SECONDS,
               TimeUnit.SECONDS);
     }
   }
 
-  /// The field `component` names the row that reports the same fault, so that it is one alert.
+  /// The field `component` names the row that reports the same fault, so that it is one alert. It
+  /// is `startup` while a program that has just started has no fault to report.
   JsonNode readiness(Optional<Problem> problem) {
+    wasReady |= problem.isEmpty();
     return JsonNodeFactory.instance
         .objectNode()
         .put("ready", problem.isEmpty())
         .put("reason", problem.map(Problem::reason).orElse(""))
-        .put(
-            "component",
-            problem
-                .map(
-                    each ->
-                        each.kind().isIndependent()
-                            ? each.component()
-                            : Row.causesIn(components.status())
-                                .componentOf(each.kind())
-                                .orElse(each.component()))
-                .orElse(""));
+        .put("component", problem.map(this::componentOf).orElse(""));
+  }
+
+  private String componentOf(Problem problem) {
+    List<ComponentStatus> rows = components.status();
+    if (isStarting() && rows.stream().noneMatch(PartsJson::isAlert)) {
+      return "startup";
+    }
+    return Row.causesIn(rows).componentOf(problem.kind()).orElse(problem.component());
+  }
+
+  private boolean isStarting() {
+    return !wasReady && System.nanoTime() - startNs < ReceiveHealth.DISCOVERY_NS;
   }
 
   private JsonNode currentValue(String name) {

@@ -43,6 +43,7 @@ public final class PageSite {
           "fleet.js",
           "gaps.js",
           "resources.js",
+          "sources.js",
           "charts.js",
           "uplot.js",
           "uplot.css",

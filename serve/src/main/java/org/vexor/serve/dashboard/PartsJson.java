@@ -20,6 +20,12 @@ public final class PartsJson {
 
   private PartsJson() {}
 
+  static boolean isAlert(ComponentStatus status) {
+    return status.isHealthy()
+        ? status.state() == State.READY && !status.action().isEmpty()
+        : !status.details().isConsequence();
+  }
+
   public static ArrayNode of(List<ComponentStatus> statuses) {
     ArrayNode json = JsonNodeFactory.instance.arrayNode();
     for (ComponentStatus status : statuses) {
@@ -30,11 +36,7 @@ public final class PartsJson {
               .put("why", status.reason())
               .put("measured", status.performance())
               .put("action", status.action())
-              .put(
-                  "now",
-                  status.isHealthy()
-                      ? status.state() == State.READY && !status.action().isEmpty()
-                      : !status.details().isConsequence());
+              .put("now", isAlert(status));
       if (COMPONENTS_WITH_METRICS.contains(ComponentMetrics.identifier(status))) {
         ObjectNode metrics = componentJson.putObject("figures");
         status.metrics().forEach((name, value) -> metrics.put(name, value.longValue()));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /// Records the dashboard topic `history`: the time series of the last ten minutes, as one JSON
 /// array for each series. A JSON `null` marks an unknown value. Not thread-safe.
@@ -20,11 +21,15 @@ final class TimeSeries {
   private long lastUnixMs;
 
   /// Appends a point to each series, computed from the current values of the topics `traffic`,
-  /// `chain` and `slots`. For a topic that is unavailable, pass Jackson's `MissingNode`.
+  /// `chain`, `slots` and `sources`.
   ///
   /// @param nowNs monotonic time, for the rates
   /// @param unixMs the point's timestamp
-  void sample(long nowNs, long unixMs, JsonNode traffic, JsonNode chain, JsonNode slots) {
+  /// @param topics returns a topic's value by its name, or Jackson's `MissingNode`
+  void sample(long nowNs, long unixMs, Function<String, JsonNode> topics) {
+    JsonNode traffic = topics.apply("traffic");
+    JsonNode chain = topics.apply("chain");
+    JsonNode slots = topics.apply("slots");
     long elapsedMs = Math.max(1, (nowNs - lastSampleNs) / 1_000_000);
     if (unixMs <= lastUnixMs) {
       seriesByName.removeAll(); // The wall clock stepped back, and a chart needs ascending times.
@@ -42,6 +47,12 @@ final class TimeSeries {
         elapsedMs);
     for (String name : List.of("transactions", "repair")) {
       addRate(name, chain.path(name), elapsedMs);
+    }
+    for (JsonNode source : topics.apply("sources")) {
+      addRate("source " + source.path("name").asText(), source.path("shreds"), elapsedMs);
+    }
+    for (String name : List.of("delayP50Us", "delayP99Us")) {
+      seriesWithRoom(name).add(chain.get(name));
     }
     for (String name : List.of("clients", "tunnels")) {
       seriesWithRoom(name).add(traffic.get(name));

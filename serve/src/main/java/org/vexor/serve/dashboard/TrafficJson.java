@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.vexor.packet.BackendReport;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.turbine.tvu.IntakeCounters;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Builds the JSON of the dashboard topic `traffic`: packet totals since start-up. The field
 /// `became` counts packets by outcome, `drops` counts them by drop reason, and `by` describes the
@@ -23,11 +25,10 @@ public final class TrafficJson {
   /// which receives shreds; `allIn`, `allInBytes`, `out` and `outBytes` count those of all ports.
   ///
   /// @param engine the TVU's engine
-  /// @param countersByRole the counters of the other engines, such as `repair`
+  /// @param countersByRole the counters of the other engines, such as `repair`, and of the sources
   public static ObjectNode of(
-      EngineStatus engine,
-      IntakeCounters tvuCounters,
-      Map<String, TrafficCounters> countersByRole) {
+      EngineStatus engine, TvuReceiver receiver, Map<String, TrafficCounters> countersByRole) {
+    IntakeCounters tvuCounters = receiver.counters();
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("monotonicMs", System.nanoTime() / 1_000_000);
@@ -59,14 +60,21 @@ public final class TrafficJson {
         .put("kept before", tvuCounters.duplicates())
         .put("of complete slots", tvuCounters.surplus());
     ObjectNode drops = json.putObject("drops");
-    engine
-        .drops()
-        .forEach((reason, count) -> drops.put(reason.name().toLowerCase(Locale.ROOT), count));
+    putDrops(drops, "", engine.drops());
+    countersByRole.forEach((role, counters) -> putDrops(drops, role + ": ", counters.drops()));
+    receiver.sourceStatistics().stream()
+        .filter(source -> source.lost() > 0)
+        .forEach(source -> drops.put(source.name() + ": queue_full", source.lost()));
     tvuCounters.drops().forEach(drops::put);
     report.kernelCounters().entrySet().stream()
         .filter(counter -> counter.getValue() > 0 && counter.getKey().contains("drop"))
         .forEach(counter -> drops.put("kernel: " + counter.getKey(), counter.getValue()));
     return json;
+  }
+
+  private static void putDrops(ObjectNode json, String prefix, Map<DropReason, Long> drops) {
+    drops.forEach(
+        (reason, count) -> json.put(prefix + reason.name().toLowerCase(Locale.ROOT), count));
   }
 
   /// Builds the JSON for `vexor proxy` or `vexor tunnel`. The caller adds the totals `in`,

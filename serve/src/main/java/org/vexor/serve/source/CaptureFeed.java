@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.base.Shutdown;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
@@ -23,7 +24,7 @@ final class CaptureFeed implements ShredFeed, DatagramSink {
   private final Thread thread;
   private volatile Condition condition;
   private final StringBuilder warnings = new StringBuilder();
-  private long datagramCount;
+  private final TrafficCounters counters = new TrafficCounters();
 
   /// The capture time of the first datagram, in nanoseconds since the Unix epoch.
   private long firstCaptureNs = Long.MIN_VALUE;
@@ -48,7 +49,7 @@ final class CaptureFeed implements ShredFeed, DatagramSink {
           switch (CaptureReader.read(file, this)) {
             case Capture.Recognised _ ->
                 Condition.ready(
-                    "replayed %s, %,d datagrams%s".formatted(file, datagramCount, warnings));
+                    "replayed %s, %,d datagrams%s".formatted(file, counters.received(), warnings));
             case Capture.NotRecognised unrecognised ->
                 failureCondition("not a shred capture: " + unrecognised.message());
           };
@@ -84,7 +85,7 @@ final class CaptureFeed implements ShredFeed, DatagramSink {
       wakeup.run();
       LockSupport.parkNanos(FULL_QUEUE_PAUSE_NS);
     }
-    datagramCount++;
+    counters.received(1, bytes.length);
     wakeup.run();
   }
 
@@ -92,6 +93,11 @@ final class CaptureFeed implements ShredFeed, DatagramSink {
   public void warning(String message) {
     LOG.log(System.Logger.Level.WARNING, file + ": " + message);
     warnings.append("; ").append(message);
+  }
+
+  @Override
+  public TrafficCounters counters() {
+    return counters;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.vexor.serve.source;
 
+import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.status.ComponentStatus.State;
 
 /// Supplies shreds from one source, on its own threads, until it is closed.
@@ -19,6 +20,9 @@ interface ShredFeed extends AutoCloseable {
 
   /// What the operator should do if the feed delivers no valid shreds. Thread-safe.
   String silenceAction();
+
+  /// The datagrams that the feed has read or lost. Thread-safe.
+  TrafficCounters counters();
 
   /// The number of datagrams that were dropped before this feed could read them. Thread-safe.
   default long droppedByKernel() {

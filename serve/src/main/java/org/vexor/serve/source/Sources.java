@@ -2,14 +2,18 @@ package org.vexor.serve.source;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.vexor.base.Metrics;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
@@ -40,7 +44,7 @@ public final class Sources implements Service {
   private Supplier<List<ComponentStatus>> rows = List::of;
   private final IdleMode idleMode;
   private final Optional<String> defaultInterface;
-  private final List<ShredFeed> feeds = new ArrayList<>();
+  private final List<ShredFeed> feeds = new CopyOnWriteArrayList<>();
 
   /// Creates the service.
   ///
@@ -127,6 +131,15 @@ public final class Sources implements Service {
     }
   }
 
+  /// The counters of each configured source, by its URL. Thread-safe.
+  public Map<String, TrafficCounters> counters() {
+    Map<String, TrafficCounters> counters = new LinkedHashMap<>();
+    for (int i = 0; i < feeds.size(); i++) {
+      counters.put(urls.get(i), feeds.get(i).counters());
+    }
+    return counters;
+  }
+
   /// The status of turbine, of repair and of each configured source.
   @Override
   public List<ComponentStatus> status() {
@@ -159,10 +172,7 @@ public final class Sources implements Service {
             node.receiver().hasTimestamps()
                 ? "on the TVU port"
                 : "without kernel timestamps, so its delay is overstated")
-        .problem(
-            ", ",
-            silence(turbine, "check that the TVU port is reachable from the cluster")
-                .filter(_ -> isExpected))
+        .problem(", ", silence(turbine, Problem.CHECKLIST).filter(_ -> isExpected))
         .build();
   }
 

@@ -11,6 +11,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.TrafficCounters;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.source.ShredSource;
 
@@ -132,9 +134,9 @@ final class UdpFeed implements ShredFeed, Agent {
     return boundAddress;
   }
 
-  /// The number of datagrams received.
-  long receivedCount() {
-    return engine.counters().received();
+  @Override
+  public TrafficCounters counters() {
+    return engine.counters();
   }
 
   @Override
@@ -153,10 +155,7 @@ final class UdpFeed implements ShredFeed, Agent {
 
   @Override
   public String silenceAction() {
-    return membership
-        .map(MulticastMembership::silenceAction)
-        .orElseGet(
-            () -> "check the feed, and that the firewall admits UDP port " + boundAddress.port());
+    return membership.map(MulticastMembership::silenceAction).orElse(Problem.CHECKLIST);
   }
 
   /// Does nothing: [#onClose] closes the engine.

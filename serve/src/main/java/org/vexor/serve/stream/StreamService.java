@@ -158,6 +158,11 @@ public final class StreamService implements JobService {
     return streams.map(open -> open.outputs.delays().counts());
   }
 
+  /// The percentiles of those delays; empty if there was no write recently. Thread-safe.
+  public Optional<DeliveryDelays.Recent> recentDelay() {
+    return streams.flatMap(open -> open.outputs.delays().recent());
+  }
+
   /// The gaps that arose in streaming, with times of `System.nanoTime`. Thread-safe.
   public GapLog.Snapshot gaps() {
     return streams.map(open -> open.outputs.gaps()).orElse(GapLog.Snapshot.EMPTY);

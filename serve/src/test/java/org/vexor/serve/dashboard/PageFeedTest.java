@@ -115,6 +115,14 @@ final class PageFeedTest {
   }
 
   @Test
+  void aProgramIsStartingOnlyUntilItWasReady() {
+    Optional<Problem> problem = Optional.of(Problem.of("no block yet"));
+    assertEquals("startup", feed.readiness(problem).path("component").asText());
+    var _ = feed.readiness(Optional.empty());
+    assertEquals("", feed.readiness(problem).path("component").asText());
+  }
+
+  @Test
   void thePageResourcesLoad() throws IOException {
     assertTrue(new MonitoringSources(feed, _ -> {}, Optional::empty).site() != null);
   }

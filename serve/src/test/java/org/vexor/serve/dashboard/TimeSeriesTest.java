@@ -3,6 +3,7 @@ package org.vexor.serve.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import org.junit.jupiter.api.Test;
 
@@ -14,9 +15,11 @@ final class TimeSeriesTest {
       history.sample(
           second * 1_000_000_000,
           second * 1_000,
-          JsonNodeFactory.instance.objectNode().put("in", 7 * second),
-          JsonNodeFactory.instance.missingNode(),
-          JsonNodeFactory.instance.missingNode());
+          JsonNodeFactory.instance
+                  .objectNode()
+                  .<JsonNode>set(
+                      "traffic", JsonNodeFactory.instance.objectNode().put("in", 7 * second))
+              ::path);
     }
     // Ten minutes are 300 samples, 2 s apart: those taken from second 402 to second 1,000. The
     // total `in` grows by 7 per second, and `repair` was never supplied.
@@ -28,16 +31,25 @@ final class TimeSeriesTest {
   @Test
   void theLagIsUnknownWhileTheSlotsAreStale() {
     var history = new TimeSeries();
-    var none = JsonNodeFactory.instance.objectNode();
-    var chain = JsonNodeFactory.instance.objectNode().put("lag", 1);
-    history.sample(2_000_000_000L, 2_000, none, chain, none);
-    history.sample(
-        4_000_000_000L,
-        4_000,
-        none,
-        chain,
-        JsonNodeFactory.instance.objectNode().put("staleSeconds", 10));
+    var topics = JsonNodeFactory.instance.objectNode();
+    topics.putObject("chain").put("lag", 1);
+    history.sample(2_000_000_000L, 2_000, topics::path);
+    topics.putObject("slots").put("staleSeconds", 10);
+    history.sample(4_000_000_000L, 4_000, topics::path);
     assertEquals("[1,null]", history.json().get("lag").toString());
+  }
+
+  @Test
+  void eachSourceHasItsRateAndTheDelayIsUnknownWithoutSubscribers() {
+    var history = new TimeSeries();
+    var topics = JsonNodeFactory.instance.objectNode();
+    var source = topics.putArray("sources").addObject().put("name", "feed").put("shreds", 10);
+    history.sample(2_000_000_000L, 2_000, topics::path);
+    source.put("shreds", 110);
+    topics.putObject("chain").put("delayP50Us", 450);
+    history.sample(4_000_000_000L, 4_000, topics::path);
+    assertEquals("[null,50]", history.json().get("source feed").toString());
+    assertEquals("[null,450]", history.json().get("delayP50Us").toString());
   }
 
   @Test
@@ -48,9 +60,10 @@ final class TimeSeriesTest {
       history.sample(
           i * 2_000_000_000L,
           unixMs[i],
-          JsonNodeFactory.instance.objectNode().put("in", 14 * i),
-          JsonNodeFactory.instance.missingNode(),
-          JsonNodeFactory.instance.missingNode());
+          JsonNodeFactory.instance
+                  .objectNode()
+                  .<JsonNode>set("traffic", JsonNodeFactory.instance.objectNode().put("in", 14 * i))
+              ::path);
       assertEquals(
           i == 0 ? 0 : 7, history.json().get("in").valueStream().toList().getLast().asLong());
     }

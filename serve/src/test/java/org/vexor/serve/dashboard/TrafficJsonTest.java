@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -39,11 +40,13 @@ final class TrafficJsonTest {
       var repair = new TrafficCounters();
       repair.sent(95, 15_200);
       repair.received(3, 3_600);
+      repair.dropped(DropReason.RECEIVE_BUFFER_FULL, 4);
       JsonNode json =
           TrafficJson.of(
               EngineStatus.of(engine, new RateSampler(engine.counters(), () -> 0)),
-              receiver.counters(),
+              receiver,
               Map.of("repair", repair));
+      assertEquals(4, json.at("/drops/repair: receive_buffer_full").asLong());
       assertEquals(95, json.get("out").asLong());
       assertEquals(10, json.get("in").asLong());
       assertEquals(13, json.get("allIn").asLong());

@@ -63,8 +63,8 @@ final class SimulationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PARTITION, no current block completed for .*neither a gossip peer nor the RPC node responds",
-    "TURBINE_OUTAGE, no current block completed for .*the cause is unknown .*the RPC node's slot advances.*",
+    "PARTITION, no current block completed for .*no shreds received for .*the RPC node has reported no slot for .*",
+    "TURBINE_OUTAGE, no current block completed for .*no shreds received for .*the RPC node reported a new slot . s ago.*",
     "RPC_OUTAGE, lookup tables overdue for .*connection refused",
     "DISK_WRITE_ERRORS, no block stored for .*Input/output error",
     "DISK_STALL, no block stored for .*the disk is too slow",

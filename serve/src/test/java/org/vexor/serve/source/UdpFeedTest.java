@@ -67,7 +67,7 @@ final class UdpFeedTest {
       Await.until(
           () -> {
             drain(feed);
-            return feed.droppedByKernel() + feed.receivedCount() == 10_000;
+            return feed.droppedByKernel() + feed.counters().received() == 10_000;
           });
       assertEquals(0, feed.droppedByKernel());
       assertEquals(0, source.lost());
@@ -82,7 +82,7 @@ final class UdpFeedTest {
     try (var sender = DatagramChannel.open().connect(feed.boundAddress().toSocketAddress())) {
       // An oversized datagram is not a lost shred.
       int _ = sender.write(ByteBuffer.allocate(9_000)) + sender.write(ByteBuffer.allocate(1_203));
-      Await.until(() -> feed.doWork() == 0 && feed.receivedCount() == 1);
+      Await.until(() -> feed.doWork() == 0 && feed.counters().received() == 1);
       assertEquals(State.READY, feed.condition().state());
       for (int i = 0; i < 60_000; i++) {
         int _ = sender.write(ByteBuffer.allocate(1_203));
@@ -90,7 +90,7 @@ final class UdpFeedTest {
       Await.until(
           () -> {
             drain(feed);
-            return feed.droppedByKernel() + feed.receivedCount() == 60_001;
+            return feed.droppedByKernel() + feed.counters().received() == 60_001;
           });
       assertEquals(State.DEGRADED, feed.condition().state());
       nowNs.addAndGet(TimeUnit.SECONDS.toNanos(61));

@@ -198,9 +198,7 @@ final class TrialNode implements Service {
       var health = new ReceiveHealth(receiver, clockNs);
       health.joined(new GossipVisibility(membership));
       follower.ifPresent(
-          epochs ->
-              health.compareWith(
-                  () -> epochs.latestPoll().slot(), epochs::standstill, epochs::isSilent));
+          epochs -> health.compareWith(() -> epochs.latestPoll().slot(), epochs::observation));
       Problem silence = health.diagnoseSilence();
       report.addProblem("shreds", silence.reason(), silence.action());
     } else {

@@ -38,9 +38,7 @@ final class LocalnetMonitoring {
     feed.add(
         "traffic",
         2,
-        () ->
-            TrafficJson.of(
-                EngineStatus.of(receiver.engine(), rates), receiver.counters(), Map.of()));
+        () -> TrafficJson.of(EngineStatus.of(receiver.engine(), rates), receiver, Map.of()));
     feed.add("gossip", 4, () -> GossipJson.of(localnet.contacts()));
     localnet
         .transactions()

@@ -84,7 +84,12 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   /// Why the clients get no notifications; empty if they do.
   Optional<Problem> problem() {
     health.idle();
-    return health.problem(() -> new Problem(Problem.Kind.RPC_FAILURE, failure, FIX));
+    return health.problem(() -> new Problem(Problem.Kind.RPC_FAILURE, failure, fix()));
+  }
+
+  /// A URL that has worked is not at fault.
+  private String fix() {
+    return socket.connections() == 0 ? FIX : Problem.CHECKLIST;
   }
 
   @Override
@@ -131,7 +136,7 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
     Optional<Problem> problem =
         connection
             .failure()
-            .map(_ -> new Problem(Problem.Kind.RPC_FAILURE, describe(connection), FIX))
+            .map(_ -> new Problem(Problem.Kind.RPC_FAILURE, describe(connection), fix()))
             .or(this::problem);
     Optional<Problem> pollProblem =
         clients

@@ -1,11 +1,14 @@
 // The last ten minutes, which the server records. A chart without data stays hidden.
-import { $, brief, colour, el, items, show } from './dom.js';
+import { $, brief, colour, el, items, milliseconds, show } from './dom.js';
 import { headline } from './panels.js';
+import { isBuiltIn } from './sources.js';
 
 const SECONDS = 600, SMOOTHING = 3;
 // The server takes a sample every two seconds, unless it is paused.
 const PAUSE_SECONDS = 6;
+const SOURCE = 'source ', SOURCE_INKS = ['--received', '--recovered', '--final', '--extra', '--dim', '--missing'];
 const CHARTS = {
+  'chart-delay': [['delayP50', 'p50', '--received'], ['delayP99', 'p99', '--recovered']],
   'chart-transactions': [['transactions', 'in blocks', '--final']],
   'chart-shreds': [['in', 'turbine', '--received'], ['repair', 'repair', '--recovered']],
   'chart-lag': [['lag', 'behind the newest slot', '--recovered']],
@@ -27,18 +30,25 @@ export function update(history) {
     headline('Mbit/s in', (mean('allInBytes') * 8 / 1e6).toFixed(1));
   }
   if (known('dropped').length) headline('Dropped/s', brief(mean('dropped')));
-  for (const [id, all] of Object.entries(CHARTS)) {
+  for (const name of ['delayP50', 'delayP99']) history[name] = history[name + 'Us']?.map(us => us === null ? null : us / 1000);
+  const sources = Object.keys(history).filter(name => name.startsWith(SOURCE))
+    .map((name, at) => [name, name.slice(SOURCE.length), SOURCE_INKS[at % SOURCE_INKS.length]])
+    .filter(([name, label]) => !isBuiltIn(label) || known(name).some(Boolean));
+  for (const [id, all] of Object.entries(sources.length ? { ...CHARTS, 'chart-shreds': sources } : CHARTS)) {
     if (!known(all[0][0]).length) continue;
-    const series = plots.get(id)?.shown ?? all.filter(([name]) => known(name).length);
+    const series = all.filter(([name]) => known(name).length), isDelay = id === 'chart-delay', format = isDelay ? milliseconds : brief;
     show('charts');
     items(show(id).querySelector('ul'), series.map(([name, label, ink]) => {
       const swatch = el('i');
       swatch.style.color = `var(${ink})`;
-      return [swatch, label + ' ', el('b', '', latest(name).length ? brief(mean(name)) : 'unknown')];
+      return [swatch, label + ' ', el('b', '', latest(name).length ? format(isDelay ? latest(name).at(-1) : mean(name)) : 'unknown')];
     }));
     const data = withPauses(history.time, series.map(([name]) => history[name]));
-    if (plots.has(id)) plots.get(id).setData(data);
-    else plots.set(id, Object.assign(plot($(id).querySelector('.chart'), series, data), { shown: series }));
+    if (plots.get(id)?.shown === String(series)) plots.get(id).setData(data);
+    else {
+      plots.get(id)?.destroy();
+      plots.set(id, Object.assign(plot($(id).querySelector('.chart'), series, data, format, isDelay ? 1 : 10), { shown: String(series) }));
+    }
   }
 }
 
@@ -49,7 +59,7 @@ function withPauses(times, columns) {
     ...columns.map(values => values.flatMap((value, at) => followsPause(at) ? [null, value] : [value]))];
 }
 
-function plot(container, series, data) {
+function plot(container, series, data, format, minHeight) {
   const size = () => ({ width: container.clientWidth, height: container.clientHeight });
   const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
   const axis = { stroke: () => colour('--dim'), font: .8 * rem + 'px system-ui, sans-serif', grid: { stroke: () => colour('--line'), width: 1 }, ticks: { show: false } };
@@ -59,15 +69,17 @@ function plot(container, series, data) {
     padding: [null, 2 * rem, null, null], // for half of a time label at the right edge
     scales: {
       x: { range: (_, from, to) => [Math.max(to - SECONDS, Math.min(from, to - 60)), to] },
-      y: { range: (_, from, to) => [0, Math.max(10, to * 1.1)] },
+      y: { range: (_, from, to) => [0, Math.max(minHeight, to * 1.1)] },
     },
     axes: [
-      { ...axis, values: (_, at) => at.map(clock), space: 4.5 * rem, size: 1.6 * rem },
-      { ...axis, values: (_, at) => at.map(brief), size: 3.2 * rem, space: 1.5 * rem },
+      { ...axis, values: (_, at) => at.map(clock), incrs: [15, 30, 60, 120, 180, 300], space: 4.5 * rem, size: 1.6 * rem },
+      { ...axis, values: (_, at) => at.map(format), size: 3.2 * rem, space: 1.5 * rem },
     ],
     series: [{}, ...series.map(([, , ink]) => ({ stroke: () => colour(ink), width: 2, points: { show: false } }))],
   }, data, container);
-  new ResizeObserver(() => chart.setSize(size())).observe(container);
+  const observer = new ResizeObserver(() => chart.setSize(size()));
+  observer.observe(container);
+  chart.hooks.destroy = [() => observer.disconnect()];
   return chart;
 }
 

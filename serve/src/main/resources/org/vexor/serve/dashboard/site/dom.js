@@ -18,6 +18,8 @@ export const number = value => integer.format(value);
 export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 export const brief = value => Math.abs(value) < 10000 ? integer.format(value) : short.format(value);
 
+export const milliseconds = ms => ms < 10 ? String(Number(ms.toFixed(2))) : brief(ms);
+
 export const duration = seconds => {
   const minutes = Math.floor(seconds / 60), hours = Math.floor(minutes / 60);
   return hours >= 24 ? `${Math.floor(hours / 24)} d ${hours % 24} h` : hours ? `${hours} h ${minutes % 60} min` : minutes ? `${minutes} min` : `${Math.floor(seconds)} s`;
@@ -72,3 +74,10 @@ export function colour(name) {
   return colours.get(name);
 }
 export const repaint = () => colours.clear();
+
+export const THEMES = ['auto', 'light', 'dark'];
+// A browser that blocks storage throws. The theme then lasts only until the page is closed.
+export function withStorage(use) {
+  try { return use(localStorage); } catch (error) { console.info('cannot store the theme: ' + error.message); }
+}
+export const storedTheme = () => THEMES.find(theme => theme === withStorage(storage => storage.getItem('theme'))) ?? 'auto';

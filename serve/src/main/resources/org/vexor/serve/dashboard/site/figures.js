@@ -1,5 +1,5 @@
 // The table of all metrics, which polls /metrics.
-import { $, el, escapeBidi, n } from './dom.js';
+import { $, el, escapeBidi, n, storedTheme } from './dom.js';
 import { live, setTitle, stale } from './live.js';
 
 const SHOWN_MS = 120000, POLL_MS = 1000, TIMEOUT_MS = 5000;
@@ -48,6 +48,7 @@ function applyFilter() {
   const query = $('search').value.toLowerCase();
   $('idle').textContent = [...rows.values()].filter(each => !each.value).length;
   for (const each of rows.values()) each.tr.hidden = !each.text.includes(query) || !(each.value || $('zeros').checked || query);
+  $('no-match').hidden = !query || [...rows.values()].some(each => !each.tr.hidden);
 }
 
 async function poll() {
@@ -56,12 +57,13 @@ async function poll() {
     if (response.ok) {
       update(await response.text(), performance.now());
       live();
-    } else stale('The server responds with HTTP ' + response.status);
+    } else stale(response.status === 503 ? 'The server is not available yet (HTTP 503); the dashboard shows its start-up' : 'The server responds with HTTP ' + response.status);
   } catch (error) { stale(error.name === 'TimeoutError' ? 'The server does not respond' : 'No connection to the server'); }
   setTimeout(poll, POLL_MS);
 }
 $('search').addEventListener('input', applyFilter);
 $('zeros').addEventListener('change', applyFilter);
 document.addEventListener('keydown', e => { if (e.key === '/' && e.target !== $('search')) { e.preventDefault(); $('search').focus(); } });
+document.documentElement.dataset.theme = storedTheme();
 setTitle(location.host + ' - Vexor metrics');
 poll();

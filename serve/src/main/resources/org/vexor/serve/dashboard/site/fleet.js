@@ -8,8 +8,9 @@ const isStarting = node => node.alerts.some(each => each.name === 'startup');
 
 // Returns a node's state, its CSS class and the reason.
 function status(node) {
-  if (!node.live) return ['down', 'lost', 'no report since ' + new Date(node.sinceMs).toLocaleString()];
+  if (!node.live) return ['down', 'lost', 'no report since ' + (node.sinceMs === null ? 'the aggregator started' : new Date(node.sinceMs).toLocaleString())];
   if (isStarting(node)) return ['starting', 'starting', node.alerts.find(each => each.name === 'startup').why];
+  if (node.notReadyComponent === 'startup') return ['starting', 'starting', node.notReady];
   const stale = node.staleSeconds ? 'no new slot for ' + duration(node.staleSeconds) : '';
   const degraded = node.alerts.filter(each => each.state !== 'ready').map(each => title(each.name)).join(', ');
   if (node.notReady) return ['not ready', 'degraded', [node.notReady, stale].filter(Boolean).join('; ')];

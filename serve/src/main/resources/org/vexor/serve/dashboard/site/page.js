@@ -1,5 +1,5 @@
 // Subscribes to the server's events while the page is visible.
-import { $, parse, repaint } from './dom.js';
+import { $, parse, repaint, storedTheme, THEMES, withStorage } from './dom.js';
 import { live, stale } from './live.js';
 import * as slots from './slots.js';
 import * as charts from './charts.js';
@@ -8,6 +8,7 @@ import * as clients from './clients.js';
 import * as fleet from './fleet.js';
 import * as gaps from './gaps.js';
 import * as resources from './resources.js';
+import * as sources from './sources.js';
 
 // The server sends at least the topic `process` every two seconds.
 const SILENCE_MS = 15000, RETRY_MS = 1000;
@@ -27,7 +28,8 @@ const topics = {
   clients: clients.proxyClients,
   chain: panels.chain,
   history: charts.update,
-  parts: it => { panels.parts(it); gaps.parts(it); },
+  parts: it => { panels.parts(it); gaps.parts(it); sources.parts(it); },
+  sources: sources.update,
   slots: it => { slots.update(it); panels.slots(); },
   traffic: panels.traffic,
   process: it => { panels.uptime(it); if (about?.program !== 'aggregate') resources.process(it); },
@@ -77,11 +79,7 @@ function listen() {
 document.addEventListener('visibilitychange', listen);
 $('back').hidden = !location.search;
 
-const themes = ['auto', 'light', 'dark'], root = document.documentElement;
-// A browser that blocks storage throws. The theme then lasts only until the page is closed.
-function withStorage(use) {
-  try { return use(localStorage); } catch (error) { console.info('cannot store the theme: ' + error.message); }
-}
+const root = document.documentElement;
 function paint(theme) {
   root.dataset.theme = theme;
   $('theme').textContent = 'theme: ' + theme;
@@ -90,10 +88,10 @@ function paint(theme) {
   charts.repaint();
 }
 $('theme').addEventListener('click', () => {
-  const next = themes[(themes.indexOf(root.dataset.theme) + 1) % themes.length];
+  const next = THEMES[(THEMES.indexOf(root.dataset.theme) + 1) % THEMES.length];
   withStorage(storage => storage.setItem('theme', next));
   paint(next);
 });
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => paint(root.dataset.theme));
-paint(themes.find(theme => theme === withStorage(storage => storage.getItem('theme'))) ?? 'auto');
+paint(storedTheme());
 listen();

@@ -1,5 +1,5 @@
 // One function for each topic of the event stream.
-import { $, duration, el, items, key, markStale, n, number, plural, rows, show, th } from './dom.js';
+import { $, duration, el, items, key, markStale, milliseconds, n, number, plural, rows, show, th } from './dom.js';
 import { setTitle } from './live.js';
 import { state } from './slots.js';
 
@@ -13,7 +13,7 @@ const TUNNEL_FIGURES = [
 ];
 const REQUEST_COUNTERS = /^(requests|refused|tunnels|clients|connections|handshakes|udp_sockets)_/;
 // The order of the large numbers, whichever arrives first.
-const HEADLINES = ['Slot', 'Finality lag (slots)', 'Slots in gaps', 'Subscribers', 'Clients', 'Open tunnels', 'Transactions/s', 'Packets in/s', 'Mbit/s in', 'Dropped/s'];
+const HEADLINES = ['Delay p50', 'Delay p99', 'Slot', 'Finality lag (slots)', 'Slots in gaps', 'Subscribers', 'Clients', 'Open tunnels', 'Transactions/s', 'Packets in/s', 'Mbit/s in', 'Dropped/s'];
 const body = id => $(id).querySelector('tbody');
 
 // Sets one of the large numbers at the top. One that reports a fault is red.
@@ -50,7 +50,10 @@ export function uptime(it) {
 
 export function chain(it) {
   position = it;
-  if (it.subscribers !== undefined) headline('Subscribers', number(it.subscribers));
+  if (it.subscribers !== undefined) {
+    headline('Subscribers', number(it.subscribers));
+    for (const [name, us] of [['Delay p50', it.delayP50Us], ['Delay p99', it.delayP99Us]]) headline(name, us === undefined ? 'no data' : milliseconds(us / 1000) + ' ms');
+  }
   facts();
 }
 
@@ -89,7 +92,7 @@ export function startup(steps) {
 export const title = name => name === 'io_uring' ? name : name === 'nats' ? 'NATS' : sentence(name);
 
 function alert({ node, name, state, why, action }) {
-  return [el('span', 'badge', state === 'ready' ? 'notice' : state), ' ', el('b', '', [node, name && title(name)].filter(Boolean).join(' / ')), ' ', why,
+  return [el('span', state === 'starting' ? 'badge starting' : 'badge', state === 'ready' ? 'notice' : state), ' ', el('b', '', [node, name && title(name)].filter(Boolean).join(' / ')), ' ', why,
     action ? el('small', '', 'Fix: ' + action) : ''];
 }
 
@@ -97,7 +100,7 @@ function alert({ node, name, state, why, action }) {
 export function withReadiness(list, reason, component) {
   if (!reason) return list;
   const cause = list.find(each => each.name === (component || 'startup'));
-  return [{ why: reason, ...cause, state: cause?.name === 'startup' ? 'starting' : 'not ready' }, ...list.filter(each => each !== cause)];
+  return [{ why: reason, ...cause, state: component === 'startup' || cause?.name === 'startup' ? 'starting' : 'not ready' }, ...list.filter(each => each !== cause)];
 }
 
 const otherAlerts = { nodes: [], losses: [] };
@@ -111,10 +114,11 @@ function alerts() {
   const isStarting = components.some(part => part.name === 'startup');
   $('panels').classList.toggle('startup', isStarting);
   const own = withReadiness(components.filter(part => part.now && !(isStarting && part.name === 'startup')), !isStarting && notReady, notReadyComponent);
-  const all = [...own, ...Object.values(otherAlerts).flat()].map(alert);
-  $('needs').classList.toggle('now', all.length > 0);
-  items($('needs-list'), all.length || !components.length ? all : ['None']);
-  setTitle(`${all.length ? `(${all.length}) ` : ''}${pageName ?? location.host} - Vexor ${program ?? ''}`);
+  const all = [...own, ...Object.values(otherAlerts).flat()], count = all.filter(each => each.state !== 'starting').length;
+  $('needs').classList.toggle('now', count > 0);
+  $('needs').classList.toggle('waiting', all.length > count);
+  items($('needs-list'), all.length || !components.length ? all.map(alert) : ['None']);
+  setTitle(`${count ? `(${count}) ` : ''}${pageName ?? location.host} - Vexor ${program ?? ''}`);
 }
 
 export function parts(list) {
@@ -133,9 +137,6 @@ export function parts(list) {
   rows(body('parts-collapsed'), collapsed.map(row));
   show('parts').querySelector('details').hidden = !collapsed.length;
   $('parts').querySelector('summary').textContent = `${collapsed.length - unused} ready` + (unused ? ', ' + plural(unused, 'unused backend') : '');
-  const sources = list.filter(part => part.name.startsWith('source '));
-  $('sources').hidden = !sources.length;
-  rows(body('sources'), sources.map(part => [th(part.name.slice('source '.length)), el('td', part.state, part.state), part.measured]));
   const tunnels = list.filter(part => /masque|routes/i.test(part.name) && part.name !== 'MASQUE proxy');
   if (tunnels.length) {
     show('routes');

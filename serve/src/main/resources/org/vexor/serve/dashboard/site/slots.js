@@ -103,15 +103,15 @@ function describe(number_) {
 function showDetails() {
   const at = selected >= 0 ? selected : Math.max(0, newest - 1);
   // A selected slot that has left the strips keeps its last description.
-  if (newest >= 0 && at > newest - SHOWN) $('slot').textContent = describe(at);
+  if (newest < 0 || at <= newest - SHOWN) return;
+  $('slot').textContent = describe(at);
+  // A screen reader would announce every new slot of a strip that has the focus.
+  if (selected < 0 && document.activeElement === canvas) return;
+  Object.assign(canvas, { ariaValueMin: Math.max(0, newest - SHOWN + 1), ariaValueMax: newest, ariaValueNow: at, ariaValueText: describe(at) });
 }
 
 function select(slot) {
   selected = Math.min(newest, Math.max(0, newest - SHOWN + 1, slot));
-  canvas.setAttribute('aria-valuemin', newest - SHOWN + 1);
-  canvas.setAttribute('aria-valuemax', newest);
-  canvas.setAttribute('aria-valuenow', selected);
-  canvas.setAttribute('aria-valuetext', describe(selected));
   draw();
   showDetails();
 }
