@@ -1,4 +1,4 @@
-"""Minimal gossip and repair peers for loopback; see WIRE.md."""
+"""Minimal gossip and repair peers for loopback; see docs/wire-formats.md."""
 import asyncio
 import hashlib
 import socket

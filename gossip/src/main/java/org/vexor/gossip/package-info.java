@@ -16,7 +16,7 @@
 /// ```
 ///
 /// Clocks, randomness and the [org.vexor.packet.PacketPort] are injected, so a whole cluster can
-/// run in a deterministic test. See WIRE.md §10 for the protocol.
+/// run in a deterministic test. See docs/wire-formats.md §10 for the protocol.
 @NullMarked
 package org.vexor.gossip;
 

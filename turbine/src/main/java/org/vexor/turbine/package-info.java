@@ -18,7 +18,7 @@
 /// shredder    shredding of entries
 /// ```
 ///
-/// See WIRE.md §5 to 8 for the formats.
+/// See docs/wire-formats.md §5 to 8 for the formats.
 @NullMarked
 package org.vexor.turbine;
 

@@ -5,7 +5,7 @@
 /// against the remaining bytes before use, and malformed input yields a [GossipRefusal], never an
 /// exception. Removed value types are parsed only to find their end, and are never relayed.
 ///
-/// Values are immutable; readers are not thread-safe. See WIRE.md §10 for the layouts.
+/// Values are immutable; readers are not thread-safe. See docs/wire-formats.md §10 for the layouts.
 @NullMarked
 package org.vexor.gossip.crds;
 

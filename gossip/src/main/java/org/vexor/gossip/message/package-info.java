@@ -5,7 +5,7 @@
 /// [org.vexor.gossip.crds.GossipRefusal]. It does not verify signatures. An accepted message is
 /// serialized back byte for byte.
 ///
-/// Readers are not thread-safe. See WIRE.md §10 for the layouts.
+/// Readers are not thread-safe. See docs/wire-formats.md §10 for the layouts.
 @NullMarked
 package org.vexor.gossip.message;
 

@@ -8,7 +8,7 @@
 /// Everything except the verifier runs on the thread that calls
 /// [org.vexor.gossip.node.GossipNode#doWork]. An unverified address is sent only pings and pongs,
 /// or pull requests if it is an entrypoint. Every received packet is counted by outcome. See
-/// WIRE.md §11 for the protocol rules.
+/// docs/wire-formats.md §11 for the protocol rules.
 ///
 /// Every `nowMs` is monotonic time. The wall clock, `unixMs`, is used only for timestamps.
 @NullMarked

@@ -6,7 +6,7 @@ import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Pubkey;
 
 /// The admission and expiry rules for values received from peers. The constants are from agave
-/// gossip/src/{crds_gossip_pull,cluster_info}.rs; see WIRE.md §11.
+/// gossip/src/{crds_gossip_pull,cluster_info}.rs; see docs/wire-formats.md §11.
 final class AcceptRules {
   /// The maximum difference between local time and the wallclock of a value that arrives in a push
   /// message or pull request.

@@ -156,7 +156,7 @@ final class CapturedGossipTest {
   }
 
   /// Checks the Bloom filter dimensions of a mainnet pull request against the sizing rule in
-  /// WIRE.md §10.
+  /// docs/wire-formats.md §10.
   @Test
   void mainnetFilterHasExpectedSizes() {
     var request =

@@ -1,13 +1,13 @@
 // Tests every page in headless Chromium with a real localnet, two nodes and an aggregator, which it stops, kills and restarts.
 //
-//   node packaging/dashboard-outage-test.mjs [SCREENSHOT_DIRECTORY]
+//   node system-tests/browser/dashboard-outage-test.mjs [SCREENSHOT_DIRECTORY]
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { allowFailedRequests, beginStep, call, close, evaluate, newWindow, open, until } from './chromium.mjs';
 
-const VEXOR = new URL('../vexor', import.meta.url).pathname, screenshots = process.argv[2];
+const VEXOR = new URL('../../vexor', import.meta.url).pathname, screenshots = process.argv[2];
 const children = [];
 process.on('exit', code => children.forEach(child => {
   child.kill('SIGKILL');

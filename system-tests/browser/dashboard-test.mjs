@@ -1,12 +1,12 @@
 // Tests the dashboard's sources in headless Chromium against scripted events, at a desktop's and a phone's width.
 //
-//   node packaging/dashboard-test.mjs
+//   node system-tests/browser/dashboard-test.mjs
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { allowFailedRequests, call, close, errors, evaluate, open, until } from './chromium.mjs';
 
-const SITE = new URL('../serve/src/main/resources/org/vexor/serve/dashboard/site', import.meta.url).pathname;
+const SITE = new URL('../../serve/src/main/resources/org/vexor/serve/dashboard/site', import.meta.url).pathname;
 const TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript' };
 
 const part = (name, state = 'ready', why = '') => ({ name, state, why, measured: '', action: '', now: state === 'degraded' });
