@@ -128,7 +128,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
         QuicChannel channel = connection.channel();
         DirectIoHandler directIoHandler = channel.parent().pipeline().get(DirectIoHandler.class);
         if (directIoHandler.directIo()) {
-          directIoHandler.movedPeers().onMigration(channel, migration.remote());
+          directIoHandler.migratedPeers().onMigration(channel, migration.remote());
         }
         pathChanged();
       }

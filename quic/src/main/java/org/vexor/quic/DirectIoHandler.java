@@ -30,7 +30,7 @@ import org.vexor.quic.quiche.QuicheCalls;
 final class DirectIoHandler extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blockedSenders = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
-  private final MigratedPeers movedPeers = new MigratedPeers();
+  private final MigratedPeers migratedPeers = new MigratedPeers();
   private final DeadPeerDetector deadPeerDetector = new DeadPeerDetector(System::nanoTime);
 
   /// Writes outgoing packets directly to the UDP port. It is present only if the channel runs on a
@@ -121,8 +121,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   }
 
   /// Returns the address translation for peers that have migrated to another address.
-  MigratedPeers movedPeers() {
-    return movedPeers;
+  MigratedPeers migratedPeers() {
+    return migratedPeers;
   }
 
   /// Removes a closed connection from the connection ID cache of [PacketIntake].
@@ -133,7 +133,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof DatagramPacket packet) {
-      movedPeers.onPacket(packet.sender());
+      migratedPeers.onPacket(packet.sender());
       // `last()` is the QUIC codec, which is always the last handler of a datagram channel.
       if (directIo && intake.take(packet, context.pipeline().last())) {
         return;
@@ -144,7 +144,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    var _ = context.write(movedPeers.forward(message), promise);
+    var _ = context.write(migratedPeers.forward(message), promise);
   }
 
   @Override

@@ -183,7 +183,7 @@ final class SeveralLoopsTest {
       Await.until(() -> closing.channel().closeFuture().isDone());
       var sent =
           (io.netty.channel.socket.DatagramPacket)
-              Lab.await(Lab.runOnEventLoop(last, () -> handler.movedPeers().forward(packet)));
+              Lab.await(Lab.runOnEventLoop(last, () -> handler.migratedPeers().forward(packet)));
       assertEquals(closing.equals(last) ? initialAddress : last.remoteAddress(), sent.recipient());
     }
   }
@@ -211,7 +211,7 @@ final class SeveralLoopsTest {
           peer.channel()
               .pipeline()
               .fireUserEventTriggered(new QuicPathEvent.PeerMigrated(local, validated));
-          return handler.movedPeers().forward(packet);
+          return handler.migratedPeers().forward(packet);
         };
     assertSame(packet, Lab.await(Lab.runOnEventLoop(peer, migrateAndSend)));
   }

@@ -23,13 +23,13 @@ import org.vexor.packet.Endpoint;
 /// The proxy's side of a [ProbeRequest]. It applies admission control and access control, and sends
 /// nothing to the target. Confined to the stream's event loop.
 final class ProbeResponse implements TargetListener {
-  private final RequestRouter dispatcher;
+  private final RequestRouter router;
   private final ServerStream stream;
   private final boolean isUpgrade;
 
-  private ProbeResponse(RequestRouter dispatcher, ServerStream stream, RequestHead head) {
+  private ProbeResponse(RequestRouter router, ServerStream stream, RequestHead head) {
     isUpgrade = stream.version() == HttpVersion.HTTP_1_1 && head.isConnectUdp();
-    this.dispatcher = dispatcher;
+    this.router = router;
     this.stream = stream;
   }
 
@@ -38,12 +38,12 @@ final class ProbeResponse implements TargetListener {
   ///
   /// @return whether the request was handled
   static boolean tryRespond(
-      RequestRouter dispatcher, ServerStream stream, RequestHead head, Client client) {
+      RequestRouter router, ServerStream stream, RequestHead head, Client client) {
     if (!ProbeRequest.isMarked(head.fields()) || !(head.isConnectUdp() || head.isConnectTcp())) {
       return false;
     }
-    var probe = new ProbeResponse(dispatcher, stream, head);
-    switch (dispatcher
+    var probe = new ProbeResponse(router, stream, head);
+    switch (router
         .proxyAdmission()
         .admit(head, client.address().get(), client.identity().get())) {
       case ProxyAdmission.Decision.Refused(var refusal) -> {
@@ -67,12 +67,12 @@ final class ProbeResponse implements TargetListener {
     if (hasTarget && !isUdp) {
       // An upstream proxy of another vendor would connect to the target, without a log record here.
       refuse(Refusal.of(RefusalReason.BAD_REQUEST, "a TCP probe must not name a target"));
-    } else if (dispatcher.upstream().isPresent()) {
-      (hasTarget ? dispatcher.checkUpstreamTarget(request) : Optional.<Refusal>empty())
+    } else if (router.upstream().isPresent()) {
+      (hasTarget ? router.checkUpstreamTarget(request) : Optional.<Refusal>empty())
           .ifPresentOrElse(
               this::refuse, () -> forward(new ProbeRequest(isUdp, request.target()), head));
     } else if (hasTarget) {
-      dispatcher.resolveTarget(request, stream.eventLoop(), this::onResolved);
+      router.resolveTarget(request, stream.eventLoop(), this::onResolved);
     } else if (FileDescriptors.PROCESS.recentFailure().isPresent()) {
       refuse(Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets"));
     } else {
@@ -90,7 +90,7 @@ final class ProbeResponse implements TargetListener {
   /// Opens and closes a socket, which fails without a route or a file descriptor.
   private void openSocket(Iterator<Endpoint> addresses) {
     var _ =
-        dispatcher
+        router
             .sockets()
             .open(stream.eventLoop(), addresses.next(), this)
             .whenComplete(
@@ -107,12 +107,12 @@ final class ProbeResponse implements TargetListener {
   }
 
   private void forward(ProbeRequest probe, RequestHead head) {
-    dispatcher
+    router
         .upstream()
         .orElseThrow()
         .probe(
             probe,
-            dispatcher.proxyAdmission().via(head),
+            router.proxyAdmission().via(head),
             ProbeRequest.handler(
                 response -> execute(() -> onUpstreamResponse(response)),
                 failure ->
@@ -141,13 +141,13 @@ final class ProbeResponse implements TargetListener {
       respond(ResponseHead.tunnel(FieldLines.EMPTY), isMarked);
     } else {
       respond(
-          Refusal.of(response).response(dispatcher.proxyAdmission().proxy()),
+          Refusal.of(response).response(router.proxyAdmission().proxy()),
           isMarked || response.proxyStatus().isEmpty());
     }
   }
 
   private void refuse(Refusal refusal) {
-    respond(refusal.response(dispatcher.proxyAdmission().proxy()), true);
+    respond(refusal.response(router.proxyAdmission().proxy()), true);
   }
 
   private void respond(ResponseHead head, boolean isMarked) {

@@ -31,7 +31,7 @@ import org.vexor.packet.Endpoint;
 
 /// The proxy's side of a CONNECT-UDP request (RFC 9298). Confined to the stream's event loop.
 final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
-  private final RequestRouter dispatcher;
+  private final RequestRouter router;
   private final ServerStream stream;
   private final Session session;
   private final TunnelRequest request;
@@ -49,20 +49,20 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
   private boolean isClosed;
 
   ProxyUdpTunnel(
-      RequestRouter dispatcher,
+      RequestRouter router,
       ServerStream stream,
       Session session,
       TunnelRequest request,
       List<String> via) {
     this.request = request;
     this.via = via;
-    this.dispatcher = dispatcher;
+    this.router = router;
     this.stream = stream;
     this.session = session;
-    this.limits = dispatcher.proxyAdmission().settings().limits();
+    this.limits = router.proxyAdmission().settings().limits();
 
     this.flow =
-        new UdpFlow(stream, this, new FlowCounters(dispatcher.sockets().flows(stream.eventLoop())));
+        new UdpFlow(stream, this, new FlowCounters(router.sockets().flows(stream.eventLoop())));
   }
 
   /// Returns the listener for the client's stream.
@@ -76,18 +76,18 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
       return;
     }
     flow.open();
-    if (dispatcher.upstream().isPresent()) {
-      dispatcher
+    if (router.upstream().isPresent()) {
+      router
           .checkUpstreamTarget(request)
-          .ifPresentOrElse(this::refuse, () -> openUpstream(dispatcher.upstream().get()));
+          .ifPresentOrElse(this::refuse, () -> openUpstream(router.upstream().get()));
     } else {
-      dispatcher.resolveTarget(request, stream.eventLoop(), this::onResolved);
+      router.resolveTarget(request, stream.eventLoop(), this::onResolved);
     }
   }
 
   private void openUpstream(Upstream nextHop) {
     var _ =
-        dispatcher
+        router
             .sockets()
             .openUpstream(nextHop, stream.eventLoop(), request.target(), via, this)
             .whenComplete(
@@ -119,7 +119,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
   private void open(Iterator<Endpoint> addresses) {
     Endpoint nextHop = addresses.next();
     var _ =
-        dispatcher
+        router
             .sockets()
             .open(stream.eventLoop(), nextHop, this)
             .whenComplete(
@@ -151,7 +151,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
         ResponseHead.tunnel(
             FieldLines.EMPTY.with(
                 ProxyStatus.NAME,
-                ProxyStatus.success(dispatcher.proxyAdmission().proxy(), nextHop).format())),
+                ProxyStatus.success(router.proxyAdmission().proxy(), nextHop).format())),
         false);
     while (!earlyPayloads.isEmpty()) {
       ByteBuf payload = earlyPayloads.remove();
@@ -175,7 +175,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
     }
     long datagramCount = flow.counters().received() + flow.counters().sent();
     if (datagramCount == datagramsAtLastCheck) {
-      dispatcher.counters().addEndedIdle();
+      router.counters().addEndedIdle();
       flow.close();
     } else {
       datagramsAtLastCheck = datagramCount;
@@ -191,7 +191,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
     } else if (earlyPayloads.size() < limits.earlyDatagrams()) {
       earlyPayloads.add(payload.copy());
     } else {
-      dispatcher.counters().addDropped(TunnelDrop.EARLY_FULL, 1);
+      router.counters().addDropped(TunnelDrop.EARLY_FULL, 1);
     }
   }
 
@@ -202,7 +202,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
     if (limits.maxUnansweredDatagrams() > 0
         && counters.sent() == 0
         && counters.received() > limits.maxUnansweredDatagrams()) {
-      dispatcher.counters().addDropped(TunnelDrop.UNANSWERED, 1);
+      router.counters().addDropped(TunnelDrop.UNANSWERED, 1);
     } else if (withinRate(payload)) {
       targetSocket.send(payload);
     }
@@ -212,7 +212,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
     if (session.withinRate(payload.readableBytes())) {
       return true;
     }
-    dispatcher.counters().addDropped(TunnelDrop.RATE, 1);
+    router.counters().addDropped(TunnelDrop.RATE, 1);
     return false;
   }
 
@@ -240,9 +240,9 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
   public void failed(int errno) {
     if (errno == Errno.EMSGSIZE) {
       // Too large for the path: the datagram is dropped, and the tunnel stays open (RFC 9298 §3.1).
-      dispatcher.counters().addDropped(TunnelDrop.TOO_LARGE, 1);
+      router.counters().addDropped(TunnelDrop.TOO_LARGE, 1);
     } else if (!isClosed) {
-      dispatcher.counters().addEndedByTarget();
+      router.counters().addEndedByTarget();
       flow.abort(StreamError.CONNECT, "target: errno " + errno);
     }
   }
@@ -258,7 +258,7 @@ final class ProxyUdpTunnel implements UdpFlowHandler, TargetListener {
       boolean _ = idleCheck.cancel(false);
     }
     if (!earlyPayloads.isEmpty()) {
-      dispatcher.counters().addDropped(TunnelDrop.EARLY_UNUSED, earlyPayloads.size());
+      router.counters().addDropped(TunnelDrop.EARLY_UNUSED, earlyPayloads.size());
       earlyPayloads.forEach(ByteBuf::release);
       earlyPayloads.clear();
     }

@@ -37,7 +37,7 @@ import org.vexor.packet.Endpoint;
 /// The proxy's side of a plain CONNECT request (RFC 9110 §9.3.6). It resolves the target, connects
 /// to it, and then passes all stream events to a relay. Confined to the stream's event loop.
 final class TcpTunnel implements StreamListener {
-  private final RequestRouter dispatcher;
+  private final RequestRouter router;
   private final ThrottledStream stream;
   private final Session session;
   private final TunnelRequest request;
@@ -57,14 +57,14 @@ final class TcpTunnel implements StreamListener {
   private StreamListener relay = NoopStreamListener.STREAM;
 
   TcpTunnel(
-      RequestRouter dispatcher,
+      RequestRouter router,
       ServerStream stream,
       Session session,
       TunnelRequest request,
       List<String> via) {
     this.request = request;
     this.via = via;
-    this.dispatcher = dispatcher;
+    this.router = router;
     this.stream = new ThrottledStream(stream, request.permit().rateLimiter(), this::writable);
     this.session = session;
   }
@@ -72,18 +72,18 @@ final class TcpTunnel implements StreamListener {
   /// Starts connecting to the target, either directly or through the upstream proxy.
   void begin() {
     stream.setReading(false);
-    if (dispatcher.upstream().isPresent()) {
-      dispatcher
+    if (router.upstream().isPresent()) {
+      router
           .checkUpstreamTarget(request)
           .ifPresentOrElse(
               this::refuse,
               () ->
-                  dispatcher
+                  router
                       .upstream()
                       .get()
                       .connect(request.target(), via, new UpstreamResponse()));
     } else {
-      dispatcher.resolveTarget(request, stream.eventLoop(), this::onResolved);
+      router.resolveTarget(request, stream.eventLoop(), this::onResolved);
     }
   }
 
@@ -142,12 +142,12 @@ final class TcpTunnel implements StreamListener {
 
   private void dial(List<Endpoint> endpoints) {
     var _ =
-        dispatcher
+        router
             .dialer()
             .dial(
                 stream.eventLoop(),
                 endpoints,
-                dispatcher.proxyAdmission().settings().limits().connectTimeout(),
+                router.proxyAdmission().settings().limits().connectTimeout(),
                 ChannelInboundHandlerAdapter::new)
             .whenComplete(
                 (channel, failure) -> {
@@ -219,7 +219,7 @@ final class TcpTunnel implements StreamListener {
             200,
             FieldLines.EMPTY.with(
                 ProxyStatus.NAME,
-                ProxyStatus.success(dispatcher.proxyAdmission().proxy(), nextHop).format())),
+                ProxyStatus.success(router.proxyAdmission().proxy(), nextHop).format())),
         false);
     relay = newRelay;
     for (ByteBuf bytes : earlyData) {
@@ -237,9 +237,9 @@ final class TcpTunnel implements StreamListener {
   private void onRelayEnded(
       String reason, boolean targetFailed, long toTargetBytes, long toClientBytes) {
     if (targetFailed) {
-      dispatcher.counters().addEndedByTarget();
+      router.counters().addEndedByTarget();
     }
-    dispatcher.counters().addTcpBytes(toTargetBytes, toClientBytes);
+    router.counters().addTcpBytes(toTargetBytes, toClientBytes);
     session.end(reason, toTargetBytes, toClientBytes);
   }
 

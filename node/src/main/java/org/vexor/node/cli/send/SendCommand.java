@@ -140,7 +140,7 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
       throws ConfigException {
     try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
         MasqueOptions.Outbound outbound = masqueOptions.open(messages);
-        GossipOnlySender broadcast =
+        GossipOnlySender gossipOnly =
             landingOptions.startBroadcast(
                 leaderOptions.slotLeaders(),
                 outbound.egress(),
@@ -149,15 +149,15 @@ public final class SendCommand implements Callable<Integer>, Validated, OptionEf
                 messages)) {
       List<Signature> signatures = firstSignatures(parsedTransactions);
       for (int i = 0; i < parsedTransactions.size(); i++) {
-        Submission _ = broadcast.submit(signatures.get(i), parsedTransactions.get(i).bytes());
+        Submission _ = gossipOnly.submit(signatures.get(i), parsedTransactions.get(i).bytes());
       }
-      boolean isSettled = broadcast.awaitEndings() == Set.copyOf(signatures).size();
-      LandingReport report = new LandingReport(broadcast.history(), signatures, Optional.empty());
+      boolean isSettled = gossipOnly.awaitEndings() == Set.copyOf(signatures).size();
+      LandingReport report = new LandingReport(gossipOnly.history(), signatures, Optional.empty());
       printReport(report, signatures, out);
-      if (broadcast.receivesBlocks() && !broadcast.link().hasReceivedBlock()) {
+      if (gossipOnly.receivesBlocks() && !gossipOnly.link().hasReceivedBlock()) {
         messages.println(
             "no complete block arrived from turbine; the transactions may still have landed");
-      } else if (!broadcast.receivesBlocks()) {
+      } else if (!gossipOnly.receivesBlocks()) {
         messages.println(
             "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
       } else {

@@ -8,7 +8,6 @@ import org.vexor.base.net.Target;
 import org.vexor.gateway.ip.IpConfig;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.outbound.OutboundRouter;
-import org.vexor.node.cli.options.MasqueOptions;
 import org.vexor.node.settings.ConfigReader;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
@@ -26,7 +25,7 @@ public final class RequiredProxy {
       Pattern.compile(
           "status|ledger\\..*|shreds.decode|aggregate|tpu.serve|perf.receive|tunnel\\..*|doctor");
 
-  /// Commands that send through the proxy of [MasqueOptions].
+  /// Commands that send through the MASQUE proxy.
   private static final Pattern PROXIED = Pattern.compile("run|send|transfer|tpu.send|vote.send");
 
   private static final String POLICY_VARIABLE = "VEXOR_MASQUE_POLICY";
