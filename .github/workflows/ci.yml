@@ -10,8 +10,12 @@ permissions:
 
 jobs:
   ci:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, tests, labs, system, packages]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # .ci/run installs Debian packages, and its tests create network namespaces and load BPF programs as root.
     container:
       image: debian:12
@@ -36,15 +40,15 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository # Java ignores the container's $HOME
-          key: maven-${{ hashFiles('**/pom.xml') }}
+          key: maven-${{ matrix.stage }}-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}
         env:
           HOME: /root
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: logs
+          name: logs-${{ matrix.stage }}
           path: |
             target/ci/*.log
             */target/surefire-reports
