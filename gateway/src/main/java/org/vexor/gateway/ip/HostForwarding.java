@@ -25,7 +25,7 @@ import org.vexor.gateway.host.Nft;
 /// traffic that arrives on them. It outlives a killed process, as the sysctls do: the host never
 /// becomes an open router, and the next proxy knows what to restore. Callers hold the lock of
 /// [HostNat].
-final class HostForwarding {
+public final class HostForwarding {
   private static final String TABLE = "inet vexor_forwarding";
   private static final Path NET = Path.of("/proc/sys/net");
   private static final String ALL = "all";
@@ -123,7 +123,7 @@ final class HostForwarding {
     this(Files.exists(Sysctl.IPV6.path(ALL)));
   }
 
-  HostForwarding(boolean perInterfaceIpv6) {
+  public HostForwarding(boolean perInterfaceIpv6) {
     this.perInterfaceIpv6 = perInterfaceIpv6;
   }
 
@@ -153,7 +153,7 @@ final class HostForwarding {
   /// Enables forwarding. Repeated calls cover new interfaces and restore a deleted table.
   ///
   /// @return whether another program had undone an earlier call
-  boolean enable(boolean ipv4, boolean ipv6) throws IOException {
+  public boolean enable(boolean ipv4, boolean ipv6) throws IOException {
     Set<Change> earlier = Set.copyOf(changes);
     CommandResult listing = Nft.run("list table " + TABLE);
     Set<Change> recorded = load(listing.output());
@@ -205,7 +205,7 @@ final class HostForwarding {
   }
 
   /// Restores what this process, or an earlier one, has changed.
-  void restore() throws IOException {
+  public void restore() throws IOException {
     CommandResult listing = Nft.run("list table " + TABLE);
     var _ = load(listing.output());
     for (Change each : changes.reversed()) {

@@ -15,7 +15,7 @@ import org.vexor.linux.socket.NamespaceLock;
 ///
 /// An IP tunnel learns from its proxy whether it is full, and calls [#blockUntilDecided] first.
 public final class KillSwitch implements AutoCloseable {
-  static final String TABLE = "inet vexor_kill_switch";
+  public static final String TABLE = "inet vexor_kill_switch";
 
   /// Opens the direct path after a crash.
   public static final String CLEANUP_COMMAND = "nft delete table " + TABLE;

@@ -39,7 +39,7 @@ public final class ProxyInterface implements IpPort {
   /// @throws IllegalArgumentException if the host already uses an address of the pool
   /// @throws IOException if forwarding cannot be enabled
   /// @throws IllegalStateException if `nft` is missing or rejects the rules
-  ProxyInterface(IpPool pool, boolean nat) throws IOException {
+  public ProxyInterface(IpPool pool, boolean nat) throws IOException {
     requireUnused(pool.networks());
     // With the pool's prefix length, so that the kernel routes the whole pool here.
     addresses =

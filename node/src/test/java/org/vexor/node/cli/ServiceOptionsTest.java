@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gateway.outbound.OfficeProxy;
+import org.vexor.node.cli.run.OfficeProxy;
 import org.vexor.packet.Endpoint;
 import org.vexor.testkit.EffectOf;
 

@@ -43,9 +43,7 @@ final class ProbeResponse implements TargetListener {
       return false;
     }
     var probe = new ProbeResponse(router, stream, head);
-    switch (router
-        .proxyAdmission()
-        .admit(head, client.address().get(), client.identity().get())) {
+    switch (router.proxyAdmission().admit(head, client.address().get(), client.identity().get())) {
       case ProxyAdmission.Decision.Refused(var refusal) -> {
         if (refusal.reason() == RefusalReason.CREDENTIALS_MISSING
             || refusal.reason() == RefusalReason.CREDENTIALS_WRONG) {

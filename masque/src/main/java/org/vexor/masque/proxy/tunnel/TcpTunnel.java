@@ -77,11 +77,7 @@ final class TcpTunnel implements StreamListener {
           .checkUpstreamTarget(request)
           .ifPresentOrElse(
               this::refuse,
-              () ->
-                  router
-                      .upstream()
-                      .get()
-                      .connect(request.target(), via, new UpstreamResponse()));
+              () -> router.upstream().get().connect(request.target(), via, new UpstreamResponse()));
     } else {
       router.resolveTarget(request, stream.eventLoop(), this::onResolved);
     }

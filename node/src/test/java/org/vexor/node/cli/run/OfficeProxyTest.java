@@ -1,4 +1,4 @@
-package org.vexor.gateway.outbound;
+package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.base.net.Connector;
-import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.proxy.LocalProxy;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;

@@ -1,4 +1,4 @@
-package org.vexor.gateway.outbound;
+package org.vexor.node.cli.run;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

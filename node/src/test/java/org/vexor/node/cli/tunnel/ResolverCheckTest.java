@@ -1,11 +1,11 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.vexor.gateway.ip.NetworkLab.DNS;
-import static org.vexor.gateway.ip.NetworkLab.await;
-import static org.vexor.gateway.ip.NetworkLab.runOn;
-import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.node.cli.tunnel.NetworkLab.DNS;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.runOn;
+import static org.vexor.node.cli.tunnel.NetworkLab.sh;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;

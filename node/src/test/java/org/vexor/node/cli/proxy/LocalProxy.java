@@ -1,9 +1,12 @@
-package org.vexor.gateway.proxy;
+package org.vexor.node.cli.proxy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.vexor.gateway.proxy.CredentialLoader;
+import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;

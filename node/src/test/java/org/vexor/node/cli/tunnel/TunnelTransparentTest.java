@@ -1,4 +1,4 @@
-package org.vexor.gateway.transparent;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gateway.ip.KillSwitch;
-import org.vexor.gateway.proxy.LocalProxy;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.NoNameServers;
 import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.proxy.LocalProxy;
 import org.vexor.testkit.ProxyFiles;
 import org.vexor.testkit.net.NetworkNamespace;
 import org.vexor.testkit.net.RequiresRoot;

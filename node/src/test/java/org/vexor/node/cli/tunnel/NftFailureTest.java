@@ -1,12 +1,12 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.vexor.gateway.ip.NetworkLab.await;
-import static org.vexor.gateway.ip.NetworkLab.kill;
-import static org.vexor.gateway.ip.NetworkLab.networkState;
-import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.kill;
+import static org.vexor.node.cli.tunnel.NetworkLab.networkState;
+import static org.vexor.node.cli.tunnel.NetworkLab.sh;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.vexor.gateway.ip.NetworkLab.PORT;
-import static org.vexor.gateway.ip.NetworkLab.SERVER;
-import static org.vexor.gateway.ip.NetworkLab.await;
-import static org.vexor.gateway.ip.NetworkLab.sh;
-import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
+import static org.vexor.node.cli.tunnel.NetworkLab.PORT;
+import static org.vexor.node.cli.tunnel.NetworkLab.SERVER;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.sh;
+import static org.vexor.node.cli.tunnel.NetworkLab.sourceAddressSeen;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.net.RequiresRoot;

@@ -1,4 +1,4 @@
-package org.vexor.gateway.proxy;
+package org.vexor.node.cli.proxy;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +22,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.text.PathResolver;
 import org.vexor.gateway.config.FileWatcher;
+import org.vexor.gateway.proxy.CredentialLoader;
+import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.proxy.ProxyReload;
+import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.resolve.SystemResolver;

@@ -1,15 +1,15 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.vexor.gateway.ip.NetworkLab.PORT;
-import static org.vexor.gateway.ip.NetworkLab.SERVER;
-import static org.vexor.gateway.ip.NetworkLab.SERVER_V6;
-import static org.vexor.gateway.ip.NetworkLab.await;
-import static org.vexor.gateway.ip.NetworkLab.runOn;
-import static org.vexor.gateway.ip.NetworkLab.sh;
-import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
+import static org.vexor.node.cli.tunnel.NetworkLab.PORT;
+import static org.vexor.node.cli.tunnel.NetworkLab.SERVER;
+import static org.vexor.node.cli.tunnel.NetworkLab.SERVER_V6;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.runOn;
+import static org.vexor.node.cli.tunnel.NetworkLab.sh;
+import static org.vexor.node.cli.tunnel.NetworkLab.sourceAddressSeen;
 
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -1,9 +1,9 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.vexor.gateway.ip.NetworkLab.PORT;
-import static org.vexor.gateway.ip.NetworkLab.SERVER;
-import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.PORT;
+import static org.vexor.node.cli.tunnel.NetworkLab.SERVER;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
 
 import java.io.IOException;
 import java.nio.file.Files;

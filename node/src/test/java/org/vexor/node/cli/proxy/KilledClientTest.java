@@ -1,4 +1,4 @@
-package org.vexor.gateway.proxy;
+package org.vexor.node.cli.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.proxy.ProxyStatistics;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
 import org.vexor.quic.CloseReason;

@@ -1,4 +1,4 @@
-package org.vexor.gateway.outbound;
+package org.vexor.node.cli.run;
 
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
@@ -20,6 +20,7 @@ import org.vexor.base.net.Connector;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.node.process.SystemTrust;
 import org.vexor.node.settings.ConfigReader;

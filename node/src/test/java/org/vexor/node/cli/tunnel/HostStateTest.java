@@ -1,12 +1,12 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.vexor.gateway.ip.NetworkLab.await;
-import static org.vexor.gateway.ip.NetworkLab.networkState;
-import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.networkState;
+import static org.vexor.node.cli.tunnel.NetworkLab.sh;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.ip.ProxyInterface;
 import org.vexor.masque.ip.proxy.IpPool;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.node.VexorProcess;

@@ -1,19 +1,19 @@
-package org.vexor.gateway.ip;
+package org.vexor.node.cli.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.vexor.gateway.ip.NetworkLab.DNS;
-import static org.vexor.gateway.ip.NetworkLab.PORT;
-import static org.vexor.gateway.ip.NetworkLab.SERVER;
-import static org.vexor.gateway.ip.NetworkLab.SERVER_V6;
-import static org.vexor.gateway.ip.NetworkLab.await;
-import static org.vexor.gateway.ip.NetworkLab.kill;
-import static org.vexor.gateway.ip.NetworkLab.networkState;
-import static org.vexor.gateway.ip.NetworkLab.sh;
-import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
-import static org.vexor.gateway.ip.NetworkLab.sourceSeenOverUdp;
+import static org.vexor.node.cli.tunnel.NetworkLab.DNS;
+import static org.vexor.node.cli.tunnel.NetworkLab.PORT;
+import static org.vexor.node.cli.tunnel.NetworkLab.SERVER;
+import static org.vexor.node.cli.tunnel.NetworkLab.SERVER_V6;
+import static org.vexor.node.cli.tunnel.NetworkLab.await;
+import static org.vexor.node.cli.tunnel.NetworkLab.kill;
+import static org.vexor.node.cli.tunnel.NetworkLab.networkState;
+import static org.vexor.node.cli.tunnel.NetworkLab.sh;
+import static org.vexor.node.cli.tunnel.NetworkLab.sourceAddressSeen;
+import static org.vexor.node.cli.tunnel.NetworkLab.sourceSeenOverUdp;
 
 import java.net.Socket;
 import java.nio.file.Files;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.ip.KillSwitch;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;

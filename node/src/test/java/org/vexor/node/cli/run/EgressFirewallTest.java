@@ -1,4 +1,4 @@
-package org.vexor.gateway.outbound;
+package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

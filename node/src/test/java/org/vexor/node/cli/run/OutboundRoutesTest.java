@@ -1,12 +1,12 @@
-package org.vexor.gateway.outbound;
+package org.vexor.node.cli.run;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.vexor.gateway.outbound.OutboundClients.HOST;
-import static org.vexor.gateway.outbound.OutboundClients.OK;
-import static org.vexor.gateway.outbound.OutboundClients.PLAIN_KINDS;
-import static org.vexor.gateway.outbound.OutboundClients.TLS_KINDS;
-import static org.vexor.gateway.outbound.OutboundClients.WRONG_HOST;
+import static org.vexor.node.cli.run.OutboundClients.HOST;
+import static org.vexor.node.cli.run.OutboundClients.OK;
+import static org.vexor.node.cli.run.OutboundClients.PLAIN_KINDS;
+import static org.vexor.node.cli.run.OutboundClients.TLS_KINDS;
+import static org.vexor.node.cli.run.OutboundClients.WRONG_HOST;
 
 import io.grpc.Server;
 import io.grpc.TlsServerCredentials;
