@@ -113,7 +113,14 @@ final class RepairService extends ReportingService {
     String responders = "%d active peers respond".formatted(responsive);
     // During a stall, the number of responsive peers may be out of date.
     Optional<Problem> stall =
-        client.stallReason().map(reason -> new Problem(Problem.Kind.NO_RESPONSE, reason, action));
+        client
+            .stallReason()
+            .map(
+                reason ->
+                    new Problem(
+                        responsive > 0 ? Problem.Kind.BAD_SHREDS : Problem.Kind.NO_RESPONSE,
+                        reason,
+                        action));
     return Row.named("repair")
         .reason("%,d peers serve repair".formatted(client.peers()))
         .measured(

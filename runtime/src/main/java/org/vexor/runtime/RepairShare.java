@@ -8,7 +8,11 @@ import org.vexor.turbine.tvu.IntakeCounters;
 /// Degrades the TVU's status while repair supplies most shreds. Blocks still complete then, but
 /// late and at the peers' expense, so that a broken path from turbine would go unnoticed.
 final class RepairShare {
-  private static final int PERIOD_SECONDS = 30;
+  private static final int PERIOD_SECONDS = 5;
+
+  /// A shorter time is normal after an outage.
+  private static final int MIN_SECONDS = 45;
+
   private static final int MAX_PERCENT = 50;
   private final RecentDrops share;
   private volatile long highSeconds;
@@ -33,11 +37,14 @@ final class RepairShare {
     highSeconds = share.percent() > MAX_PERCENT ? highSeconds + 1 : 0;
   }
 
-  /// Present if the share was too high in two periods; one is normal after an outage. Thread-safe.
+  /// Present while the share stays too high. Thread-safe.
   Optional<Problem> problem() {
     long percent = Math.min(share.percent(), 100);
-    return Optional.of(
-            new Problem("repair supplies " + percent + " % of the shreds", Problem.CHECKLIST))
-        .filter(_ -> highSeconds > PERIOD_SECONDS);
+    long seconds = highSeconds;
+    String fact =
+        "repair supplies %d %% of the shreds, and most of them for %d s"
+            .formatted(percent, seconds);
+    return Optional.of(Problem.observed(Problem.Kind.BAD_SHREDS, fact))
+        .filter(_ -> seconds >= MIN_SECONDS);
   }
 }

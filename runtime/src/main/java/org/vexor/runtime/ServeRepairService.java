@@ -84,13 +84,10 @@ final class ServeRepairService extends ReportingService {
         "Packets dropped at a rate limit or at the time limit for ledger reads",
         server.shed());
     return Row.named("serve-repair")
-        .reason(
-            "at "
-                + server.port().localEndpoint()
-                + RejectedSources.reasonSuffix(server::topRejectedSources))
+        .reason("at " + server.port().localEndpoint())
         .measured(
-            "%,d requests, %,d responses"
-                .formatted(server.requestsServed(), server.responsesSent()),
+            "%,d requests, %,d responses".formatted(server.requestsServed(), server.responsesSent())
+                + RejectedSources.suffix(server::topRejectedSources),
             metrics);
   }
 }

@@ -27,8 +27,10 @@ final class RepairShareTest {
     run(30, 85);
     assertEquals(Optional.empty(), share.problem(), "catching up after an outage");
     run(30, 85);
-    assertEquals("repair supplies 85 % of the shreds", share.problem().orElseThrow().reason());
-    run(30, 37);
+    assertEquals(
+        "repair supplies 85 % of the shreds, and most of them for 56 s",
+        share.problem().orElseThrow().reason());
+    run(5, 37);
     assertEquals(Optional.empty(), share.problem());
   }
 }

@@ -34,14 +34,14 @@ public final class GossipRow implements ComponentSource {
         contacts.isEmpty() && !membership.isSilent()
             ? Problem.observed(Problem.Kind.NO_RESPONSE, "no entrypoint answered yet")
             : Problem.observed(
-                Problem.Kind.NO_GOSSIP,
-                "no updates from any peer: " + membership.describeUpdates());
+                Problem.Kind.NO_GOSSIP, "no peer is heard: " + membership.describeUpdates());
     boolean isRunning = membership.isRunning();
     Endpoint local = membership.node().port().localEndpoint();
     return Row.named("Gossip")
         .reason("port " + local)
         .measured(
-            "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity),
+            "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity)
+                + RejectedSources.suffix(membership.node().counters()::topRejectedSources),
             metrics(contacts, staked))
         .problem(Optional.of(stopped).filter(_ -> !isRunning))
         .offIf(!isRunning)
@@ -50,7 +50,6 @@ public final class GossipRow implements ComponentSource {
             ", ", Optional.of(silence).filter(_ -> contacts.isEmpty() || membership.isSilent()))
         .problem(", ", GossipStartup.closedPort(membership.plan(), local))
         .reason(membership.sharedAddress().map(shared -> "; " + shared.reason()).orElse(""))
-        .reason(RejectedSources.reasonSuffix(membership.node().counters()::topRejectedSources))
         .toList();
   }
 

@@ -52,7 +52,7 @@ public final class LeadersRow implements ComponentSource {
       metrics.gauge("rpc_lag_slots", "Slots by which the RPC node lags behind the shreds", lag);
       performance += ", RPC lag " + lag + " slots";
     }
-    Optional<Problem> problem = problem(known);
+    Optional<Problem> problem = problem();
     Optional<String> skippedUrl =
         follower.endpointFailures().stream().findFirst().filter(_ -> problem.isEmpty());
     return Row.named("Leaders")
@@ -63,13 +63,10 @@ public final class LeadersRow implements ComponentSource {
         .toList();
   }
 
-  private Optional<Problem> problem(EpochFollower.Known known) {
-    Optional<Problem> outage = follower.problem();
-    Problem.Kind failureKind = outage.map(Problem::kind).orElse(Problem.Kind.RPC_FAILURE);
-    return known
-        .failing()
-        .map(reason -> new Problem(failureKind, reason, follower.advice()))
-        .or(() -> outage)
+  private Optional<Problem> problem() {
+    return follower
+        .failure()
+        .or(follower::problem)
         .or(
             () ->
                 follower

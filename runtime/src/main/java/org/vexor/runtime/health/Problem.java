@@ -25,7 +25,7 @@ public record Problem(
     /// No valid shreds arrive, and no cause is proved. The problem also states what gossip and the
     /// RPC node show, so it stands for their silence too.
     NO_SHREDS(true, PROXY_OUTAGE),
-    /// Shreds are missing, invalid or late, for a known reason.
+    /// Shreds are lost, invalid or late, or a proved cause keeps them away.
     BAD_SHREDS(true),
     /// The RPC node does not report a current or advancing slot.
     RPC_OUTAGE(true, PROXY_OUTAGE, NO_SHREDS),

@@ -58,7 +58,9 @@ public final class TvuRow implements ComponentSource {
     Row row =
         Row.named(NAME)
             .reason("port " + receiver.port().localEndpoint() + " on " + report.backend().label())
-            .measured(performance(now), metrics(receiver.counters()));
+            .measured(
+                performance(now) + RejectedSources.suffix(receiver.counters()::topRejectedSources),
+                metrics(receiver.counters()));
     Optional<Problem> problem = fallback(report).or(trouble);
     if (problem.isEmpty() && dropsPerSecond > 0) {
       Map<DropReason, Long> drops = recentDrops.get();
@@ -68,8 +70,7 @@ public final class TvuRow implements ComponentSource {
       problem = Optional.of(new Problem(fact, advice.action())).filter(_ -> advice.isLoss());
       row.reason(advice.isLoss() ? "" : ", " + fact);
     }
-    return row.problem(", ", problem)
-        .reason(RejectedSources.reasonSuffix(receiver.counters()::topRejectedSources));
+    return row.problem(", ", problem);
   }
 
   private Optional<Problem> fallback(BackendReport report) {

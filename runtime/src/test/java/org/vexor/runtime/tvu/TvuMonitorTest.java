@@ -169,6 +169,27 @@ final class TvuMonitorTest {
   }
 
   @Test
+  void aNodeThatWasFedWithoutGossipDoesNotBlameItsSettings() {
+    var shredder = new Shredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 1);
+    shredder.startSlot(100, 99, new byte[32]);
+    Endpoint tvu = receiver.port().localEndpoint();
+    shredder.shred(
+        new byte[100],
+        0,
+        100,
+        1,
+        true,
+        (bytes, offset, length) ->
+            assertTrue(sender.send(MemorySegment.ofArray(bytes), offset, length, tvu)));
+    for (int i = 0; i < 31; i++) {
+      runOneSecond(0);
+    }
+    Problem silence = monitor.receiveHealth().shredProblem().orElseThrow();
+    assertEquals("no shreds received for 30 s", silence.reason());
+    assertEquals(Problem.CHECKLIST, silence.action());
+  }
+
+  @Test
   void reportsWhyNoPacketsArrive() {
     for (int i = 0; i < 29; i++) {
       runOneSecond(0);

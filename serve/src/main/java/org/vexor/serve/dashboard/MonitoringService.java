@@ -1,5 +1,6 @@
 package org.vexor.serve.dashboard;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -146,7 +147,12 @@ public final class MonitoringService implements Service {
         () -> {
           var counters = new LinkedHashMap<>(publisher.countersByRole());
           node.service(Sources.class).ifPresent(sources -> counters.putAll(sources.counters()));
-          return TrafficJson.of(node.engineStatus(), receiver, counters);
+          ObjectNode json = TrafficJson.of(node.engineStatus(), receiver, counters);
+          node.membership()
+              .ifPresent(gossip -> TrafficJson.addDrops(json, gossip.node().counters()));
+          node.repairClient()
+              .ifPresent(repair -> TrafficJson.addDrops(json, "repair: unused", repair.dropped()));
+          return json;
         });
     feed.add("sources", 4, () -> SourcesJson.of(receiver.sourceStatistics()));
     node.membership()

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.vexor.gossip.node.GossipCount;
+import org.vexor.gossip.node.GossipCounters;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
@@ -62,14 +64,25 @@ public final class TrafficJson {
     ObjectNode drops = json.putObject("drops");
     putDrops(drops, "", engine.drops());
     countersByRole.forEach((role, counters) -> putDrops(drops, role + ": ", counters.drops()));
-    receiver.sourceStatistics().stream()
-        .filter(source -> source.lost() > 0)
-        .forEach(source -> drops.put(source.name() + ": queue_full", source.lost()));
+    receiver
+        .sourceStatistics()
+        .forEach(source -> addDrops(json, source.name() + ": queue_full", source.lost()));
     tvuCounters.drops().forEach(drops::put);
     report.kernelCounters().entrySet().stream()
         .filter(counter -> counter.getValue() > 0 && counter.getKey().contains("drop"))
         .forEach(counter -> drops.put("kernel: " + counter.getKey(), counter.getValue()));
     return json;
+  }
+
+  static void addDrops(ObjectNode json, GossipCounters gossip) {
+    addDrops(json, "gossip: unreadable", gossip.get(GossipCount.UNREADABLE));
+    addDrops(json, "gossip: bad_signature", gossip.get(GossipCount.BAD_SIGNATURES));
+  }
+
+  static void addDrops(ObjectNode json, String reason, long count) {
+    if (count > 0) {
+      json.withObjectProperty("drops").put(reason, count);
+    }
   }
 
   private static void putDrops(ObjectNode json, String prefix, Map<DropReason, Long> drops) {

@@ -18,8 +18,7 @@ public sealed interface LeaderProblem {
   record Coasting(long ageNs) implements LeaderProblem {
     @Override
     public String toString() {
-      return "no new slot for %d ms: the cluster has stalled, or shreds and RPC have failed"
-          .formatted(ageNs / 1_000_000);
+      return "no new slot for %d ms from shreds or RPC".formatted(ageNs / 1_000_000);
     }
   }
 

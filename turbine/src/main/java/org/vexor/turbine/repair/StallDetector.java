@@ -39,12 +39,12 @@ final class StallDetector {
         nowNs - progressNs < TIMEOUT_NS
             ? Optional.empty()
             : Optional.of(
-                "no progress on slots %d to %d for %d s: %s"
+                "no progress on slots %d to %d for %d s%s"
                     .formatted(
                         missing.getMin(),
                         missing.getMax(),
                         TimeUnit.NANOSECONDS.toSeconds(nowNs - progressNs),
-                        isPaused ? "the ledger or a stream is behind" : "peers do not serve them"));
+                        isPaused ? ": the ledger or a stream is behind" : ""));
   }
 
   Optional<String> reason() {

@@ -153,7 +153,7 @@ final class RepairClientTest {
       step.run();
     }
     String stall = client.stallReason().orElseThrow();
-    assertTrue(stall.matches("no progress on slots 1\\d\\d to 199 for \\d s: peers.*"), stall);
+    assertTrue(stall.matches("no progress on slots 1\\d\\d to 199 for \\d s"), stall);
     receiver.follow(new ChainProgress(FIRST_SLOT, 421, 420, List.of(), List.of()));
     for (long endNs = nowNs[0] + 1_100_000_000L; nowNs[0] < endNs; ) {
       step.run();

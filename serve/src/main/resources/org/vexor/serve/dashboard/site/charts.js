@@ -31,8 +31,9 @@ export function update(history) {
   }
   if (known('dropped').length) headline('Dropped/s', brief(mean('dropped')));
   for (const name of ['delayP50', 'delayP99']) history[name] = history[name + 'Us']?.map(us => us === null ? null : us / 1000);
+  // The source `repair` omits backfill, which the series `repair` includes.
   const sources = Object.keys(history).filter(name => name.startsWith(SOURCE))
-    .map((name, at) => [name, name.slice(SOURCE.length), SOURCE_INKS[at % SOURCE_INKS.length]])
+    .map((name, at) => [name === SOURCE + 'repair' ? 'repair' : name, name.slice(SOURCE.length), SOURCE_INKS[at % SOURCE_INKS.length]])
     .filter(([name, label]) => !isBuiltIn(label) || known(name).some(Boolean));
   for (const [id, all] of Object.entries(sources.length ? { ...CHARTS, 'chart-shreds': sources } : CHARTS)) {
     if (!known(all[0][0]).length) continue;
