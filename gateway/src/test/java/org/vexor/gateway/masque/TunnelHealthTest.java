@@ -278,7 +278,7 @@ final class TunnelHealthTest {
   }
 
   @Test
-  void aNodeIsNotReadyOnceItsProxyStopsRespondingToRequests() throws Exception {
+  void aNodeReportsAProxyThatStopsRespondingToRequests() throws Exception {
     var isResponding = new AtomicBoolean(true);
     MasqueClient client =
         client(server(new ResponseHead(200, FieldLines.EMPTY), isResponding), "2");

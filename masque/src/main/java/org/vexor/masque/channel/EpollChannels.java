@@ -21,8 +21,8 @@ import org.vexor.packet.PolledDevice;
 /// A channel learns of a FIN only by reading, as with NIO. `EPOLLRDHUP` would make it read the
 /// whole socket buffer in spite of backpressure.
 final class EpollChannels implements PolledDevice {
-  /// Bounds the time between two polls of the engine's ports.
-  private static final int MAX_READY_CHANNELS = 8;
+  /// Each reads up to 64 KiB, so this bounds the delay of datagrams.
+  private static final int MAX_READY_CHANNELS = 2;
 
   /// Covers `EPOLLIN`, `EPOLLOUT`, `EPOLLERR` and `EPOLLHUP`.
   private static final int EVENT_MASK = 0x1f;

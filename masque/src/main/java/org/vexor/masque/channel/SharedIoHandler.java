@@ -10,7 +10,6 @@ import io.netty.channel.epoll.EpollIoHandle;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.PacketEngine;
-import org.vexor.packet.channel.ChannelEngine;
 
 /// Serves a packet engine and Netty's epoll channels on one event loop, so that a tunnel's TCP
 /// connection and its QUIC connection share a thread.
@@ -28,12 +27,14 @@ public final class SharedIoHandler implements IoHandler {
   public static IoHandlerFactory newFactory(PacketEngine engine, IdleMode idleMode) {
     return executor -> {
       IoHandler packets = PacketIoHandler.newFactory(() -> engine, idleMode).newHandler(executor);
-      if (!Epoll.isAvailable() || engine.report().mode().equals(ChannelEngine.MODE)) {
-        return packets;
+      if (Epoll.isAvailable()) {
+        var channels = new EpollChannels(executor);
+        if (engine.addDevice(channels)) {
+          return new SharedIoHandler(packets, channels);
+        }
+        channels.close();
       }
-      var channels = new EpollChannels(executor);
-      boolean _ = engine.addDevice(channels);
-      return new SharedIoHandler(packets, channels);
+      return packets;
     };
   }
 

@@ -1,10 +1,8 @@
 package org.vexor.masque.channel;
 
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -15,10 +13,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 
 /// Creates the TCP channels that fit a group of event loops: epoll or NIO.
 public final class TcpChannels {
-  /// Sizes the reads of a relayed connection. One read is also all that a stalled tunnel buffers.
-  public static final RecvByteBufAllocator RELAY_READS =
-      new AdaptiveRecvByteBufAllocator(64, 2_048, 256 << 10);
-
   private TcpChannels() {}
 
   /// Returns whether `loops` serve Netty's epoll channels.

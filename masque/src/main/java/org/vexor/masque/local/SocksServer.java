@@ -46,7 +46,6 @@ public final class SocksServer implements AutoCloseable {
         new ServerBootstrap()
             .group(loops)
             .channelFactory(TcpChannels.servers(loops))
-            .childOption(ChannelOption.RECVBUF_ALLOCATOR, TcpChannels.RELAY_READS)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .handler(new AcceptErrorHandler())

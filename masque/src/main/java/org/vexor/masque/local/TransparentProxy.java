@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.vexor.linux.KernelException;
-import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.AcceptErrorHandler;
@@ -110,7 +109,6 @@ public final class TransparentProxy implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.AUTO_READ, false)
-            .childOption(ChannelOption.RECVBUF_ALLOCATOR, TcpChannels.RELAY_READS)
             // The application is already connected, so only a relayed FIN may end it cleanly.
             .childOption(ChannelOption.SO_LINGER, 0)
             .handler(new AcceptErrorHandler())

@@ -229,7 +229,7 @@ final class SocketStream implements RequestStream {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       isReset = true;
-      failure = "connection: " + cause.getMessage();
+      failure = "connection: " + LibcMessages.withoutCall(String.valueOf(cause.getMessage()));
       var _ = context.close();
     }
 

@@ -110,6 +110,24 @@ final class TransferTest {
         });
   }
 
+  /// HTTP/1.1 needs a TLS handshake for each tunnel.
+  @Test
+  void tlsOverTcpDoesNotUseTheProxysPacketLoop() throws Exception {
+    try (var lab = new ListenerLab(options -> options.withVersions(HttpVersion.HTTP_1_1));
+        var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      SocksServer front = front(lab);
+      var release = new CompletableFuture<Boolean>();
+      lab.proxy.sockets().loops().execute(release::join);
+      try (Socket client = connect(front, target);
+          Socket server = target.accept()) {
+        server.getOutputStream().write(7);
+        assertEquals(7, client.getInputStream().read());
+      } finally {
+        release.complete(true);
+      }
+    }
+  }
+
   /// Starts a local SOCKS5 listener that forwards through the lab's client.
   static SocksServer front(ListenerLab lab) {
     MasqueLab.await(

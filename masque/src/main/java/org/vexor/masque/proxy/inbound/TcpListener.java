@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.vexor.masque.channel.TcpChannels;
 import org.vexor.masque.channel.TcpKeepAlive;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHandler;
@@ -92,7 +92,7 @@ public final class TcpListener implements AutoCloseable {
     ChannelFuture bindFuture =
         new ServerBootstrap()
             .group(loops)
-            .channelFactory(TcpChannels.servers(loops))
+            .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)

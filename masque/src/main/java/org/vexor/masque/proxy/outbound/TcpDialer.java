@@ -21,7 +21,7 @@ import org.vexor.packet.Endpoint;
 public final class TcpDialer {
   private final EventLoopGroup loops;
 
-  /// Creates a dialer whose connections run on `loops`.
+  /// Creates a dialer with NIO event loops for connections that cannot run on their preferred one.
   public TcpDialer(EventLoopGroup loops) {
     this.loops = loops;
   }
@@ -30,7 +30,7 @@ public final class TcpDialer {
   /// completes with the first connection that succeeds, which has auto-read disabled and
   /// half-closure allowed. If all attempts fail, the stage fails with the last error.
   ///
-  /// @param preferred the event loop for the connection, if it is one of this dialer's
+  /// @param preferred the event loop for the connection, if it can serve TCP
   /// @param timeout the connect timeout of each attempt
   /// @param handlers creates a channel handler for each attempt
   public CompletionStage<Channel> dial(
@@ -38,7 +38,10 @@ public final class TcpDialer {
       List<Endpoint> targets,
       Duration timeout,
       Supplier<ChannelHandler> handlers) {
-    EventLoop loop = loops.equals(preferred.parent()) ? preferred : loops.next();
+    EventLoop loop =
+        loops.equals(preferred.parent()) || TcpChannels.isEpoll(preferred)
+            ? preferred
+            : loops.next();
     return AddressRace.run(
         AddressRace.alternating(targets, target -> target.address() instanceof Inet4Address),
         target -> dial(loop, target, timeout, handlers.get()),
@@ -52,8 +55,7 @@ public final class TcpDialer {
     var result = new CompletableFuture<Channel>();
     new Bootstrap()
         .group(loop)
-        .channelFactory(TcpChannels.clients(loops))
-        .option(ChannelOption.RECVBUF_ALLOCATOR, TcpChannels.RELAY_READS)
+        .channelFactory(TcpChannels.clients(loop))
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
         // Stay open after a failed write, because a target that has stopped reading may have sent a

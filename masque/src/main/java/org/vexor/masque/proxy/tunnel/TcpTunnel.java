@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ConnectTimeoutException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -182,6 +183,8 @@ final class TcpTunnel implements StreamListener {
           Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
       case ConnectException _ when LibcMessages.isCausedBy(failure, "Connection refused") ->
           Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target refused the connection");
+      case IOException _ when LibcMessages.isCausedBy(failure, "Connection reset by peer") ->
+          Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target reset the connection");
       default -> SocketShortage.refusal(failure);
     };
   }

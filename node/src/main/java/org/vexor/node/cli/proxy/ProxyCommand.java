@@ -208,7 +208,7 @@ public final class ProxyCommand
                 monitoringSources(service),
                 messages,
                 components,
-                Map.of("proxy-packets", proxy.sockets().loops()))) {
+                Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
       service.checkFirewall();
       printStartup(proxy, config, service.certificate(), reportOut);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
