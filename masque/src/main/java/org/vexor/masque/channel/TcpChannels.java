@@ -3,12 +3,9 @@ package org.vexor.masque.channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
-import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandle;
-import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
 /// Creates the TCP channels that fit a group of event loops: epoll or NIO.
@@ -23,9 +20,5 @@ public final class TcpChannels {
 
   public static ChannelFactory<SocketChannel> clients(EventLoopGroup loops) {
     return isEpoll(loops) ? EpollSocketChannel::new : NioSocketChannel::new;
-  }
-
-  public static ChannelFactory<ServerChannel> servers(EventLoopGroup loops) {
-    return isEpoll(loops) ? EpollServerSocketChannel::new : NioServerSocketChannel::new;
   }
 }

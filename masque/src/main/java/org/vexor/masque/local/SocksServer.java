@@ -6,8 +6,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -45,7 +47,10 @@ public final class SocksServer implements AutoCloseable {
     ChannelFuture bindFuture =
         new ServerBootstrap()
             .group(loops)
-            .channelFactory(TcpChannels.servers(loops))
+            .channel(
+                TcpChannels.isEpoll(loops)
+                    ? EpollServerSocketChannel.class
+                    : NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .handler(new AcceptErrorHandler())
