@@ -18,7 +18,7 @@ import org.vexor.tpu.landing.SendRequest;
 final class SendingSimulationTest {
   static LongStream seeds() {
     return System.getProperty("vexor.seeds") == null
-        ? LongStream.rangeClosed(1, 4)
+        ? LongStream.of(1, 2, 3, 4, 474)
         : SimulationTest.seeds();
   }
 
