@@ -22,6 +22,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.runtime.health.Problem;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
@@ -158,6 +159,7 @@ final class WebSocketFailoverTest {
         closeLater(RpcServer.start((_, _) -> RpcOutcome.of(true), sourceOf(socket), ANY_PORT));
     work = timeNs -> socket.doWork(timeNs, -1);
     assertEquals(ComponentStatus.State.DEGRADED, socket.status().state());
+    assertTrue(socket.status().action().contains("--ws"));
     subscribe(server);
     await(() -> received.size() == 1 && socket.status().state() == ComponentStatus.State.READY);
     assertEquals("forwarding subscriptions to " + first.shown(), socket.status().reason());
@@ -179,7 +181,7 @@ final class WebSocketFailoverTest {
     await(() -> received.getLast().contains("cannot subscribe at the upstream RPC node"));
     ComponentStatus status = socket.status();
     assertEquals(ComponentStatus.State.DEGRADED, status.state());
-    assertTrue(status.action().contains("--ws"));
+    assertEquals(Problem.CHECKLIST, status.action(), "the URLs have worked");
     assertEquals(
         "{active=0, upstream_active=0, upstream_connected=0, upstream_connections=2, upstream_failures=2, interrupted_clients=2}",
         status.metrics().toString());
