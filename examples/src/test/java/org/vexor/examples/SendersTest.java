@@ -154,7 +154,8 @@ final class SendersTest {
   @Test
   void clusterSenderDoesNotLeak() throws Exception {
     try (var sender = ChildProcess.start(OpenAndClose.class, "ClusterSender", url)) {
-      LeavesNothingTest.assertNoLeaks(sender, "landing", "landing-rpc", "tpu-client");
+      LeavesNothingTest.assertNoLeaks(
+          sender, "landing", "landing-rpc", "tpu-client", "vexor-http-client");
     }
   }
 

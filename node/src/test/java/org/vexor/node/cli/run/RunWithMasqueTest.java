@@ -234,7 +234,7 @@ final class RunWithMasqueTest {
       var slot = new AtomicLong(10);
       rpc.stub("getSlot", _ -> Long.toString(slot.incrementAndGet()));
       node.await(() -> row(socket, "MASQUE").contains("ready over"));
-      assertTrue(row(socket, "Gossip").contains("\"check that UDP passes"));
+      assertTrue(row(socket, "Gossip").contains("\"follow the checklist"));
       URI readyz =
           URI.create(
               node.awaitErr(line -> line.startsWith("  dashboard")).replaceFirst(".* ", "")
