@@ -20,7 +20,7 @@ import org.vexor.serve.simulation.FaultSchedule.Kind;
 final class SimulationTest {
   static LongStream seeds() {
     return Stream.of(
-            System.getProperty("vexor.seeds", "1-14,202,229,376,507,983,1222,1560,1965")
+            System.getProperty("vexor.seeds", "1-14,53,202,229,376,507,983,1222,1560,1965")
                 .split(",", -1))
         .map(range -> range.split("-", -1))
         .flatMapToLong(

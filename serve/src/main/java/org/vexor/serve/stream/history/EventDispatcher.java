@@ -341,7 +341,7 @@ public final class EventDispatcher<S> {
   private @Nullable StreamEvent restore(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     Optional<byte[]> bytes = history.live().find(slot).flatMap(block -> block.contents(evicted));
-    boolean isRepairing = false;
+    var stored = new LedgerReads.Loaded(null, /* isRepairing= */ false);
     if (bytes.isEmpty() && position.reads != null) {
       var read = position.reads.block(slot, Optional.empty());
       if (!read.isDone()) {
@@ -351,8 +351,8 @@ public final class EventDispatcher<S> {
         failRead(position, read.exceptionNow());
         return null;
       }
-      bytes = Optional.ofNullable(read.join().block()).flatMap(block -> block.contents(evicted));
-      isRepairing = read.join().isRepairing();
+      stored = read.join();
+      bytes = Optional.ofNullable(stored.block()).flatMap(block -> block.contents(evicted));
     }
     position.awaitsLedger = false;
     if (bytes.isPresent()) {
@@ -361,9 +361,13 @@ public final class EventDispatcher<S> {
     }
     if (history.stored().isEmpty() && output.onLagged(position.consumer)) {
       stop(position.consumer);
-    } else if (position.isRetractedLater(evicted.header(), log)) {
-      skipRetracted(position, evicted);
-    } else if (isRepairing) {
+    } else if (position.isRetractedLater(evicted.header(), log)
+        || (replays.isPresent() && replays.get().willReplace(position.consumer, stored.block()))) {
+      // No gap is needed, because a later event retracts the batch anyway.
+      advance(position, evicted);
+      position.withholdCompletion(evicted.header());
+      wake();
+    } else if (stored.isRepairing()) {
       position.ledgerWaitTicks = 0;
     } else if (history.stored().isPresent() && position.ledgerWaitTicks < StoredBlocks.LAG_TICKS) {
       position.awaitsLedger = true;
@@ -371,13 +375,6 @@ public final class EventDispatcher<S> {
       reportLostBatch(position, evicted);
     }
     return null;
-  }
-
-  /// Skips an unavailable batch. No gap is needed, because a later event retracts the batch anyway.
-  private void skipRetracted(Position<S> position, StreamEvent.Evicted evicted) {
-    advance(position, evicted);
-    position.withholdCompletion(evicted.header());
-    wake();
   }
 
   /// Retracts the block of an unavailable batch, and reports it as lost.

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.table.LookupTableResolver;
 import org.vexor.turbine.entries.LiveBlocks;
 import org.vexor.turbine.entries.StreamBlock;
@@ -229,6 +230,18 @@ final class Replays<S> {
     }
     retract(cursor, block.slot(), LiveBlocks.REPLACED + "blockhash " + block.blockhash());
     return true;
+  }
+
+  /// Whether the consumer's replay will replace the block that it has queued for a slot.
+  ///
+  /// @param stored the ledger's block of that slot, which has an ID if it is finalized
+  boolean willReplace(S consumer, @Nullable StreamBlock stored) {
+    Cursor<S> cursor = cursors.get(consumer);
+    return cursor != null
+        && stored != null
+        && stored.id().isPresent()
+        && cursor.delivered.containsKey(stored.slot())
+        && !Objects.equals(stored.blockhash(), cursor.delivered.get(stored.slot()));
   }
 
   /// Queues a `Dead` event if an unfinalized block was delivered for `slot`.
